@@ -6,13 +6,14 @@ from typing import ClassVar
 from node.features.app.queries import list_app_entries
 from tests.life.commune import Commune
 from tests.life.feature import Deed, Feature, OfferedAction
+from tests.life.proposal_model import find_text, get_proposal
 
 __all__ = ["AppsFeature"]
 
 
 def bring_cake(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """says in the app that they bring a cake"""
-    body = {"on": on, "version": c.council.talk.proposals[on].latest()[-1].id, "word": "bring", "title": 0}
+    body = {"on": on, "version": find_text(c, get_proposal(c, on)).id, "word": "bring", "title": 0}
     return c.say(who, "app.say", body, on, body["version"], texts=(f"Cake {how}",))
 
 

@@ -21,7 +21,9 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import ExpectedItem, Feature, OfferedAction, PlannedMember
 from tests.life.motions import other_rules
+from tests.life.proposal_model import find_choice, get_proposal, list_choices
 from tests.life.rota import propose_list
+from tests.life.text_signing import find_asked
 
 __all__ = ["BallotsFeature", "open_vote"]
 
@@ -33,8 +35,9 @@ def ask(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 def ask_text(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """puts the text to a vote for two days"""
-    proposal = c.council.talk.proposals[on]
-    version = proposal.latest()[-1].id
+    version, on = find_asked(c, on), get_proposal(c, on).id
+    if find_choice(c, version) is None:
+        raise ImpossibleAction("it is not open")
     adopted = c.council.adopted(on)
     effect = {"kind": "adopt", "proposal": on, "version": version, **({"replaces": adopted.version} if adopted else {})}
     more = {"proposal": on, "pins": [version], "effect": effect}
@@ -146,10 +149,7 @@ class BallotsFeature(Feature):
         yield OfferedAction(ask_rules)
         yield OfferedAction(ask_whom)
         for proposal in c.council.talk.proposals.values():
-            latest = {one.id for one in proposal.latest()}
-            adopted = c.council.adopted(proposal.id)
-            if not c.council.withdrawn(proposal.id) and (adopted is None or adopted.version not in latest):
-                yield OfferedAction(ask_text, proposal.id)
+            yield from (OfferedAction(ask_text, choice.ids[0]) for choice in list_choices(c, proposal))
         if c.council.rota.tasks():
             yield OfferedAction(ask_hours, often=2)
         if find_ballot_without_list(c.council, c.day) is not None:

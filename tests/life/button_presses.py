@@ -4,6 +4,7 @@ Each button must have an effect, and the question that it answers must not be as
 """
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -14,6 +15,8 @@ from protocol.ids import parse_operation_id
 from tests.life import assignments, ballots, comments, idea_questions, meetings, motions, orders, quick_questions, rota
 from tests.life.commune import Commune, ImpossibleAction, dry_run
 from tests.life.feature import Deed
+from tests.life.proposal_model import list_choices
+from tests.life.text_signing import agree_to_version
 
 __all__ = ["find_broken_button"]
 
@@ -26,6 +29,15 @@ def _confirm_entry(c: Commune, who: str, on: bytes, _: int) -> None:
 def _dispute_entry(c: Commune, who: str, on: bytes, _: int) -> None:
     """disputes the entry"""
     c.say(who, "book.sign", {"entries": [on], "no": True}, on)
+
+
+def _agree(c: Commune, who: str, on: bytes, how: int) -> None:
+    """agrees; if it is a proposal, to the first of its open versions for which they have something left to sign"""
+    proposal = c.council.talk.proposals.get(on)
+    for choice in () if proposal is None else list_choices(c, proposal):
+        with suppress(ImpossibleAction):
+            return agree_to_version(c, who, choice.ids[0])
+    return motions.agree(c, who, on, how)
 
 
 def _propose_rota(c: Commune, who: str, on: bytes, how: int) -> None:
@@ -44,7 +56,7 @@ _ANSWER_ACTIONS: Final[Mapping[str, Deed]] = {
     "meet.hold": meetings.begin,
     "meet.note": meetings.note,
     "meet.say": meetings.come,
-    "motion.assent": motions.agree,
+    "motion.assent": _agree,
     "order.came": orders.came,
     "order.longer": orders.prolong,
     "order.open": orders.offer,
@@ -112,14 +124,15 @@ def find_broken_button(c: Commune) -> str | None:
 
 
 def _press_button(c: Commune, button: _Button) -> str | None:
-    c.apart = {}
+    c.apart, proposal = {}, c.council.talk.proposals.get(parse_operation_id(button.about.id))
+    has_rivals = proposal is not None and len(list_choices(c, proposal)) > 1  # each of them is a question of its own
     try:
         button.do(c, button.who, parse_operation_id(button.about.id), 0)
     except ImpossibleAction as error:
         return f"nothing comes of it: {error}"
     c.epoch()
     me, repeated = c.member(button.who), frozenset[str]()
-    for item in list_pending_items(c.shelf, c.council) if button.asked else ():
+    for item in list_pending_items(c.shelf, c.council) if button.asked and not has_rivals else ():
         if item.id == button.about.id:
             repeated |= button.asked.intersection(request.kind for request in item.requests if me in request.members)
     return f"is asked the same again ({', '.join(sorted(repeated))})" if repeated else None

@@ -4,15 +4,33 @@ from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
 from node.api.queries.hidden_comments import list_appeals
-from tests.life.commune import Commune, prefix_with_markup
+from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 
 __all__ = ["CommentsFeature"]
 
 
 def remark(c: Commune, who: str, on: bytes, how: int) -> bytes:
-    """comments on a proposal, a vote or another comment"""
+    """comments on a proposal, a talk, a vote or another comment"""
     return c.say(who, "comment.write", {"on": on, "text": 0}, on, texts=(prefix_with_markup(f"Word {how}.", how),))
+
+
+def open_talk(c: Commune, who: str, _: bytes, how: int) -> bytes:
+    """begins a talk"""
+    texts = (f"Talk {how}", prefix_with_markup("What do you think?", how))
+    return c.say(who, "talk.open", {"title": 0, "text": 1}, texts=texts)
+
+
+def like(c: Commune, who: str, on: bytes, _: int) -> None:
+    """likes a comment or a suggestion"""
+    if c.member(who) in (c.council.membership_of(on), *c.council.beside.likers(on, c.council.head.members)):
+        raise ImpossibleAction("it is her own, or she likes it already")
+    c.say(who, "talk.like", {"on": on, "likes": True}, on)
+
+
+def unlike(c: Commune, who: str, on: bytes, _: int) -> None:
+    """no longer likes it"""
+    c.say(who, "talk.like", {"on": on, "likes": False}, on)
 
 
 def edit_words(c: Commune, who: str, on: bytes, how: int) -> None:
@@ -55,14 +73,21 @@ class CommentsFeature(Feature):
         "Ada ask; Ben vote 1; Cyd touch 1; Ben vote 1 1",
         "Ada propose; Ben agree 1; Ben remark 1; Ben erase_words 3; Ada erase_words 1",
         "Ada propose; Ben remark 1; Cyd remark 2; Ben edit_words 2; Ben erase_words 2",
+        "Ada open_talk; Ben remark 1; Cyd like 2; Cyd unlike 2; Dov fold 1; Ada erase_words 1",
     )
-    back: ClassVar[Mapping[Deed, Deed]] = {fold: unfold, touch: untouch}
+    back: ClassVar[Mapping[Deed, Deed]] = {fold: unfold, touch: untouch, like: unlike}
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
         for proposal in c.council.talk.proposals.values():
             yield OfferedAction(remark, proposal.id)
             if proposal.author == c.member(who):
                 yield OfferedAction(erase_words, proposal.id)
+        yield OfferedAction(open_talk)
+        for operation in (one.operation for one in c.world.said):
+            if operation.kind == "talk.open":
+                yield OfferedAction(remark, operation.id)
+            elif operation.kind in ("comment.write", "proposal.suggest"):
+                yield OfferedAction(like, operation.id)
         for comment_id, comment in c.council.talk.remarks.items():
             if comment.author == c.member(who):
                 yield OfferedAction(erase_words, comment_id)

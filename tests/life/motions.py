@@ -4,18 +4,22 @@ from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar
 
 from node.api.messages.objections import list_objections
-from node.api.messages.people import PeopleNames
 from node.api.queries import councils
 from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.proposal_status import ProposalStatuses
+from protocol.council.discussion.proposals import Proposal
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import NAMES, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
+from tests.life.proposal_model import Choice, Words, find_base, find_choice, get_proposal, list_choices, read_words
+from tests.life.text_signing import agree_to_version, find_asked, publish_version, withdraw_from
 
 __all__ = ["MotionsFeature"]
+
+_UNFOLDED = 3
+"""The number of alternatives that a proposal's page shows at once."""
 
 
 def propose(c: Commune, who: str, _: bytes, how: int) -> bytes:
@@ -29,19 +33,17 @@ def propose(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 def change(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """changes the text"""
-    proposal = c.council.talk.proposals[c.council.talk.proposal_of[on]]
-    last = proposal.latest()[-1].id
-    body = {"proposal": proposal.id, "replaces": last, "text": 0}
-    version = c.say(
-        who, "proposal.amend", body, *{proposal.id, last}, texts=(prefix_with_markup(f"Let us {how}.", how),)
-    )
-    c.agree(who, version)
-    return version
+    proposal = get_proposal(c, on)
+    title = read_words(c, find_base(c, proposal).id).title or f"Text {how}"
+    words = Words(title, prefix_with_markup(f"Let us {how}, says {who}.", how))
+    if any(read_words(c, choice.ids[0]) == words for choice in list_choices(c, proposal)):
+        raise ImpossibleAction("that is proposed already")
+    return publish_version(c, who, on, words)
 
 
 def change_back(c: Commune, who: str, on: bytes, _: int) -> None:
     """withdraws their change to the text"""
-    c.say(who, "talk.erase", {"operation": on, "attachments": [0]}, on)
+    c.say(who, "talk.erase", {"operation": on, "attachments": [0, 1]}, on)
 
 
 def take_back(c: Commune, who: str, on: bytes, _: int) -> None:
@@ -54,21 +56,31 @@ def agree(c: Commune, who: str, on: bytes, _: int) -> None:
     motion = c.council.pending().motions.get(on)
     if motion is not None and getattr(motion.effect, "membership", None) == c.member(who):
         raise ImpossibleAction("it is about them")
-    c.agree(who, on)
+    if on in c.council.talk.proposal_of:
+        agree_to_version(c, who, find_asked(c, on))
+    else:
+        c.agree(who, on)
 
 
 def disagree(c: Commune, who: str, on: bytes, _: int) -> None:
     """withdraws their agreement"""
-    c.disagree(who, on)
+    if on not in c.council.talk.proposal_of:
+        c.disagree(who, on)
+        return
+    choices = list_choices(c, get_proposal(c, on)) if on in c.council.talk.proposals else [find_choice(c, on)]
+    if not withdraw_from(c, who, next((one.ids for one in choices if one and c.member(who) in one.yes), [])):
+        raise ImpossibleAction("she did not agree")
 
 
 def refuse(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """objects in a comment"""
+    on = find_asked(c, on)
     return c.say(who, "comment.write", {"on": on, "text": 0}, on, texts=("✗ Not so.",))
 
 
 def question(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """asks a question before agreeing"""
+    on = find_asked(c, on)
     return c.say(who, "comment.write", {"on": on, "text": 0}, on, texts=("Who pays for it?",))
 
 
@@ -195,22 +207,11 @@ class MotionsFeature(Feature):
     def open(self, c: Commune) -> Iterator[ExpectedItem]:
         shelf, council = c.shelf, c.council
         here, pending = c.here(), council.pending()
-        standings = ProposalStatuses(shelf, council, PeopleNames(shelf, council))
         for proposal in council.talk.proposals.values():
-            latest = [version.id for version in proposal.latest()]
-            adopted = council.adopted(proposal.id)
-            if council.withdrawn(proposal.id) or (adopted is not None and adopted.version in latest):
-                continue
-            if all(council.erased(version) for version in latest):
-                continue  # no one can agree to a text that has been deleted
-            running = [ballot for ballot in council.box.running.values() if ballot.body.proposal == proposal.id]
-            if not all(ballot.refused() for ballot in running):
-                continue  # everyone is asked to vote, and need not agree to the text as well
-            best = standings.tally(proposal).best
-            idle = best is not None and best.idle  # one more agreement decides it, no matter from whom
-            answered = self._list_answered(c, here, latest, set() if best is None or idle else best.yes)
-            if not self._is_abandoned(c, proposal.versions[proposal.id].author, best, latest, answered):
-                yield ExpectedItem(frozenset({proposal.id}), "a text", agree, answered)
+            for choice in self._list_asked(c, proposal)[:1]:
+                answered = self._list_decided(c, choice)
+                if choice.yes or c.called(choice.versions[0].author) in here or len(answered) < len(here):
+                    yield ExpectedItem(frozenset({proposal.id}), "a text", agree, answered)
         for applicant in councils.list_join_requests(shelf, council):
             request = parse_operation_id(applicant.request)
             counts = [council.count(pending.motions[parse_operation_id(motion)]) for motion in applicant.motions]
@@ -254,16 +255,28 @@ class MotionsFeature(Feature):
         start = order.index(since)
         return {cast.voter for ballot in ballots for id, cast in ballot.casts.items() if order.index(id) > start}
 
-    def _is_abandoned(
-        self, c: Commune, author: bytes, best: Any, latest: list[bytes], answered: frozenset[str]
-    ) -> bool:
-        """Return whether a text counts as withdrawn, because its author has left and all members have rejected it.
+    def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
+        for proposal in c.council.talk.proposals.values():
+            choices = self._list_asked(c, proposal)
+            alternatives = [one for one in choices if one.role == "alternative"]
+            is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)
+            for choice in alternatives[:_UNFOLDED] if choices and not is_settled else ():
+                if who not in self._list_decided(c, choice) and c.member(who) != choice.versions[0].author:
+                    yield ExpectedItem(frozenset({proposal.id}), "an alternative")
 
-        best: the most popular motion to adopt it.
-        latest: the ids of its latest version.
-        answered: the names of those who have answered.
-        """
-        return not (best and best.yes) and c.called(author) not in c.here() and len(answered) == len(c.here())
+    def _list_asked(self, c: Commune, proposal: Proposal) -> list[Choice]:
+        """List the open choices of a proposal. Empty while everyone is asked to vote on the first of them instead."""
+        choices = list_choices(c, proposal)
+        voted = {
+            ballot.adopts
+            for ballot in c.council.box.running.values()
+            if not ballot.refused() and c.shelf.clock() < ballot.current.deadline
+        }
+        return choices if choices and voted.isdisjoint(choices[0].ids) else []
+
+    def _list_decided(self, c: Commune, choice: Choice) -> frozenset[str]:
+        """Return the names of those who have answered. If one more agreement from anyone decides, no yes counts."""
+        return self._list_answered(c, c.here(), choice.ids, () if choice.best and choice.best.idle else choice.yes)
 
     def _list_answered(self, c: Commune, here: list[str], on: list[bytes], yes: Any) -> frozenset[str]:
         """Return the names of those who agree to an item, have objected to it, or have voted on it.

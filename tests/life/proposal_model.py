@@ -1,0 +1,187 @@
+"""Which version of a proposal is its text, and which others are open, derived from the signed operations alone.
+
+Nothing here asks the product, so that the laws can compare the two.
+"""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from protocol.council.discussion.proposals import Proposal, Version
+from protocol.council.epoch.motions import MotionCount
+from protocol.council.operations.kinds import Adopt
+from tests.life.commune import Commune, ImpossibleAction
+
+__all__ = [
+    "Choice",
+    "Words",
+    "find_base",
+    "find_choice",
+    "find_text",
+    "get_proposal",
+    "get_version",
+    "list_choices",
+    "list_replaced",
+    "map_support",
+    "read_attachment",
+    "read_words",
+]
+
+
+class Words(NamedTuple):
+    """The title and the text of a version as they were signed. A part that was erased is None."""
+
+    title: str | None
+    text: str | None
+
+
+class Choice(NamedTuple):
+    """Versions with the same words, to which a member agrees with one press.
+
+    role: `text`, `alternative`, or `earlier` for a text that the proposer has replaced.
+    versions: the first is the one that is shown.
+    counts: the counts of the motions to adopt them.
+    """
+
+    role: str
+    versions: list[Version]
+    counts: list[MotionCount]
+
+    @property
+    def ids(self) -> list[bytes]:
+        return [version.id for version in self.versions]
+
+    @property
+    def best(self) -> MotionCount | None:
+        return max(self.counts, key=lambda count: len(count.yes), default=None)
+
+    @property
+    def yes(self) -> frozenset[bytes]:
+        return frozenset[bytes]().union(*(count.yes for count in self.counts))
+
+
+def get_proposal(c: Commune, version: bytes) -> Proposal:
+    """Return the proposal to which a version belongs. Raise `ImpossibleAction` if the id is not that of a version."""
+    if version not in c.council.talk.proposal_of:
+        raise ImpossibleAction("it is not a text")
+    return c.council.talk.proposals[c.council.talk.proposal_of[version]]
+
+
+def get_version(c: Commune, id: bytes) -> Version:
+    return get_proposal(c, id).versions[id]
+
+
+def read_attachment(c: Commune, operation: bytes, index: int | None) -> str | None:
+    content = None if index is None else c.shelf.find_attachment(c.council.id, operation, index)
+    return None if content is None else content.data.decode()
+
+
+def read_words(c: Commune, id: bytes) -> Words:
+    """Return the words of a version. One without a title has that of the nearest version on which it is based."""
+    version = get_version(c, id)
+    titled = next(one for one in (version, *_list_bases(c, version)) if one.body.title is not None)
+    return Words(read_attachment(c, titled.id, titled.body.title), read_attachment(c, id, version.body.text))
+
+
+def find_text(c: Commune, proposal: Proposal) -> Version:
+    """Return the decided version, else the proposer's last one of which nothing is erased, else the first."""
+    decided = c.council.head.in_force(proposal.id) or c.council.head.adopted.get(proposal.id)
+    own = [one.id for one in proposal.ordered() if one.author == proposal.author and not c.council.erased(one.id)]
+    return proposal.versions[decided.version if decided else own[-1] if own else proposal.id]
+
+
+def find_base(c: Commune, proposal: Proposal) -> Version:
+    """Return the version on which a change is based: the last adopted one, else the text."""
+    adopted = c.council.head.adopted.get(proposal.id)
+    return find_text(c, proposal) if adopted is None else proposal.versions[adopted.version]
+
+
+def map_support(c: Commune, proposal: Proposal) -> dict[bytes, MotionCount]:
+    """Map versions to the count of the best-supported open motion that adopts them in place of the adopted one."""
+    adopted, counts = c.council.head.adopted.get(proposal.id), list[tuple[bytes, MotionCount]]()
+    for motion in c.council.pending().motions.values():
+        effect = motion.effect
+        if isinstance(effect, Adopt) and (effect.proposal, effect.replaces) == (
+            proposal.id,
+            adopted and adopted.version,
+        ):
+            counts.append((effect.version, c.council.count(motion)))
+    return dict(sorted(counts, key=lambda pair: len(pair[1].yes)))
+
+
+def list_choices(c: Commune, proposal: Proposal) -> list[Choice]:
+    """List what members can agree to: the undecided text, the alternatives by support, then the earlier texts."""
+    council, text, support = c.council, find_text(c, proposal), map_support(c, proposal)
+    is_decided = proposal.id in council.head.adopted
+    if council.withdrawn(proposal.id) or (proposal.id in council.head.reserved and council.charter.assembly):
+        return []
+    supported = {id for id, count in support.items() if count.yes}
+    readable = [one for one in proposal.ordered() if not council.erased(one.id)]
+    followed = {
+        id
+        for one in readable
+        for id in _list_past(c, one.id) & proposal.versions.keys()
+        if proposal.versions[id].author == one.author
+    }
+    since = council.head.adopted[proposal.id].epoch if is_decided else 0
+    recent = {one.id for one in readable if council.dag.epoch[council.dag.rows[one.id]] >= since}
+    recent -= followed | {one.id for one in _list_bases(c, text)}
+    cards = [one for one in readable if one is not text and one.id in {*recent, *supported, *_list_named(c)}]
+    cards.sort(key=lambda one: -len(support[one.id].yes) if one.id in support else 0)
+    groups = dict[Words, list[Version]]()
+    for version in [*([text] if text in readable and not is_decided else []), *cards]:
+        groups.setdefault(read_words(c, version.id), []).append(version)
+    choices = list[Choice]()
+    for first, *copies in groups.values():
+        versions = [first, *(one for one in copies if one.id in supported)]
+        is_replaced = not is_decided and all(one.author == proposal.author and one.id in followed for one in versions)
+        role = "text" if first is text else "earlier" if is_replaced else "alternative"
+        choices.append(Choice(role, versions, [support[one.id] for one in versions if one.id in support]))
+    return sorted((one for one in choices if one.role != "earlier" or one.yes), key=_get_rank)
+
+
+def find_choice(c: Commune, version: bytes) -> Choice | None:
+    """Return the choice to which a version belongs, or None if no one can agree to it."""
+    return next((one for one in list_choices(c, get_proposal(c, version)) if version in one.ids), None)
+
+
+def list_replaced(c: Commune, member: bytes | None, version: bytes) -> list[bytes]:
+    """List the earlier texts of a version's author from which a member withdraws by agreeing to that version."""
+    proposal, shown = get_proposal(c, version), get_version(c, version)
+    choices, support = list_choices(c, proposal), map_support(c, proposal)
+    own = next(one for one in choices if version in one.ids)
+    earlier = {one.id for one in _list_bases(c, shown) if one.author == shown.author}
+    earlier |= {one.ids[0] for one in choices if one.role == "earlier" and own.role == "text"}
+    earlier -= {*own.ids, find_text(c, proposal).id}
+    return sorted(id for id in earlier if id in support and member in support[id].yes)
+
+
+def _get_rank(choice: Choice) -> tuple[int, int, int, bytes]:
+    agree, first = len(choice.best.yes) if choice.best else 0, choice.versions[0]
+    return ("text", "alternative", "earlier").index(choice.role), -agree, -first.depth, first.id
+
+
+def _list_bases(c: Commune, version: Version) -> Iterator[Version]:
+    while version.replaces is not None:
+        version = get_version(c, version.replaces)
+        yield version
+
+
+def _list_past(c: Commune, id: bytes) -> set[bytes]:
+    dag, past = c.council.dag, set[int]()
+    todo = set(dag.deps(dag.rows[id]))
+    while todo:
+        past |= todo
+        todo = {dep for row in todo for dep in dag.deps(row)} - past
+    return {dag.ids[row] for row in past}
+
+
+def _list_named(c: Commune) -> Iterator[bytes | None]:
+    """Yield the versions that a running vote would adopt, or that an assembly has yet to decide on."""
+    council, now = c.council, c.shelf.clock()
+    for ballot in council.box.running.values():
+        if not ballot.refused() and now < ballot.current.deadline:
+            yield ballot.adopts
+    decided = {item[:2] for item in council.head.items}
+    for assembly in council.assemblies.values():
+        if assembly.confirmed and not assembly.cancelled and now < assembly.ends:
+            yield from (one.version for n, one in enumerate(assembly.agenda) if (assembly.id, n) not in decided)
