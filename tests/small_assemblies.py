@@ -65,12 +65,22 @@ class AssemblyCouncil:
         """Move the clock to the beginning of an assembly."""
         self.wait(max(0, self.world.council.assemblies[call].body.begins - self.world.clock))
 
-    def open(self, call: bytes, item: int, who: Person = ADA, minutes: int = 2, again: bytes | None = None) -> bytes:
-        """Open the vote on an item, as the chair's phone does."""
+    def open(
+        self,
+        call: bytes,
+        item: int,
+        who: Person = ADA,
+        minutes: int = 2,
+        again: bytes | None = None,
+        version: bytes | None = None,
+    ) -> bytes:
+        """Open the vote on an item, as the chair's phone does. version: the one that the chair chose."""
         world, council = self.world, self.world.council
         assembly = council.assemblies[call]
         notice = queries.build_notice(council, assembly)
-        terms = queries.build_terms(council, assembly.agenda[item], [("Ben", self.member(BEN))], 1, "None of them")
+        terms = queries.build_terms(
+            council, assembly.agenda[item], [("Ben", self.member(BEN))], 1, "None of them", version
+        )
         title = next(operation for operation in world.said if operation.operation.id == call).contents[
             assembly.body.titles[item]
         ]

@@ -88,19 +88,20 @@ def name_proxy(c: Commune, who: str, on: bytes, how: int) -> None:
 def open_item(c: Commune, who: str, on: bytes, how: int) -> bytes:
     """opens the vote on an item, for two minutes"""
     assembly, notice = _get_assembly(c, on), queries.build_notice(c.council, _get_assembly(c, on))
-    items = [item for item in queries.list_items(c.shelf, c.council, assembly) if queries.can_open(c.council, item)]
+    items = [item for item in queries.list_items(c.shelf, c.council, assembly) if queries.can_open(item)]
     if queries.get_stage(assembly, c.world.clock) != "on":
         raise ImpossibleAction("the page has no button for that")
     if c.member(who) not in queries.list_chairs(c.council, assembly) or not items or not notice.ids:
         raise ImpossibleAction("nothing can be opened")
     item = items[how % len(items)]
+    version = item.choices[how % len(item.choices)] if item.choices else None
     people = [(name, c.member(name) or Membership(b"")) for name in c.here()]
-    terms = queries.build_terms(c.council, item.item, people, 1, "None of them")
+    terms = queries.build_terms(c.council, item.item, people, 1, "None of them", version)
     again = {} if item.again is None else {"again": item.again}
     end = max(c.world.clock + 2 * _MINUTE, assembly.body.begins + _MINUTE, item.after)
     body = {"epoch": c.council.head.digest, "title": 0, "deadline": end, "call": on, "item": item.place}
     title = attachment_text(c.shelf, c.council, on, assembly.body.titles[item.place]) or ""
-    needs = (on, *notice.ids, *again.values())
+    needs = (on, *notice.ids, *again.values(), *queries.list_texts(terms))
     return c.say(who, "assembly.open", {**terms, **body, "noticed": [*notice.ids], **again}, *needs, texts=(title,))
 
 

@@ -107,4 +107,4 @@ def test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_s
     }
     assert suggestions[format_operation_id(kept)]["text"] == "Two stoves."
     assert suggestions[format_operation_id(kept)]["likes"] == [format_operation_id(id)]
-    assert suggestions.keys() == set(map(format_operation_id, (kept, withdrawn, insult)))
+    assert suggestions.keys() == {format_operation_id(kept)}

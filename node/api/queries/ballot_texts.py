@@ -1,27 +1,49 @@
-"""Load the full texts of the proposals on which a ballot decides, for the API."""
+"""Load the exact versions on which members vote, each with its author and files."""
 
-from node.api.messages.attachments import attachment_text, format_version_title
+from node.api.messages.attachments import attachment_text, format_version_title, list_attached_files
 from node.api.messages.current_text import find_current_text
-from node.api.schemas.ballots import PinnedText
+from node.api.messages.people import PeopleNames
+from node.api.schemas.ballots import PinnedText, TextRole
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
 
-def build_pinned_texts(service: CouncilService, council: Council, ballot: Ballot) -> list[PinnedText]:
-    """Return the full text of each proposal version that a ballot decides on.
+def list_ballot_versions(council: Council, ballot: Ballot) -> list[bytes]:
+    """Return the ids of the versions that a ballot is about.
 
-    If the ballot names a proposal but no version, the proposal's text is used.
+    Its opener can pin anything, so pins are ignored if the ballot adopts a version or asks for an endorsement.
     """
-    talk, proposal = council.talk, council.talk.proposals.get(ballot.body.proposal or b"")
-    ids = ballot.body.pins or ([find_current_text(council, proposal).version.id] if proposal is not None else [])
-    versions = [(id, talk.proposals[talk.proposal_of[id]].versions[id]) for id in ids if id in talk.proposal_of]
-    return [
-        PinnedText(
-            format_operation_id(id),
-            format_version_title(service, council, id),
-            attachment_text(service, council, id, version.body.text),
-        )
-        for id, version in versions
-    ]
+    decided = ballot.adopts or ballot.body.endorses
+    return [id for id in dict.fromkeys([decided] if decided else ballot.body.pins) if id in council.talk.proposal_of]
+
+
+def build_pinned_texts(
+    service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot
+) -> list[PinnedText]:
+    """Return each version that a ballot is about. If it names a proposal but no version, that is the proposal's text."""
+    versions, proposal = list_ballot_versions(council, ballot), council.talk.proposals.get(ballot.body.proposal or b"")
+    if not versions and proposal is not None:
+        return [build_pinned_text(service, council, names, find_current_text(council, proposal).version.id, "current")]
+    role: TextRole = "adopts" if ballot.adopts else "endorses" if ballot.body.endorses else "named"
+    return [build_pinned_text(service, council, names, id, role) for id in versions]
+
+
+def build_pinned_text(
+    service: CouncilService, council: Council, names: PeopleNames, id: bytes, role: TextRole = "adopts"
+) -> PinnedText:
+    """Return the version with this id, which must be in the log, for showing it to people who are asked about it."""
+    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    version = proposal.versions[id]
+    return PinnedText(
+        version=format_operation_id(id),
+        title=format_version_title(service, council, id),
+        text=attachment_text(service, council, id, version.body.text),
+        proposal=format_operation_id(proposal.id),
+        author=names.person(version.author),
+        time=version.time,
+        erased=version.body.text in council.erased(id),
+        files=list_attached_files(service, council, id, version.body.files or ()),
+        role=role,
+    )

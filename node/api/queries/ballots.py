@@ -289,7 +289,7 @@ def build_ballot_answer(
             if member.seat is not None and member.seat.suspended and membership not in ballot.roll
         ],
         early=True if ballot.ends_early() else msgspec.UNSET,
-        texts=build_pinned_texts(service, council, ballot),
+        texts=build_pinned_texts(service, council, names, ballot),
         supports=_count_supporters(council, ballot),
         effect=None if effect is None else effect_data(effect.data()),
         effect_words=None if effect is None else describe_motion(service, council, names, effect, charter),

@@ -11,6 +11,7 @@ from node.api.messages.current_text import list_latest_versions
 from node.api.messages.people import PeopleNames
 from node.api.queries.alternatives import ProposalVersions, Wording, arrange_versions
 from node.api.queries.ballot_results import is_voted_down
+from node.api.queries.ballot_texts import list_ballot_versions
 from node.api.schemas import StandingAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.assembly.assemblies import Assembly
@@ -20,7 +21,6 @@ from protocol.council.epoch.motions import count_assents
 from protocol.council.epoch.record import GoverningOperation, Motion
 from protocol.council.operations.kinds import Adopt, Move
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.ids import format_operation_id
 
 
@@ -257,11 +257,9 @@ def _map_open_ballots(council: Council, now: int) -> Mapping[bytes, list[Version
     for ballot in council.box.running.values():
         if ballot.refused() or now >= ballot.current.deadline:
             continue
-        effect = read_effect(ballot.body.effect)
-        named = [*([effect.version] if isinstance(effect, Adopt) else []), *ballot.body.pins]
-        versions = [id for id in dict.fromkeys(named) if id in proposal_of]
+        versions = list_ballot_versions(council, ballot)
         for version in versions:
             ballots[proposal_of[version]].append(VersionBallot(ballot, version))
-        if ballot.body.proposal is not None and ballot.body.proposal not in map(proposal_of.get, versions):
+        if ballot.body.proposal is not None and not versions:
             ballots[ballot.body.proposal].append(VersionBallot(ballot, None))
     return ballots

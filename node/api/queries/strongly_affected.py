@@ -6,6 +6,7 @@ from node.api.messages.attachments import attachment_text
 from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.alternatives import list_bases
+from node.api.queries.ballot_texts import list_ballot_versions
 from node.api.queries.hidden_comments import build_hiding_answer, is_hidden
 from node.api.schemas.annotations import TouchAnswer
 from node.councils.council_service import CouncilService
@@ -67,7 +68,7 @@ def _list_annotations(council: Council, ballot: Ballot) -> list[Annotation]:
 
 def _list_voted_versions(council: Council, ballot: Ballot) -> list[bytes]:
     """Return the ids of the proposed texts that a ballot decides on."""
-    ids = ballot.body.pins or ([] if ballot.body.proposal is None else [ballot.body.proposal])
+    ids = list_ballot_versions(council, ballot) or ([] if ballot.body.proposal is None else [ballot.body.proposal])
     return [id for id in ids if id in council.talk.proposal_of]
 
 

@@ -6,10 +6,12 @@ import msgspec
 
 from node.api.schemas import Answer, PersonAnswer
 from node.api.schemas.annotations import TouchAnswer, UndertakingAnswer
+from node.api.schemas.decisions import FileAnswer
 from node.api.schemas.endorsements import EndorsementAnswer
 from node.api.schemas.votes import CastAnswer, EquivocationAnswer
 
 State = Literal["waiting", "open", "closed", "certified", "declined"]
+TextRole = Literal["adopts", "endorses", "named", "current"]
 
 
 class QuestionAnswer(Answer, frozen=True):
@@ -387,6 +389,23 @@ class PinnedText(Answer, frozen=True):
     title: str
     text: str | None
     """The text; null if it was erased or has not arrived on this node yet."""
+    proposal: str
+    author: PersonAnswer
+    """The author of this version, who need not be the proposer."""
+    time: int
+    """When this version was written, by its author's clock."""
+    erased: bool
+    files: list[FileAnswer]
+    role: TextRole
+    """`adopts`: the ballot adopts it if it passes. `endorses`: member councils are asked to endorse it.
+
+    `named`: the ballot only pins it. `current`: the ballot names no version, and this is its proposal's text now.
+    """
+
+    @property
+    def page(self) -> str:
+        """The path of this version's page, relative to the council's address."""
+        return f"p/{self.proposal}?text={self.version}"
 
 
 class BallotAnswer(BallotHead, frozen=True, kw_only=True):
@@ -462,7 +481,7 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     early: bool | msgspec.UnsetType = msgspec.UNSET
     """True if the ballot ends ten minutes after the last vote, once everyone has voted before the deadline."""
     texts: list[PinnedText] = msgspec.field(default_factory=list)
-    """The texts of `pins`. If a ballot about a proposal pins none, this is the latest version."""
+    """The version that the ballot adopts or asks to endorse, else those of `pins`, else the text of `proposal`."""
 
 
 class SettledAnswer(Answer, frozen=True):

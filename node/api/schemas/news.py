@@ -53,6 +53,15 @@ class DecidedAnswer(Answer, frozen=True):
     rule: bool | None = None
     """True if the decision is a rule, false if it is something to do; null if no one said which."""
 
+    @property
+    def page(self) -> str:
+        """The path of its page, relative to the council's address. For a text, it shows the version that was decided."""
+        if self.above is not None or self.by is not None:
+            return f"asked/{self.id}"
+        if self.sort == "proposal":
+            return f"p/{self.id}" if self.on is None else f"p/{self.id}?text={self.on}"
+        return f"{'b' if self.sort == 'ballot' else 'm'}/{self.id}"
+
 
 class NewsAnswer(Answer, frozen=True):
     """A piece of news since a member last opened the pages, such as a decision, replies to them, or new members."""

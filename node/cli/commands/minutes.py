@@ -15,13 +15,13 @@ from node.api.messages.reader_context import Reader, capitalize
 from node.api.messages.strongly_affected import describe_affected, describe_affected_votes
 from node.api.schemas import CouncilAnswer, EpochAnswer, MotionAnswer, ProposalAnswer, Resolved
 from node.api.schemas.annotations import UndertakingAnswer
-from node.api.schemas.ballots import BallotAnswer, ResultAnswer
+from node.api.schemas.ballots import BallotAnswer, PinnedText, ResultAnswer
+from node.api.schemas.decisions import VersionAnswer
 from node.api.schemas.endorsements import EndorsementAnswer
 from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.ballots import describe_classes, describe_no_effect, format_options, pick_ballot, quoted_title
 from node.cli.actions.decisions import is_in_force
 from node.cli.actions.endorsement_output import describe_endorser
-from node.cli.actions.proposals import get_title
 from node.cli.actions.reviews import describe_review
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
@@ -291,11 +291,12 @@ def _load_adopted_text(
 
     version = operation_text(bytes.fromhex(motion.effect["version"]))
     proposal = client.get(f"{path}/proposals/{version}", ProposalAnswer)
-    notes = tuple(
-        filter(None, [describe_affected(proposal.touched, Reader(now_ms())), _format_assignment(proposal.deed)])
-    )
-    adopted = proposal.get_version(version)
-    return get_title(proposal, adopted), _shorten_text(adopted.text, "moot show"), notes
+    adopted = titled = proposal.get_version(version)
+    while titled.title is None and titled.replaces is not None:
+        titled = proposal.get_version(titled.replaces)
+    author = "" if adopted.author == motion.mover else f"The text is by {one_line(adopted.author.name)}."
+    notes = [author, describe_affected(proposal.touched, Reader(now_ms())), _format_assignment(proposal.deed)]
+    return titled.title, _format_version_text(adopted), tuple(filter(None, notes))
 
 
 def _format_assignment(answer: UndertakingAnswer | None) -> str:
@@ -326,10 +327,7 @@ def _build_ballot_minutes(client: Client, path: str, id_text: str) -> "tuple[Min
             "by the node, in the council's log. The votes cannot be counted again from the certificate alone: "
             f"{findings.refusal.message}",
         )
-    texts = tuple(_load_text(client, path, pin) for pin in answer.pins)
-    sheet = _build_minutes(
-        client.get(path, CouncilAnswer, digest="false"), answer, answer.result, certificate, checked, texts
-    )
+    sheet = _build_minutes(client.get(path, CouncilAnswer, digest="false"), answer, answer.result, certificate, checked)
     endorsement = _get_ballot_endorsement(client, path, answer, answer.result)
     if endorsement is not None:
         sheet = replace(sheet, effect=f"Adopted: {endorsement.title}. It {endorsement.words}.")
@@ -355,11 +353,11 @@ def _get_ballot_endorsement(
     return _get_endorsement(client, path, answer.effect) if referred else None
 
 
-def _load_text(client: Client, path: str, version: str) -> str | None:
-    """Return the text of a proposal's version, or its beginning if it is long. None if it has no text."""
-
-    proposal = client.get(f"{path}/proposals/{version}", ProposalAnswer)
-    return _shorten_text(proposal.get_version(version).text, "moot show")
+def _format_version_text(version: PinnedText | VersionAnswer) -> str | None:
+    """Return the text of a version, its beginning if it is long, or the reason why it is missing."""
+    if version.text is None:
+        return "(This text was erased.)" if version.erased else "(This text has not arrived on this computer yet.)"
+    return _shorten_text(version.text, "moot show")
 
 
 def _shorten_text(text: str | None, full_command: str) -> str | None:
@@ -379,7 +377,6 @@ def _build_minutes(
     result: ResultAnswer,
     certificate: "Certificate",
     checked: tuple[str, ...],
-    texts: tuple[str | None, ...],
 ) -> "Minutes":
     from node.documents.certificate_file import get_question
     from node.documents.minutes import Minutes, Signature
@@ -398,7 +395,11 @@ def _build_minutes(
         opener=answer.opener.name,
         opened=answer.time,
         closed=answer.deadline,
-        pinned=tuple(zip(answer.pinned, answer.pins, texts, strict=True)),
+        pinned=tuple(
+            (f"“{one_line(text.title)}”, by {one_line(text.author.name)}", text.version, _format_version_text(text))
+            for text in answer.texts
+            if text.role != "current"
+        ),
         options=tuple(format_options(answer)),
         terms=(*answer.question.terms, *describe_classes(answer)),
         hidden=answer.hidden,

@@ -91,7 +91,7 @@ def _find_requested_app(visit: Visit, proposal: str, text: str | None) -> App | 
 def app(visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | None] = None) -> Response[str]:
     """Show the page with the frame in which an app, a member's HTML file, runs.
 
-    text: the version of the proposal that it was attached to; by default the one in force, or otherwise the latest.
+    text: the version of the proposal that it was attached to; by default the proposal's text.
     """
     requested_app, trial_file = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
     path = f"{visit.path}/a/{proposal}"
@@ -125,7 +125,7 @@ async def serve_app_frame(
 
     Opened directly, the app would appear under the address of the council's own pages.
 
-    text: the id of the proposal's version to which the app is attached; by default the one in force, or the latest.
+    text: the id of the proposal's version to which the app is attached; by default the proposal's text.
     """
     requested_app, trial_file = _find_requested_app(visit, proposal, text), _find_trial_file(visit)
     if requested_app is None or request.headers.get("sec-fetch-dest") != "iframe":

@@ -96,9 +96,11 @@ export async function openItems(context, data, formData, form) {
   const items = formData.getAll("item").map(Number), elects = form.querySelector("[data-election]:checked");
   if (!items.length) throw new Error("none");
   if (elects && !formData.getAll("candidate").length) throw new Error("candidates");
+  const versions = Object.fromEntries(items.filter((item) => form.elements[`version${item}`]).map((item) => [item, formData.get(`version${item}`)]));
+  if (Object.values(versions).includes(null)) throw new Error("version");
   const keys = formData.has("secret") ? (await call(`${context.path}/secrecy`, {})).keys : [];
   if (!(await waitForCancel(form, data))) throw new Error("stopped");
-  const request = { items, candidates: formData.getAll("candidate"), seats: Number(formData.get("seats")) || 1 };
+  const request = { items, versions, candidates: formData.getAll("candidate"), seats: Number(formData.get("seats")) || 1 };
   const drafts = await call(`${context.path}/assembly/${data.assembly}/openings`, request);
   for (const { body, title, needs, earliest } of drafts) {
     const terms = { ...decode(unhex(body)), ...(keys.length && { secret: keys.map(parseOperation) }) };

@@ -1,16 +1,18 @@
 """The form for calling an assembly: the day, the agenda, and who chairs."""
 
 from datetime import timedelta
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from litestar import Response, get
 from litestar.params import FromQuery
 
 from node.api.messages.assembly_rules import describe_majority, format_span
-from node.api.messages.current_text import find_current_text
+from node.api.messages.current_text import find_current_text, is_version_erased
 from node.api.messages.phrases import TASKS, format_task
 from node.api.messages.reader_context import Reader
 from node.api.queries import councils, proposals
+from node.api.queries.ballot_texts import build_pinned_text
+from node.api.schemas.ballots import PinnedText
 from node.features.assembly import queries
 from node.parsing.dates import day_start, today
 from node.web.rendering import get_reader, render_page
@@ -30,27 +32,17 @@ _MAX_TEXTS: Final = 12
 """The maximum number of proposals that each item of the form offers."""
 
 
-class _ProposedText(NamedTuple):
-    """An open proposal that can be put on an assembly's agenda.
-
-    proposal, version: the ids of the proposal and of its latest version.
-    """
-
-    proposal: str
-    version: str
-    title: str
-
-
 @get("/c/{council:str}/assembly/new", sync_to_thread=False)
-def show_call_form(visit: VisitDependency, text: FromQuery[str] = "") -> Response[str]:
+def show_call_form(visit: VisitDependency, text: FromQuery[str] = "", version: FromQuery[str] = "") -> Response[str]:
     """Show the form for calling a general assembly.
 
-    text: the id of a proposal with which the form's agenda starts.
+    text: the id of a proposal with whose text the form's agenda starts, or of one of its later versions.
+    version: instead, the id of a version, even the first, whose id is also the proposal's.
     """
     rules, reader = visit.council.charter.assembly, get_reader(visit)
     if rules is None:
         return render_page(visit, "no_assemblies.html", "proposals")
-    texts = _list_texts(visit, text)
+    first = _find_wanted(visit, version or text, is_exact=bool(version))
     chairs = queries.suggest_chairs(visit.council, visit.me)
     return render_page(
         visit,
@@ -58,8 +50,8 @@ def show_call_form(visit: VisitDependency, text: FromQuery[str] = "") -> Respons
         "proposals",
         notice=format_span(rules.notice, reader.language) if rules.notice else None,
         **_list_times(rules, reader),
-        texts=texts,
-        first=next((proposed for proposed in texts if proposed.proposal == text), None),
+        texts=_list_texts(visit, first),
+        first=first,
         majorities=[
             (majority.name, describe_majority(majority.settings, reader.language)) for majority in rules.majorities
         ],
@@ -92,19 +84,27 @@ def _list_times(rules: AssemblyRules, reader: Reader) -> dict[str, Any]:
     }
 
 
-def _list_texts(visit: Visit, wanted: str) -> list[_ProposedText]:
-    """List up to `_MAX_TEXTS` open proposals to offer for an assembly's agenda, the latest first.
+def _find_wanted(visit: Visit, wanted: str, *, is_exact: bool) -> PinnedText | None:
+    """Return the version with the id `wanted`, or None if there is none that an assembly could adopt.
 
-    wanted: the id of a proposal to put first, so that this limit does not cut it off.
+    is_exact: whether the id of a proposal means its first version, and not its text.
     """
+    council = visit.council
+    id = parse_operation_id(wanted) if wanted else b""
+    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    if proposal is None or council.withdrawn(proposal.id):
+        return None
+    version = id if is_exact or id != proposal.id else find_current_text(council, proposal).version.id
+    return (
+        None if is_version_erased(council, version) else build_pinned_text(visit.service, council, visit.names, version)
+    )
+
+
+def _list_texts(visit: Visit, first: PinnedText | None) -> list[PinnedText]:
+    """List up to `_MAX_TEXTS` texts to offer for an agenda: `first`, then those of open proposals, the latest first."""
     lines = [line for line in proposals.list_proposals(visit.service, visit.council) if line.state == "open"]
-    lines = [*(line for line in lines if line.proposal == wanted), *(line for line in lines if line.proposal != wanted)]
-    texts = []
-    for line in lines[:_MAX_TEXTS]:
-        proposal = visit.council.talk.proposals[parse_operation_id(line.proposal)]
-        version = find_current_text(visit.council, proposal).version
-        texts.append(_ProposedText(line.proposal, format_operation_id(version.id), line.title or ""))
-    return texts
+    texts = [first, *(_find_wanted(visit, line.proposal, is_exact=False) for line in lines[:_MAX_TEXTS])]
+    return [*{text.version: text for text in texts if text is not None}.values()][:_MAX_TEXTS]
 
 
 def _list_offices(visit: Visit, reader: Reader) -> list[str]:

@@ -8,8 +8,10 @@ from litestar.params import FromPath, JSONBody
 from msgspec import Struct
 
 from node.api.queries import proxies
+from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.ballots import build_vote_draft
 from node.api.queries.redundant_actions import list_absent_members
+from node.api.schemas.ballots import PinnedText
 from node.api.schemas.people import PersonAnswer
 from node.api.schemas.votes import SealingAnswer
 from node.errors import Refused
@@ -64,6 +66,7 @@ class OpenVote(NamedTuple):
     answerers: the reader, if they may vote, and everyone whose proxy they are.
     is_simple: whether the page includes the form; otherwise members vote on the ballot's own page.
     missing: the names of those who have not voted.
+    text: the version that the vote adopts, if any.
     """
 
     status: ItemStatus
@@ -79,17 +82,27 @@ class OpenVote(NamedTuple):
     is_simple: bool
     is_secret: bool
     missing: list[str]
+    text: PinnedText | None
+
+    @property
+    def key(self) -> str:
+        """The suffix for the ids of its parts of the page, so that an update never swaps in another version's form."""
+        return f"{self.status.place}{'' if self.text is None else '-' + self.text.version}"
 
 
 def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus]) -> list[OpenVote]:
     """List the votes that are open now on an assembly's agenda items, the earliest deadline first."""
-    votes = [_build_open_vote(visit, assembly, status) for status in items if status.state == "open"]
+    votes = [
+        _build_open_vote(visit, assembly, status, ballots)
+        for status in items
+        if status.state == "open"
+        for ballots in queries.group_open_ballots(visit.service, visit.council, status)
+    ]
     return sorted(votes, key=lambda vote: (vote.ends, vote.status.place))
 
 
-def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> OpenVote:
-    council, ballot = visit.council, status.shown
-    assert ballot is not None, "an open vote is shown"
+def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballots: list[ItemBallot]) -> OpenVote:
+    council, ballot = visit.council, ballots[0]
     answered = queries.list_answered(council, ballot)
     question = get_ballot_question(ballot.body, ballot.charter)
     own_votes = choose_casts(proxies.list_own_votes(council, ballot, visit.me))
@@ -106,7 +119,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
     shares = count_shares(ballot, answered)
     return OpenVote(
         status,
-        [format_operation_id(other.id) for other in queries.list_open_ballots(visit.service, council, status)],
+        [format_operation_id(other.id) for other in reversed(ballots)],
         ballot.get_end(ballot.current, visit.service.earliest_clock()),
         len(answered),
         len(ballot.roll),
@@ -118,6 +131,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus) -> Op
         answerers[0].form.shape in _SIMPLE_SHAPES,
         ballot.secret,
         _list_non_voters(visit, ballot),
+        None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
     )
 
 
@@ -176,11 +190,13 @@ class OpeningRequest(Struct, frozen=True):
     items: the positions of the items in the agenda.
     candidates: for an election, the membership ids of the candidates.
     seats: how many candidates are elected.
+    versions: an item's position -> the id of the version that the chair chose; by default the announced one.
     """
 
     items: list[int]
     candidates: list[str] = []
     seats: int = 1
+    versions: dict[int, str] = {}
 
 
 class OpeningDraft(Struct, frozen=True):
@@ -232,7 +248,9 @@ def _draft_opening(
     if title is None:
         raise Refused("call", "The title of this item is not here yet.")
     none_label = get_reader(visit).language.gettext("None of them")
-    terms = queries.build_terms(visit.council, status.item, _list_candidates(visit, data), data.seats, none_label)
+    version = _get_chosen_version(visit, status, data.versions.get(status.place))
+    candidates = _list_candidates(visit, data)
+    terms = queries.build_terms(visit.council, status.item, candidates, data.seats, none_label, version)
     again = {} if status.again is None else {"again": status.again}
     body = {**terms, "title": 0, "call": assembly.id, "item": status.place, "noticed": [*confirmations], **again}
     return OpeningDraft(
@@ -241,6 +259,20 @@ def _draft_opening(
         [format_operation_id(id) for id in (assembly.id, *confirmations, *again.values(), *queries.list_texts(terms))],
         max(assembly.body.begins + min_duration, visit.service.clock() + min_duration, status.after),
     )
+
+
+def _get_chosen_version(visit: Visit, status: ItemStatus, chosen: str | None) -> bytes | None:
+    """Return the version that the chair has `chosen` for an item. Raise `Refused` if the item does not allow it.
+
+    It may be one that its author has replaced a moment ago: the assembly votes on what the chair saw.
+    """
+    version, announced = None if chosen is None else parse_operation_id(chosen), status.item.version
+    if version is None or version == announced:
+        return announced
+    proposal_of = visit.council.talk.proposal_of
+    if announced is None or not status.item.changeable or proposal_of.get(version) != proposal_of[announced]:
+        raise Refused("item-effect", "That text is not on the agenda.")
+    return version
 
 
 def _list_candidates(visit: Visit, data: OpeningRequest) -> list[tuple[str, Membership]]:

@@ -140,6 +140,7 @@ REFUSED: Final = {
     "item-charter": gettext_noop("Your rules for assemblies have changed since the invitation, so it is no longer valid. Call the assembly again."),
     "item-deadline": gettext_noop("This vote would end too early, or too late for this assembly."),
     "item-decided": gettext_noop("The assembly has already decided this item."),
+    "item-effect": gettext_noop("That text is not on the agenda. Reload the page."),
     "item-notice": gettext_noop("The hall did not have the invitation early enough, so this assembly can decide nothing. Call it again."),
     "item-shares": gettext_noop("A vote that counts shares cannot be secret."),
     "proxy-member": gettext_noop("Choose another member of your group."),

@@ -9,7 +9,9 @@ from node.api.messages.reader_context import Reader
 from node.api.messages.status import describe_ballot_status
 from node.api.messages.vote_counts import format_choice
 from node.api.queries.ballot_results import build_result_line, find_counted_votes
+from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.ballots import build_ballot_line, build_question
+from node.api.schemas.ballots import PinnedText
 from node.features.assembly import queries
 from node.features.assembly.messages import (
     VOTE_LABELS,
@@ -54,9 +56,9 @@ class ItemMinutes(NamedTuple):
 
     needs: how the item is decided, such as `More than half of the votes`.
     result: None if there was no vote.
-    earlier: the results of earlier votes on the item.
-    changed: a sentence about who amended the text since the invitation.
-    page: the page that shows the amendment.
+    earlier: the results of the other votes on the item, each with its version, if any.
+    text: the version that the result is about, or else the announced one.
+    announced: the version in the invitation, if it is another one.
     through: how many members voted by proxy.
     without: the result without the members who are excluded from this vote, or None.
     """
@@ -65,9 +67,9 @@ class ItemMinutes(NamedTuple):
     title: str | None
     needs: str
     result: ResultText | None
-    earlier: list[ResultText]
-    changed: str
-    page: str
+    earlier: list[tuple[ResultText, PinnedText | None]]
+    text: PinnedText | None
+    announced: PinnedText | None
     votes: list[CountedVote]
     through: int
     is_secret: bool
@@ -79,6 +81,15 @@ def build_result_text(visit: Visit, status: ItemStatus) -> ResultText:
     """Describe the result of the vote on an assembly's agenda item, or the vote's state if it has no valid result."""
     assert status.shown is not None, "there was a vote on this item"
     return _describe_vote(visit, status.shown)
+
+
+def find_voted_text(visit: Visit, status: ItemStatus) -> PinnedText | None:
+    """Return the version that the result of an agenda item is about. None if it has had no vote on a text."""
+    return _find_text(visit, None if status.shown is None else status.shown.adopts)
+
+
+def _find_text(visit: Visit, version: bytes | None) -> PinnedText | None:
+    return None if version is None else build_pinned_text(visit.service, visit.council, visit.names, version)
 
 
 def _describe_vote(visit: Visit, ballot: ItemBallot) -> ResultText:
@@ -143,15 +154,19 @@ def _build_item(
 ) -> ItemMinutes:
     ballot, language = status.shown, reader.language
     votes = [] if ballot is None or ballot.secret else _list_votes(visit, ballot, reader)
-    changed = None if ballot is None else queries.find_changed_text(visit.council, status, ballot)
+    version = status.item.version if ballot is None else ballot.adopts
     return ItemMinutes(
         status.place + 1,
         status.title,
         describe_item(status.item, rules, language),
         None if ballot is None else _describe_vote(visit, ballot),
-        [_describe_vote(visit, other) for other in status.votes if other is not ballot],
-        "" if changed is None else _describe_change(visit, changed, reader),
-        "" if changed is None else f"p/{format_operation_id(visit.council.talk.proposal_of[changed])}",
+        [
+            (_describe_vote(visit, other), _find_text(visit, other.adopts))
+            for other in status.votes
+            if other is not ballot
+        ],
+        _find_text(visit, version),
+        None if version == status.item.version else _find_text(visit, status.item.version),
         votes,
         sum(1 for vote in votes if vote.proxy),
         ballot is not None and ballot.secret,
@@ -182,21 +197,6 @@ def _list_votes(visit: Visit, ballot: ItemBallot, reader: Reader) -> list[Counte
             )
         )
     return sorted(votes, key=lambda vote: vote.name.casefold())
-
-
-def _describe_change(visit: Visit, version: bytes, reader: Reader) -> str:
-    """Return a sentence on who amended an agenda item's text after the invitation was sent, and when.
-
-    version: the id of the amended version.
-    """
-    talk = visit.council.talk
-    text = talk.proposals[talk.proposal_of[version]].versions[version]
-    return reader.language.gettext(
-        "The text was changed after the invitation, last by %(name)s on %(date)s at %(hour)s.",
-        name=visit.names.person(text.author).name,
-        date=reader.language.date(text.time, reader.now),
-        hour=reader.language.hour(text.time),
-    )
 
 
 def _describe_result_without(

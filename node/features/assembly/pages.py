@@ -8,11 +8,14 @@ from litestar.params import FromPath
 from node.api.messages.attachments import attachment_text
 from node.api.messages.reader_context import Reader
 from node.api.queries import proxies
+from node.api.queries.ballot_texts import build_pinned_text
+from node.api.schemas.ballots import PinnedText
 from node.features.assembly import queries
 from node.features.assembly.evening_pages import USUAL_MINUTES, list_open_votes, list_vote_minutes
 from node.features.assembly.messages import VOTE_LABELS, describe_item, describe_notice, format_time
-from node.features.assembly.minutes_pages import build_result_text, render_minutes
+from node.features.assembly.minutes_pages import build_result_text, find_voted_text, render_minutes
 from node.features.assembly.queries import ItemStatus
+from node.features.assembly.text_pages import build_item_text
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.assembly.assemblies import Assembly
@@ -43,13 +46,13 @@ class AgendaLine(NamedTuple):
 
     number: its position, from 1.
     words: the majority that it needs, or the office that it fills.
-    page: the path of its text's page, or empty.
+    text: the version that the invitation announced, if any.
     """
 
     number: int
     title: str | None
     words: str
-    page: str
+    text: PinnedText | None
     is_changeable: bool
 
 
@@ -68,8 +71,8 @@ def show_assemblies(visit: VisitDependency) -> Response[str]:
     return render_page(visit, "assemblies.html", "us", coming=upcoming, past=past[::-1])
 
 
-@get("/c/{council:str}/assembly/{assembly:str}", sync_to_thread=False)
-def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
+@get("/c/{council:str}/assembly/{assembly:str}")
+async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
     """Show an assembly's page: the invitation before it begins, the votes while it is in session, then the minutes."""
     called, reader = queries.get_assembly(visit.council, parse_operation_id(assembly)), get_reader(visit)
     stage = queries.get_stage(called, reader.now)
@@ -88,7 +91,18 @@ def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[s
         return render_page(visit, "assembly.html", "now", **context)
     votes, rules = list_open_votes(visit, called, items), queries.get_rules(visit.council, called)
     results = {item.place: build_result_text(visit, item) for item in items if item.state not in ("waiting", "open")}
-    ready = [item for item in items if queries.can_open(visit.council, item)]
+    ready = [item for item in items if queries.can_open(item)]
+    is_chair = visit.me in queries.list_chairs(visit.council, called)
+    texts = {
+        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version), in_full=True)
+        for vote in votes
+        if vote.text is not None and (announced := vote.status.item.version) is not None
+    }
+    choices = {
+        item.place: [await build_item_text(visit, item.item.version, version) for version in item.choices]
+        for item in ready
+        if is_chair and item.item.version is not None and item.item.changeable
+    }
     return render_page(
         visit,
         "assembly_evening.html",
@@ -102,7 +116,10 @@ def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Response[s
         if rules.second is None or rules.second.of in ("shares", "both")
         else rules.second.quorum.needed(sum(member.has_vote for member in visit.council.head.members.values())),
         states={item.place: item.state for item in items},
-        is_chair=visit.me in queries.list_chairs(visit.council, called),
+        is_chair=is_chair,
+        texts=texts,
+        choices=choices,
+        voted={item.place: find_voted_text(visit, item) for item in items},
         minutes=list_vote_minutes(rules),
         usual=USUAL_MINUTES,
         labels=VOTE_LABELS,
@@ -153,13 +170,15 @@ def _get_notice_state(visit: Visit, assembly: Assembly, now: int) -> NoticeState
 
 def list_agenda(visit: Visit, assembly: Assembly, items: list[ItemStatus], reader: Reader) -> list[AgendaLine]:
     """Convert an assembly's agenda items into numbered lines for display, each with its title and how it is decided."""
-    rules, proposals = queries.get_rules(visit.council, assembly), visit.council.talk.proposal_of
+    rules = queries.get_rules(visit.council, assembly)
     return [
         AgendaLine(
             status.place + 1,
             status.title,
             describe_item(status.item, rules, reader.language),
-            f"p/{format_operation_id(proposals[status.item.version])}" if status.item.version in proposals else "",
+            None
+            if status.item.version is None
+            else build_pinned_text(visit.service, visit.council, visit.names, status.item.version),
             status.item.changeable,
         )
         for status in items

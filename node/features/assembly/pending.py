@@ -78,7 +78,7 @@ def _can_open_vote(snapshot: CouncilSnapshot, assembly: Assembly) -> bool:
     council = snapshot.council
     if not queries.has_present_rules(council, assembly) or not queries.build_notice(council, assembly).ids:
         return False
-    return any(queries.can_open(council, item) for item in queries.list_items(snapshot.service, council, assembly))
+    return any(queries.can_open(item) for item in queries.list_items(snapshot.service, council, assembly))
 
 
 FEATURE: Final = Feature(

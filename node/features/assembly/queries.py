@@ -3,15 +3,18 @@
 An item is identified by its position in the agenda, from 0.
 """
 
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Iterable, Mapping
 from typing import Any, Final, Literal, NamedTuple
 
 from msgspec import to_builtins
 from msgspec.structs import replace
 
 from node.api.messages.attachments import attachment_text
-from node.api.messages.current_text import find_current_text
+from node.api.messages.people import PeopleNames
+from node.api.queries.ballot_results import is_voted_down
 from node.api.queries.ballots import is_open
+from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.proxies import find_present_member, list_current_votes
 from node.calendar_time import LAST_CALENDAR_TIME
 from node.councils.council_service import CouncilService
@@ -29,6 +32,8 @@ from protocol.ids import Membership, format_operation_id
 DAY: Final = 86_400_000  # ms
 EARLY: Final = 30 * 60_000
 """The time before an assembly, in ms, from which chairs can already open votes on its page."""
+_MAX_CHOICES: Final = 20
+"""The most versions of one item that the chair is offered at a time."""
 Stage = Literal["called", "on", "held", "cancelled"]
 """`called` means that an assembly is still to come, `on` that it can decide now, and `held` that it is over."""
 ItemState = Literal["waiting", "sent", "open", "counting", "decided", "no quorum", "declined"]
@@ -56,10 +61,12 @@ class ItemStatus(NamedTuple):
     """An agenda item with the votes on it, the oldest first.
 
     place: the item's position in the agenda, from 0.
-    shown: the vote that the pages show, which is the one with a result, or else the latest.
+    shown: the vote that the pages show: a running one on a version without a result, else the one that passed, else
+        the latest.
     again: the certificate of a vote that missed the quorum, if the item can be put to a second vote with a lower
         quorum.
     after: the earliest deadline for that second vote, in ms.
+    choices: the versions that can be put to the vote, the announced one first. Empty once one is adopted.
     """
 
     place: int
@@ -70,6 +77,7 @@ class ItemStatus(NamedTuple):
     state: ItemState
     again: bytes | None = None
     after: int = 0
+    choices: tuple[bytes, ...] = ()
 
 
 def list_assemblies(council: Council) -> list[Assembly]:
@@ -219,11 +227,14 @@ def _build_item(
         key=lambda vote: (vote.body.deadline, vote.id),
     )
     states = {vote.id: _get_vote_state(service, council, vote) for vote in votes}
-    priority = ("decided", "open", "counting", "sent", "no quorum", "declined")
-    shown = min(reversed(votes), key=lambda vote: priority.index(states[vote.id]), default=None)
+    shown = _choose_shown(votes, states)
     state: ItemState = "waiting" if shown is None else states[shown.id]
     text = attachment_text(service, council, assembly.id, title)
     status = ItemStatus(index, item, None if text is None else " ".join(text.split()), tuple(votes), shown, state)
+    if item.version is not None and not (state == "decided" and shown and not is_voted_down(shown)):
+        decided = {vote.adopts for vote in votes if states[vote.id] == "decided"}
+        versions = [item.version, *(_list_other_versions(service, council, item.version) if item.changeable else ())]
+        status = status._replace(choices=tuple(id for id in versions if id not in decided)[:_MAX_CHOICES])
     rules = council.charter.assembly
     if state != "no quorum" or rules is None or rules.second is None:
         return status
@@ -233,22 +244,61 @@ def _build_item(
     return status._replace(again=first.final.operation, after=first.body.deadline + 1000 * rules.second.after)
 
 
+def _choose_shown(votes: list[ItemBallot], states: Mapping[bytes, ItemState]) -> ItemBallot | None:
+    """Return the vote that determines the state of an item. votes: all votes on it, the oldest first."""
+    decided = {vote.adopts for vote in votes if states[vote.id] == "decided"}
+
+    def get_rank(vote: ItemBallot) -> int:
+        state = "rejected" if states[vote.id] == "decided" and vote.adopts and is_voted_down(vote) else states[vote.id]
+        return {"open": 0, "counting": 1, "sent": 2, "decided": 3, "rejected": 4, "no quorum": 4, "declined": 5}[state]
+
+    relevant = [vote for vote in votes if states[vote.id] == "decided" or vote.adopts not in decided]
+    return min(reversed(relevant), key=get_rank, default=None)
+
+
+def _list_other_versions(service: CouncilService, council: Council, announced: bytes) -> Iterable[bytes]:
+    """List the ids of the versions that compete with an announced one.
+
+    Everyone's first comes before anyone's second, so that one member's versions cannot crowd out those of the others.
+    """
+    proposal = council.talk.proposals[council.talk.proposal_of[announced]]
+    if council.withdrawn(proposal.id):
+        return []
+    arranged = ProposalStatuses(service, council, PeopleNames(service, council)).arrange(proposal)
+    text = [arranged.text] if arranged.current.why == "proposed" else []
+    turns, seen = dict[bytes, int](), Counter[bytes]()
+    for wording in (*text, *arranged.alternatives, *arranged.earlier):
+        if announced not in wording.ids:
+            seen[wording.version.author] += 1
+            turns[wording.version.id] = seen[wording.version.author]
+    return sorted(turns, key=turns.__getitem__)
+
+
 def find_last_ended(items: list[ItemStatus]) -> ItemStatus | None:
     """Return the item on an assembly's agenda whose vote ended last, or None if no vote has ended."""
     ended = [item for item in items if item.state in ("decided", "no quorum", "counting")]
     return max(ended, key=lambda item: item.shown.body.deadline if item.shown else 0, default=None)
 
 
-def list_open_ballots(service: CouncilService, council: Council, status: ItemStatus) -> list[ItemBallot]:
-    """List the open votes on one item of an assembly's agenda.
+def group_open_ballots(service: CouncilService, council: Council, status: ItemStatus) -> list[list[ItemBallot]]:
+    """Group the open votes on one item of an assembly's agenda by the version that they adopt, the latest first.
 
     There are several only if two chairs opened the vote at the same moment.
     """
-    return [vote for vote in status.votes if _get_vote_state(service, council, vote) == "open"]
+    groups = dict[bytes | None, list[ItemBallot]]()
+    for vote in reversed(status.votes):
+        if _get_vote_state(service, council, vote) == "open":
+            groups.setdefault(vote.adopts, []).append(vote)
+    return list(groups.values())
 
 
 def build_terms(
-    council: Council, item: AgendaItem, candidates: list[tuple[str, Membership]], seats: int, none_label: str
+    council: Council,
+    item: AgendaItem,
+    candidates: list[tuple[str, Membership]],
+    seats: int,
+    none_label: str,
+    version: bytes | None = None,
 ) -> dict[str, Any]:
     """Return the fields for the operation that opens the vote on an assembly's agenda item.
 
@@ -258,6 +308,7 @@ def build_terms(
     candidates: for an election, the names and memberships.
     seats: how many are elected.
     none_label: the label of the option that elects no one.
+    version: the version that the chair chose; by default the announced one.
     """
     rules = council.charter.assembly
     majority = None if rules is None else rules.find_majority(item.how)
@@ -270,7 +321,7 @@ def build_terms(
         if item.how in _GRADED_RULES:
             question["settings"] = {"best": _BEST_GRADE}
     if item.version is not None:
-        return {"question": question, **basis, "effect": _build_adoption(council, item.version, latest=item.changeable)}
+        return {"question": question, **basis, "effect": _build_adoption(council, version or item.version)}
     if item.office is not None:
         chosen = [*(member for _, member in candidates), None]
         return {"question": question, "effect": {"kind": "elect", "office": item.office, "candidates": chosen}}
@@ -292,38 +343,21 @@ _GRADED_RULES: Final = ("score/1", "majority-judgement/1")
 _BEST_GRADE: Final = 5
 
 
-def _build_adoption(council: Council, version: bytes, *, latest: bool) -> dict[str, Any]:
-    """Return the `effect` field of a ballot that adopts a version of a proposal if it passes.
-
-    latest: whether to adopt the proposal's latest version instead of `version`.
-    """
-    proposal = council.talk.proposals[council.talk.proposal_of[version]]
-    adopted = council.adopted(proposal.id)
-    chosen = find_current_text(council, proposal).version.id if latest else version
+def _build_adoption(council: Council, version: bytes) -> dict[str, Any]:
+    """Return the `effect` field of a ballot that adopts a version of a proposal if it passes."""
+    proposal = council.talk.proposal_of[version]
+    adopted = council.adopted(proposal)
     replaces = {} if adopted is None else {"replaces": adopted.version}
-    return {"kind": "adopt", "proposal": proposal.id, "version": chosen, **replaces}
+    return {"kind": "adopt", "proposal": proposal, "version": version, **replaces}
 
 
-def can_open(council: Council, status: ItemStatus) -> bool:
+def can_open(status: ItemStatus) -> bool:
     """Return whether an assembly's chair can open a vote on an agenda item now.
 
-    That is so if it has had no vote, or its vote missed the quorum or was declined. A decided item can be put to a vote
-    again only if its text may be amended and has a new version.
+    That is so if it has had no vote, if its vote missed the quorum or was declined, or if its text was rejected and
+    other versions remain.
     """
-    if status.state != "decided" or not status.item.changeable or status.item.version is None:
-        return status.state in ("waiting", "no quorum", "declined")
-    latest = _build_adoption(council, status.item.version, latest=True)["version"]
-    return latest not in {vote.adopts for vote in status.votes if vote.final is not None}
-
-
-def find_changed_text(council: Council, status: ItemStatus, ballot: ItemBallot) -> bytes | None:
-    """Return the id of the proposal version that an agenda item's ballot is about, if it differs from the invitation's.
-
-    Returns None if the text was not amended.
-    """
-    effect = ballot.body.effect or {}
-    version = effect.get("version")
-    return version if version != status.item.version and version in council.talk.proposal_of else None
+    return status.state in ("waiting", "no quorum", "declined") or (status.state == "decided" and bool(status.choices))
 
 
 def _is_repeatable(ballot: ItemBallot) -> bool:

@@ -7,7 +7,7 @@ from markupsafe import Markup
 
 from node.features.assembly import queries
 from node.features.assembly.evening_pages import list_open_votes
-from node.features.assembly.minutes_pages import build_result_text
+from node.features.assembly.minutes_pages import build_result_text, find_voted_text
 from node.features.assembly.pages import list_agenda
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
@@ -29,6 +29,7 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
         vote=votes[0] if votes else None,
         others=votes[1:],
         last=last,
+        voted=None if last is None else find_voted_text(visit, last),
         result=None if last is None else build_result_text(visit, last),
         poster={"address": address.host, "code": Markup(qr_svg)} if address.secure else None,  # no user text
     )

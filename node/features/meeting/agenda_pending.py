@@ -78,12 +78,13 @@ def _build_point(
     service: CouncilService, council: Council, names: PeopleNames, item: PendingItem, kind: Sort, reader: Reader
 ) -> PointAnswer:
     id, language = parse_operation_id(item.id), reader.language
-    page = "b" if id in council.box.ballots else "p" if id in council.talk.proposals else "m"
-    about = (
-        format_operation_id(ProposalStatuses(service, council, names).find_asked(council.talk.proposals[id]).version.id)
-        if page == "p"
-        else item.id
-    )
+    about, page, author = item.id, f"{'b' if id in council.box.ballots else 'm'}/{item.id}", None
+    if (proposal := council.talk.proposals.get(id)) is not None:
+        # A decision that is looked at again is the text in force, even if someone proposes another.
+        statuses = ProposalStatuses(service, council, names)
+        version = (statuses.arrange(proposal).text if kind == "again" else statuses.find_asked(proposal)).version
+        about, author = format_operation_id(version.id), names.person(version.author)
+        page = f"p/{item.id}?text={about}"
     if kind == "vote":
         assert item.until is not None
         status = language.gettext("You can vote %(until)s.", until=language.until(item.until, reader.now))
@@ -108,10 +109,11 @@ def _build_point(
         sort=kind,
         title=find_topic_title(service, council, names, parse_operation_id(about)) or item.title or "",
         words=status,
-        page=f"{page}/{item.id}" if item.requests[0].kind != "seat" else "communes",
+        page=page if item.requests[0].kind != "seat" else "communes",
         about=about,
         agree=item.agree,
         needed=item.needed,
+        author=author,
     )
 
 

@@ -8,6 +8,8 @@ from node.api.messages.attachments import attachment_text
 from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.queries.ballot_texts import build_pinned_text
+from node.api.schemas.ballots import PinnedText
 from node.api.schemas.news import DecidedAnswer
 from node.councils.council_service import CouncilService
 from node.features.meeting.queries import find_topic_title
@@ -36,6 +38,8 @@ class CurrentAgendaItem(NamedTuple):
     words: str
     page: str = ""
     text: str | None = None
+    version: PinnedText | None = None
+    """For a proposal, the version `about`."""
     yes: frozenset[bytes] = frozenset()
     needed: int | None = None
     what: str | None = None
@@ -71,15 +75,15 @@ def build_current_point(
         (entry for entry in list_pending_items(service, council, reader.language.zone) if entry.id == id), None
     )
     proposal, adopted = council.talk.proposals.get(key), council.head.adopted.get(key)
-    text = None
+    text, version = None, None
     if proposal is not None:
-        version = proposal.versions[parse_operation_id(point.about)]
-        text = attachment_text(service, council, version.id, version.body.text)
+        version = build_pinned_text(service, council, names, parse_operation_id(point.about))
     elif point.sort == "point":
         body = council.meetings.said[key].body
         text = attachment_text(service, council, key, body.text) if isinstance(body, Point) else None
     yes = frozenset[bytes]() if pending is None else pending.participants
     can_agree = point.sort in ("text", "join", "motion") and point.page != "communes"
+    can_agree = can_agree and (version is None or version.text is not None)
     return CurrentAgendaItem(
         id=id,
         about=point.about,
@@ -88,6 +92,7 @@ def build_current_point(
         words=point.words,
         page=point.page,
         text=text,
+        version=version,
         yes=yes,
         needed=point.needed,
         what=point.about if can_agree else None,
@@ -118,14 +123,13 @@ def _build_closed_point(
     if decision is None:
         sentence = language.gettext("%(name)s has joined us.", name=names.person(key).name)
         return CurrentAgendaItem(id, id, "join", names.person(key).name, sentence, decided=True)
-    page = {"ballot": "b", "proposal": "p"}.get(decision.sort, "m")
     return CurrentAgendaItem(
         id=id,
         about=decision.on or id,
         sort="decided",
         title=status.format_decision_title(decision),
         words=status.describe_decision(decision, reader).words,
-        page=f"{page}/{id}",
+        page=decision.page,
         decided=decision.brief is None or decision.brief.adopted or bool(decision.brief.elected),
         does=None if decision.deed is None else describe_assignment(decision.deed, reader),
     )

@@ -174,7 +174,7 @@ def _render_begun_meeting(visit: Visit, meeting: Meeting, line: MeetingLine, rea
                 status.format_decision_title(decision),
                 status.describe_decision(decision, reader).words,
                 None if decision.deed is None else describe_assignment(decision.deed, reader),
-                visit.get_page_path(parse_operation_id(decision.id)),
+                f"{visit.path}/{decision.page}",
             )
             for decision in minutes.decided
         ],

@@ -57,12 +57,14 @@ class PointAnswer(Answer, frozen=True):
     page: str
     """The path of the page about the point, below the council's address. Empty for a point that a member added."""
     about: str
-    """The id to which notes about the point refer: for a proposal its latest version, otherwise the same as `id`."""
+    """The id to which notes about the point refer: for a proposal the version that members are asked about, otherwise the same as `id`."""
     by: PersonAnswer | None = None
     """The member who added the point."""
     agree: int | None = None
     """The number of members who agree, if members decide it by agreeing."""
     needed: int | None = None
+    author: PersonAnswer | None = None
+    """For a proposal, the author of the version `about`."""
 
 
 class NoteAnswer(Answer, frozen=True):

@@ -62,7 +62,9 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
         ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me),
         get_reader(visit),
     )
-    has_more = details.texts or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
+    has_more = (
+        details.texts or details.effect or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
+    )
     if has_more or details.secret or details.hidden or details.question.options or len(details.text or "") > _MAX_TEXT:
         return None
     if not details.question.answers or not set(details.question.answers) <= _PLAIN_ANSWERS:

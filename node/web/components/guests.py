@@ -95,9 +95,6 @@ class Guest:
 
 def build_decision_line(guest: Guest, decision: DecidedAnswer) -> GuestLine:
     """Return the list item for a decision on a public page: its title, its outcome and its link."""
-    page = "b" if decision.sort == "ballot" else "p"
     return GuestLine(
-        decision.title or "",
-        status.describe_decision(decision, guest.reader).words,
-        f"{guest.path}/{page}/{decision.id}",
+        decision.title or "", status.describe_decision(decision, guest.reader).words, f"{guest.path}/{decision.page}"
     )

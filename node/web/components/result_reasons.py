@@ -78,8 +78,7 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
         return _list_repetitions(visit, ballot, answer)
     steps = []
     if ballot.adopts is not None and summary.adopted:
-        proposal_id = format_operation_id(council.talk.proposal_of[ballot.adopts])
-        steps.append(NextStep("", language.gettext("Read what we decided"), f"{visit.path}/p/{proposal_id}"))
+        steps.append(NextStep("", language.gettext("Read what we decided"), f"{visit.path}/{answer.texts[0].page}"))
     effect = next((council.settled[id][1] for id in sorted(ballot.certificates) if id in council.settled), None)
     if effect is not None and effect["kind"] not in _UNDESCRIBED_EFFECTS:
         sentence = capitalize(describe_effect(visit.service, council, visit.names, effect), language)

@@ -7,6 +7,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 from msgspec import to_builtins
 
+from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.endorsements import get_endorsement
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, VisitDependency
@@ -41,6 +42,9 @@ def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response
         "endorsement.html",
         "us",
         it=endorsement,
+        version=None
+        if endorsement.proposal is None
+        else build_pinned_text(visit.service, visit.council, visit.names, id),
         question=json.dumps(to_builtins(build_endorsement_question(settings))),
         days=(days := max(_DEFAULT_DAYS, -(-endorsement.notice // 86_400))),
         span=days * 86_400_000 + 300_000,

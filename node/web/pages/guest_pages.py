@@ -19,6 +19,7 @@ from node.api.messages.reader_context import remove_final_note
 from node.api.messages.vote_counts import ANSWER_LABELS, describe_count_chart
 from node.api.queries import ballots, proposals
 from node.api.queries.ballot_results import find_certificate
+from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.impersonal_items import (
     is_impersonal_ballot,
     is_impersonal_proposal,
@@ -159,16 +160,26 @@ def _show_decisions(guest: Guest) -> Response[Any]:
 
 
 def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
-    """Show guests the text of a proposal, and no other version. None if they may not see the proposal."""
+    """Show guests the text of a proposal, or the version `?text=` if it was once adopted. None for anything else."""
     proposal = guest.council.talk.proposals.get(id)
     if proposal is None or not is_impersonal_proposal(guest.council, proposal):
         return None
     answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, newest=0)
     if answer.state == "withdrawn" or answer.title is None:
         return None
-    return guest.render(
-        "guest_proposal.html", it=answer, state=_describe_proposal(answer, guest), text=answer.get_text()
-    )
+    wanted, text = guest.browser.query_params.get("text"), answer.get_text()
+    if wanted in (None, text.version):
+        state = _describe_proposal(answer, guest)
+        return guest.render("guest_proposal.html", it=answer, title=answer.title, state=state, text=text)
+    adopted = [
+        effect["version"] for link in guest.council.branch.links for effect in link.effects if effect["kind"] == "adopt"
+    ]
+    version = next((id for id in adopted if id in proposal.versions and format_operation_id(id) == wanted), None)
+    if version is None:
+        return None
+    earlier = build_pinned_text(guest.service, guest.council, guest.names, version)
+    state = guest.reader.language.gettext("This text was once adopted, but is not in force.")
+    return guest.render("guest_proposal.html", it=answer, title=earlier.title, state=state, text=earlier)
 
 
 def _find_ballot(guest: Guest, id: bytes) -> Ballot | None:
@@ -189,6 +200,11 @@ def _show_ballot(guest: Guest, id: bytes) -> Response[Any] | None:
     return guest.render(
         "guest_ballot.html",
         it=answer,
+        texts=[
+            text
+            for text in answer.texts
+            if is_impersonal_proposal(guest.council, guest.council.talk.proposals[parse_operation_id(text.proposal)])
+        ],
         state=_build_vote_line(guest, ballot).words,
         labels=ANSWER_LABELS,
         heading=None if result is None else describe_count_chart(answer.question, figures, language),

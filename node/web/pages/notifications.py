@@ -253,17 +253,11 @@ def _build_feed_response(
 
 
 def _list_feed_entries(decisions: Iterable[DecidedAnswer], address: str) -> Iterator[FeedEntry]:
-    prefixes = {"ballot": "b", "proposal": "p", "motion": "m"}
     for decision in decisions:
         if decision.by is not None:
             continue  # Only members may see how others vote.
         title = decision.title or capitalize(decision.words)
-        yield FeedEntry(
-            f"urn:folkmoot:{decision.id}",
-            title,
-            f"{address}/{prefixes[decision.sort] if decision.above is None else 'asked'}/{decision.id}",
-            decision.time,
-        )
+        yield FeedEntry(f"urn:folkmoot:{decision.id}", title, f"{address}/{decision.page}", decision.time)
 
 
 ROUTES = [

@@ -8,12 +8,11 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.attachments import attachment_text, proposal_title
 from node.api.messages.vote_counts import ANSWER_LABELS
 from node.api.queries import ballots
-from node.api.queries.ballots import build_question
+from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.proposal_status import ProposalStatuses
-from node.api.schemas.ballots import BallotLine, QuestionAnswer
+from node.api.schemas.ballots import BallotAnswer, PinnedText
 from node.api.schemas.pending import TurnAnswer
 from node.parsing.pledges import get_ballot_question
 from node.pending.ballots import build_vote_requests
@@ -31,13 +30,12 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 class _PaperBallot(NamedTuple):
     """An open ballot, as it is printed for a member without a phone.
 
-    line: the ballot's summary.
+    line: the ballot, with the texts that it decides on.
     asked: the form with the ballot's options for this member.
     voted: whether the member has voted.
     """
 
-    line: BallotLine
-    question: QuestionAnswer
+    line: BallotAnswer
     asked: BallotForm
     voted: bool
 
@@ -46,13 +44,13 @@ class _PaperAssent(NamedTuple):
     """A proposal, motion or request to join that a member without a phone can agree to on paper.
 
     id: the id of that item.
-    what: the id to which the agreement refers. For a proposal this is its latest version, otherwise `id`.
+    what: the id to which the agreement refers. For a proposal this is the version in `text`, otherwise `id`.
     holds: the id of the proposal's version that is in force, empty if there is none. None for other items.
     """
 
     id: str
     title: str
-    text: str | None
+    text: PinnedText | None
     what: str
     holds: str | None
 
@@ -84,9 +82,8 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
     member, reader = get_voter(visit, voter), get_reader(visit)
     papers = [
         _PaperBallot(
-            ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot),
-            build_question(question := get_ballot_question(ballot.body, ballot.charter), len(ballot.roll)),
-            build_ballot_form(question, member, ballot.id),
+            ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=member),
+            build_ballot_form(get_ballot_question(ballot.body, ballot.charter), member, ballot.id),
             _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
         )
         for ballot in visit.council.box.running.values()
@@ -123,7 +120,7 @@ def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _
     proposal = council.talk.proposals.get(id)
     if proposal is None:
         return _PaperAssent(item.id, describe_pending(visit, item, get_reader(visit)).words, None, item.id, None)
-    statuses, words = ProposalStatuses(visit.service, council, visit.names), item.title or ""
+    statuses = ProposalStatuses(visit.service, council, visit.names)
     asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
     if item.kind == "alternative":
         named = [
@@ -132,10 +129,9 @@ def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _
             if visit.names.person(one.version.author) == item.who
         ]
         asked = min(named, key=lambda one: member in one.yes).version
-        words = f"{proposal_title(visit.service, council, proposal, asked) or ''} ({describe_pending(visit, item, get_reader(visit)).words})"
     in_force = "" if adopted is None else format_operation_id(adopted.version)
-    text = attachment_text(visit.service, council, asked.id, asked.body.text)
-    return _PaperAssent(item.id, words, text, format_operation_id(asked.id), in_force)
+    text = build_pinned_text(visit.service, council, visit.names, asked.id)
+    return _PaperAssent(item.id, text.title, text, text.version, in_force)
 
 
 def _find_vote_request(visit: Visit, ballot: Ballot, member: Membership) -> str | None:

@@ -51,6 +51,17 @@ function keepStatuses(part, next) {
   }
 }
 
+// A form that asks about a text keeps the version that it shows, so that no one agrees to one that slipped in.
+function keepTexts(part, next) {
+  for (const form of part.querySelectorAll("form[data-text-of]")) {
+    const newer = next.querySelector(`form[data-text-of="${form.dataset.textOf}"]`);
+    if (!newer || newer.dataset.what === form.dataset.what) continue;
+    const kept = form.cloneNode(true);
+    kept.querySelector("[data-changed]").hidden = false;
+    newer.replaceWith(kept);
+  }
+}
+
 // Close a section in which something is only entered once. The result is shown above it.
 export function shut(form) {
   const section = form.closest("details[data-once]");
@@ -98,6 +109,7 @@ export function retell() {
 // Identify an element across updates, so that keyboard focus returns to the same button or to what has replaced it.
 const identify = (element) => [element.closest("[id]")?.id, element.tagName, element.getAttribute("href"), element.name, element.value, element.form && named(element.form), labelOf(element).trim()].join("\n");
 export function exchange(part, next) {
+  keepTexts(part, next);
   keepSectionsOpen(part, next);
   keepStatuses(part, next);
   if (part.isEqualNode(next)) return;

@@ -6,7 +6,6 @@ from typing import Any
 import pytest
 
 from node.api.queries.ballot_results import build_ballot_result
-from node.features.assembly import queries
 from protocol.codec import decode
 from protocol.ids import format_operation_id
 from tests.attacks.councils import revoke
@@ -117,26 +116,6 @@ async def test_chair_can_open_only_the_votes_on_the_agenda(tmp_path: Path) -> No
         assert bodies[1]["effect"] == {"kind": "adopt", "proposal": text, "version": text}
         assert bodies[2]["question"] == {"rule": "approval/1", "options": ["Ben", "None of them"], "seats": 1}
         assert bytes.fromhex(drafts[0]["title"][1]) == b"A new roof"
-        vote = us.open(call, 1)
-        cast_in_ballot(us.world, vote, CYD, "no")
-        us.wait(3 * MINUTE)
-
-        # A text that was rejected can be asked again once it has changed.
-        def list_openable() -> list[int]:
-            items = queries.list_items(hall.node.service, hall.node.service.councils[us.world.council.id], assembly())
-            return [
-                one.place for one in items if queries.can_open(hall.node.service.councils[us.world.council.id], one)
-            ]
-
-        def assembly() -> Any:
-            return hall.node.service.councils[us.world.council.id].assemblies[call]
-
-        await hall.hears()
-        assert list_openable() == [0, 2]
-        us.world.say(CYD, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("Once.",))
-        await hall.hears()
-        assert list_openable() == [0, 1, 2]
-        assert "The text has changed since the vote" in plain_page_text(await hall.page(ADA, build_assembly_path(call)))
 
 
 async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path: Path) -> None:

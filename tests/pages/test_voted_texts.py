@@ -1,0 +1,79 @@
+"""Browser tests: in meetings, on paper and at assemblies, people sign the version that they have read."""
+
+import re
+import time
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
+from tests.pages.test_meeting import call_meeting, join_meeting
+from tests.small_councils import Person, World
+from tests.vectors.council_histories import PunctualWitness, charter_change, decide, run_tellers
+
+pytestmark = pytest.mark.long
+
+
+def amend(hall: RunningHall, who: Person, proposal: bytes, text: str) -> str:
+    body = {"proposal": proposal, "replaces": proposal, "text": 0}
+    version = hall.node.say(who, hall.world.council.id, "proposal.amend", body, [text], [format_operation_id(proposal)])
+    return format_operation_id(version)
+
+
+def test_text_in_a_meeting_stays_until_its_reader_asks_for_the_new_one(browser: Browser, tmp_path: Path) -> None:
+    with run_hall(tmp_path / "hall") as hall, Phones(browser, hall.url) as phones:
+        proposal = hall.proposes(ADA, "Paint", "We spend 20 euros.").rpartition("/")[2]
+        address, ben = call_meeting(hall), phones.of(BEN)
+        ben.goto(address)
+        ben.get_by_role("button", name="Start the meeting").click()
+        join_meeting(ben)
+        ben.get_by_role("button", name="Paint").click()
+        expect(ben.locator("#turn")).to_contain_text("We spend 20 euros.")
+        dear = amend(hall, ADA, parse_operation_id(proposal), "We spend 2000 euros.")
+        expect(ben.get_by_role("link", name="Show the new text")).to_be_visible()
+        expect(ben.locator("#turn")).to_contain_text("We spend 20 euros.")
+        expect(ben.locator("#turn .ring")).to_be_hidden()
+        assert find_barriers(ben) == []
+        ben.get_by_role("button", name="Yes, I agree").click()
+        expect(ben.get_by_text("2 of us agreed.")).to_be_visible()
+        path = f"/v1/councils/{format_operation_id(hall.world.council.id)}/proposals/{dear}"
+        assert hall.node.ask("GET", path)["adopted"]["version"] == proposal
+
+
+def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browser, tmp_path: Path) -> None:
+    ids = list[bytes]()
+
+    def call_assembly(world: World) -> None:
+        rules = build_assembly_rules(SUGGESTED_RULES["coop-at"])
+        decide(world, [ADA, BEN, CLEO], charter_change(world, rules=[NEWEST_RULES, ASSEMBLY_RULES], assembly=rules))
+        world.epoch()
+        text = world.proposal(BEN, "Dues", "Everyone pays 50 euros. We collect them in May.")
+        terms = {"epoch": world.council.head.digest, "begins": time.time_ns() // 1_000_000 - 600_000}
+        items = {"chairs": [world.council.id], "titles": [0], "items": [["ordinary", text, None, True]]}
+        ids.extend((text, world.say(ADA, "assembly.call", terms | items, (text,), texts=("The dues",))))
+        run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 1)
+
+    with run_hall(tmp_path / "hall", past=call_assembly) as hall, Phones(browser, hall.url) as phones:
+        (text, call), chair, voter = ids, phones.of(ADA), phones.of(BEN)
+        dear = amend(hall, CLEO, text, "Everyone pays 60 euros. We collect them in May.")
+        for phone in (chair, voter):
+            phone.goto(f"{hall.path}/assembly/{format_operation_id(call)}")
+        chair.get_by_role("checkbox", name="1. The dues").check()
+        expect(chair.get_by_role("radio", name="The text in the invitation")).to_be_checked()
+        chair.get_by_role("radio", name="Text by Cleo").check()
+        amend(hall, CLEO, text, "Everyone but Cleo pays 60 euros.")
+        assert find_barriers(chair) == []
+        chair.get_by_role("button", name=re.compile("^Open item 1")).click()
+        card = voter.locator("[data-vote]")
+        expect(card).to_contain_text("Text by Cleo")
+        expect(card.locator("ins")).to_have_text("60")
+        expect(card.get_by_role("link", name="Read the text")).to_have_attribute("href", re.compile(f"text={dear}$"))
+        card.get_by_label("Yes").check()
+        card.get_by_role("button", name="Vote", exact=True).click()
+        expect(card).to_contain_text("1 of 3 have answered.")
+        assert find_barriers(voter) == []

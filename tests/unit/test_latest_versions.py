@@ -1,0 +1,45 @@
+"""The latest version of a proposal is whatever any member wrote last, so only old promises to scripts may use it."""
+
+import ast
+import re
+from pathlib import Path
+
+NODE = Path(__file__).parents[2] / "node"
+ALLOWED = {
+    "api/messages/current_text.py": 1,  # the definition
+    "api/queries/proposals.py": 1,  # the key `latest`
+    "api/queries/proposal_status.py": 1,  # the key `standing.texts`
+    "api/queries/assent_operations.py": 1,  # `/agreeing/` without a version
+    "cli/actions/proposals.py": 2,
+    "cli/actions/seen_versions.py": 1,
+}
+"""File -> how often it may ask for the latest versions. Those in `cli/` keep what commands do without a terminal."""
+_OTHER_OWNERS = {"ballot", "fault", "faults", "item", "seen", "self", "side"}
+"""The variables whose attribute `latest` is not about proposals."""
+
+
+def count_uses(source: str) -> int:
+    """Return how often Python code uses `list_latest_versions`, or the `latest` of a proposal or version."""
+    return sum(
+        (isinstance(node, ast.Name) and node.id == "list_latest_versions")
+        or (isinstance(node, ast.Attribute) and node.attr == "list_latest_versions")
+        or (isinstance(node, ast.Attribute) and node.attr == "latest" and ast.unparse(node.value) not in _OTHER_OWNERS)
+        for node in ast.walk(ast.parse(source))
+    )
+
+
+def test_uses_are_recognised() -> None:
+    assert (
+        count_uses("texts.list_latest_versions(c, p) + list_latest_versions(c, p); one.latest; ballot.latest(v)") == 3
+    )
+
+
+def test_no_new_code_takes_the_latest_version_for_the_text() -> None:
+    sources = {path.relative_to(NODE).as_posix(): path.read_text() for path in NODE.rglob("*.py")}
+    uses = {name: count_uses(source) for name, source in sources.items() if "latest" in source}
+    assert {name for name, count in uses.items() if count > ALLOWED.get(name, 0)} == set(), "call `find_current_text`"
+
+
+def test_no_template_asks_for_the_latest_version() -> None:
+    pattern = re.compile(r"""\.latest\b|(attr\(|attribute=|\[)["']latest["']""")
+    assert [path.name for path in NODE.rglob("*.html") if pattern.search(path.read_text())] == []

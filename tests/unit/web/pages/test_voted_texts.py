@@ -1,0 +1,139 @@
+"""Tests that ballots, papers, meetings and public pages show the version that is signed, under its author's name."""
+
+import re
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import pytest
+
+from protocol.council.charter import NEWEST_RULES
+from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id
+from protocol.log.operation import Envelope
+from tests.attacks.councils import membership
+from tests.delegate_federations import DelegateFederation
+from tests.page_client import open_pages
+from tests.pages.halls import admit_member
+from tests.small_councils import Person, World, small_charter
+from tests.unit.web.pages.test_matters import open_commune_pages
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers
+
+pytestmark = pytest.mark.trio
+ADA, BEN, CYD = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd")]
+CHEAP, DEAR = "We spend 20 euros.", "We spend 2000 euros."
+
+
+class Paint(NamedTuple):
+    """A public council with Ben's `cheap` proposal, and Cyd's `dear` version of it."""
+
+    world: World
+    tellers: list[TellerTasks]
+    cheap: bytes
+    dear: bytes
+
+    def open(self, **terms: Any) -> bytes:
+        return open_ballot(self.world, self.tellers, {"rule": "majority-simple/1"}, (self.cheap, self.dear), **terms)
+
+    def adoption(self, version: bytes, **more: bytes) -> dict[str, Any]:
+        return {"kind": "adopt", "proposal": self.cheap, "version": version, **more}
+
+    def address(self, version: bytes) -> str:
+        return f"/p/{format_operation_id(self.cheap)}?text={format_operation_id(version)}"
+
+
+@pytest.fixture
+def paint() -> Paint:
+    durations = {"notice": 0, "discussion": 0, "grace": 1}
+    world = World(ADA, small_charter(durations=durations, rules=[NEWEST_RULES], visibility="public"), named=True)
+    admit_member(world, BEN, [ADA])
+    admit_member(world, CYD, [ADA, BEN])
+    cheap = world.proposal(BEN, "Paint", CHEAP)
+    dear = world.say(CYD, "proposal.amend", {"proposal": cheap, "replaces": cheap, "text": 0}, (cheap,), texts=(DEAR,))
+    return Paint(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], cheap, dear)
+
+
+@pytest.mark.parametrize("decoy", ["pins", "proposal", "nothing"])
+async def test_ballot_shows_the_version_that_it_adopts_whatever_else_it_names(
+    paint: Paint, decoy: str, tmp_path: Path
+) -> None:
+    named = {"pins": {"pins": [paint.cheap]}, "proposal": {"proposal": paint.cheap}, "nothing": {}}[decoy]
+    ballot = paint.open(effect=paint.adoption(paint.dear), **named)
+    address, cyd = f"/b/{format_operation_id(ballot)}", format_operation_id(membership(paint.world, CYD))
+    async with open_pages(tmp_path, paint.world) as hall:
+
+        async def check(who: Person | None, path: str) -> None:
+            await hall.hears()
+            page = await hall.page(who, path)
+            assert (DEAR in page, CHEAP in page) == (True, False)
+            assert ("Text by Cyd" in page, paint.address(paint.dear) in page) == (who is not None,) * 2
+
+        assert "voteHere" not in await hall.page(BEN)
+        for who, path in ((BEN, address), (BEN, f"{address}/for/{cyd}"), (None, address)):
+            await check(who, path)
+        ballot_paper = (await hall.page(BEN, f"/paper/{cyd}")).split('<section class="board poster')[1]
+        assert (DEAR in ballot_paper, CHEAP in ballot_paper, "Text by Cyd" in ballot_paper) == (True, False, True)
+        for who in PEOPLE:
+            cast_in_ballot(paint.world, ballot, who, "yes")
+        await check(BEN, address)
+        run_tellers(paint.world, paint.tellers, 700)
+        assert paint.world.council.adopted(paint.cheap).version == paint.dear
+        for who in (BEN, None):
+            await check(who, address)
+
+
+async def test_ballot_says_that_its_text_has_not_arrived_and_shows_no_other(paint: Paint, tmp_path: Path) -> None:
+    ballot, said = paint.open(effect=paint.adoption(paint.dear), pins=[paint.cheap]), paint.world.said
+    said[:] = [Envelope(one.operation, (None,)) if one.operation.id == paint.dear else one for one in said]
+    async with open_pages(tmp_path, paint.world) as hall:
+        for who in (BEN, None):
+            page = await hall.page(who, f"/b/{format_operation_id(ballot)}")
+            assert ("This has not arrived yet." in page, CHEAP in page) == (True, False)
+
+
+async def test_ballot_with_a_harmless_title_says_what_else_it_decides(paint: Paint, tmp_path: Path) -> None:
+    ballot = paint.open(effect={"kind": "remove", "membership": membership(paint.world, CYD)})
+    async with open_pages(tmp_path, paint.world) as hall:
+        assert "voteHere" not in await hall.page(BEN)
+        page = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
+        assert "If this vote passes, the decision is: ask Cyd to leave." in page
+
+
+async def test_paper_has_the_whole_text_that_its_form_signs(paint: Paint, tmp_path: Path) -> None:
+    text = f"{'We paint the hall. ' * 100}Ben gets the rest."
+    body = {"proposal": paint.cheap, "replaces": paint.cheap, "text": 0}
+    long = paint.world.say(BEN, "proposal.amend", body, (paint.cheap,), texts=(text,))
+    async with open_pages(tmp_path, paint.world) as hall:
+        page = await hall.page(CYD, f"/paper/{format_operation_id(membership(paint.world, ADA))}")
+        screen, paper = page.split('<section class="board poster')
+        assert re.findall(r'data-what="(\w+)"', screen) == [format_operation_id(long)]
+        for part in (screen, paper):
+            assert (text in part, "Text by Ben" in part, DEAR in part) == (True, True, False)
+
+
+async def test_guests_follow_each_decision_to_the_version_that_it_adopted(paint: Paint, tmp_path: Path) -> None:
+    decide(paint.world, PEOPLE, paint.adoption(paint.cheap), (paint.cheap,))
+    paint.world.epoch()
+    async with open_pages(tmp_path, paint.world) as hall:
+        undecided = await hall.page(None, paint.address(paint.dear))
+        assert (DEAR in undecided, CHEAP in undecided) == (False, False)
+        decide(paint.world, PEOPLE, paint.adoption(paint.dear, replaces=paint.cheap), (paint.dear,))
+        paint.world.epoch()
+        await hall.hears()
+        links = re.findall(r'href="/c/\w+(/p/[^"]+)"', await hall.page(None, "/decided"))
+        assert links == [paint.address(paint.dear), paint.address(paint.cheap)]
+        new, old = [plain_page_text(await hall.page(None, link)) for link in links]
+        assert (DEAR in new, CHEAP in new, "not in force" in new) == (True, False, False)
+        assert (DEAR in old, CHEAP in old, "not in force" in old) == (False, True, True)
+
+
+async def test_communes_read_the_version_that_they_endorse_and_not_what_was_attached_to_the_question(
+    tmp_path: Path,
+) -> None:
+    valley = DelegateFederation("Barn")
+    proposal, _ = valley.adopt()
+    _, version = valley.adopt(proposal)
+    ballot = valley.ask(version, text=0)
+    async with open_commune_pages(tmp_path, valley) as hall:
+        page = await hall.page(valley.below[0].people[1], f"/asked/{format_operation_id(ballot)}")
+        assert ("Another stove." in page, "Text by" in page, "Do you endorse it?" in page) == (True, True, False)
