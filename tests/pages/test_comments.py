@@ -66,3 +66,15 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     ben.reload()
     expect(like).to_have_attribute("aria-pressed", "false")
     expect(ben.get_by_text("New for you")).to_have_count(0)
+
+
+@pytest.mark.long
+def test_comment_with_the_box_ticked_is_read_before_the_others_answer(phones: Phones, hall: RunningHall) -> None:
+    address, ben, cleo = hall.proposes(ADA, "A drum circle", "On Sundays."), phones.of(BEN), phones.of(CLEO)
+    ben.goto(address)
+    ben.get_by_label("Your comment").fill("I work nights.")
+    ben.get_by_role("checkbox", name="Strongly affects me").check()
+    ben.get_by_role("button", name="Send").last.click()
+    expect(ben.get_by_role("button", name="It no longer does")).to_be_visible()
+    cleo.goto(address)
+    expect(cleo.locator("#touched")).to_contain_text("I work nights.")
