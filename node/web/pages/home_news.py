@@ -67,20 +67,25 @@ def build_home_news(visit: Visit, cards: Sequence[HomeCard]) -> HomeNews:
         *_list_backup_news(visit, reader),
     ]
     discussed = {item.on: item for item in news if item.kind in DISCUSSION_KINDS}
-
-    def add_news(row: _Row) -> _Row:
-        item = discussed.pop(_find_topic(visit, row.address) or "", None)
-        if item is None:
-            return row
-        parts = (row.words, *_describe_item(replace(item, title=None), reader))
-        return row._replace(words=" ".join(filter(None, parts)))
-
-    cards = [card if card.answered else add_news(card) for card in cards]
-    lines = [add_news(event) for event in events if event.time > opened.get(get_page_key(event.address), 0)]
+    cards = [card if card.answered else _add_news(visit, card, discussed) for card in cards]
+    lines = [
+        _add_news(visit, event, discussed)
+        for event in events
+        if event.time > opened.get(get_page_key(event.address), 0)
+    ]
     lines += service.faults.build_each(
         "features", "news", list(discussed.values()), lambda item: _build_line(visit, item, reader)
     )
     return HomeNews(sorted(lines, key=lambda event: event.time, reverse=True), cards)
+
+
+def _add_news(visit: Visit, row: _Row, discussed: dict[str | None, NewsAnswer]) -> _Row:
+    """Return a card or line with the news of its discussion added, and remove that news from `discussed`."""
+    topic = _find_topic(visit, row.address)
+    if topic not in discussed:
+        return row
+    parts = (row.words, *_describe_item(replace(discussed.pop(topic), title=None), get_reader(visit)))
+    return row._replace(words=" ".join(filter(None, parts)))
 
 
 def _find_topic(visit: Visit, address: str) -> str | None:

@@ -23,14 +23,16 @@ ADA = Person("Ada")
 async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: Path) -> None:
     world = World(named=True)
     hold_vote(world, "Do we keep the old bench?", "majority-simple/1", (), [(ADA, "yes")])
-    world.proposal(ADA, "A new bench", "Of larch.")
+    proposal = world.proposal(ADA, "A new bench", "Of larch.")
+    for number in range(55):
+        world.say(ADA, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=(f"Plank {number}.",))
     async with open_pages(tmp_path, world) as hall:
         data = await hall.download(ADA, f"/everything/{format_operation_id(world.council.id)}")
     with ZipFile(BytesIO(data)) as saved:
         files = {name: saved.read(name) for name in saved.namelist()}
     pages = {name: data.decode() for name, data in files.items() if name.endswith(".html")}
     assert "Do we keep the old bench?" in pages["index.html"]
-    assert any("Of larch." in page for page in pages.values())
+    assert any(all(text in page for text in ("Of larch.", "Plank 0.", "Plank 54.")) for page in pages.values())
     assert 'href="check.html"' in pages["index.html"]
     assert "<script" in pages.pop("check.html")
     for name, page in pages.items():
