@@ -6,7 +6,7 @@ Each line stays until its reader has opened it, for a week at most.
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, partial
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -31,7 +31,6 @@ from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import format_operation_id, parse_operation_id
 
-_Row = TypeVar("_Row", PastEvent, HomeCard)
 _PAGE_ID: Final = re.compile(r"/(?!w/)[a-z]+/(bafyrei[a-z2-7]{52})")
 _MAX_QUOTE_LENGTH: Final = 90
 _PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
@@ -67,9 +66,9 @@ def build_home_news(visit: Visit, cards: Sequence[HomeCard]) -> HomeNews:
         *_list_backup_news(visit, reader),
     ]
     discussed = {item.on: item for item in news if item.kind in DISCUSSION_KINDS}
-    cards = [card if card.answered else _add_news(visit, card, discussed) for card in cards]
+    cards = [card if card.answered else card._replace(words=_add_news(visit, card, discussed)) for card in cards]
     lines = [
-        _add_news(visit, event, discussed)
+        event._replace(words=_add_news(visit, event, discussed))
         for event in events
         if event.time > opened.get(get_page_key(event.address), 0)
     ]
@@ -79,13 +78,13 @@ def build_home_news(visit: Visit, cards: Sequence[HomeCard]) -> HomeNews:
     return HomeNews(sorted(lines, key=lambda event: event.time, reverse=True), cards)
 
 
-def _add_news(visit: Visit, row: _Row, discussed: dict[str | None, NewsAnswer]) -> _Row:
-    """Return a card or line with the news of its discussion added, and remove that news from `discussed`."""
+def _add_news(visit: Visit, row: PastEvent | HomeCard, discussed: dict[str | None, NewsAnswer]) -> str:
+    """Return a row's words with the news of its discussion added, and remove that news from `discussed`."""
     topic = _find_topic(visit, row.address)
     if topic not in discussed:
-        return row
+        return row.words
     parts = (row.words, *_describe_item(replace(discussed.pop(topic), title=None), get_reader(visit)))
-    return row._replace(words=" ".join(filter(None, parts)))
+    return " ".join(filter(None, parts))
 
 
 def _find_topic(visit: Visit, address: str) -> str | None:
