@@ -177,7 +177,7 @@ def unpack_zip(data: bytes) -> list[bytes] | None:
             members = [
                 member
                 for member in archive.infolist()
-                if not member.is_dir() and not member.filename.startswith("__MACOSX/")
+                if not member.filename.endswith("/") and not member.filename.startswith("__MACOSX/")
             ]
             if any(member.filename in _SPREADSHEET_PARTS for member in members):
                 return None
