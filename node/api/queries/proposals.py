@@ -9,6 +9,7 @@ from typing import Literal
 from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title, version_number
 from node.api.messages.current_text import find_base_version, is_version_erased, list_latest_versions
 from node.api.messages.people import PeopleNames
+from node.api.queries.alternatives import carries_data
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.cache import cached_by_texts
 from node.api.queries.comments import list_comments
@@ -196,6 +197,7 @@ def build_proposal_answer(
             arranged.current.why,
             format_operation_id(find_base_version(council, proposal).id),
             [format_operation_id(copy.id) for copy in arranged.text.copies],
+            carries_data(service, council, arranged.current.version.id),
         ),
         alternatives=[
             AlternativeAnswer(

@@ -182,6 +182,8 @@ class CurrentAnswer(Answer, frozen=True):
     """The version on which to base a change. It differs from `version` while a later one waits for endorsement."""
     copies: list[str] = msgspec.field(default_factory=list)
     """Other versions with the same title, text and files, to which someone agrees."""
+    carries_data: bool = False
+    """True if a rota, a closing of the accounts or an app belongs to the text. It then gets no suggestions."""
 
 
 class AlternativeAnswer(Answer, frozen=True):

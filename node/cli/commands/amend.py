@@ -149,6 +149,11 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
         base = get_latest_version(answer)
     if suggest and base.erased:
         raise Refused("erased", "This text was deleted. To propose another one, leave out --suggest.")
+    if suggest and get_current(answer).carries_data:
+        raise Refused(
+            "suggest",
+            "A rota, a closing of the accounts or an app belongs to this text, so it gets no suggestions. Comment on it instead.",
+        )
     amendment = _Amendment(answer, base, params["title"], params["note"], files, params["without_files"])
     sign = _sign_suggestion if suggest else _sign_version
     if take:

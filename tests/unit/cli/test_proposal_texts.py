@@ -232,6 +232,14 @@ def test_an_alternative_is_merged_from_the_common_base(group: Group) -> None:
     assert group.read("Yard")["versions"][-1]["text"] == RULES.replace("Dogs", "Cats").replace("ten", "nine")
 
 
+def test_a_text_with_an_app_gets_no_suggestions(group: Group, tmp_path: Path) -> None:
+    (tmp_path / "cakes.html").write_text("<!doctype html><title>Cakes</title>")
+    group.sign("ana", "propose", "Cakes", "--text", "Who bakes what.", "--attach", str(tmp_path / "cakes.html"))
+    refused = group.run("eve", "amend", "Cakes", "--text", "Who eats what.", "--suggest")
+    assert (refused.code, group.read("Cakes")["suggestions"]) == (1, [])
+    assert "gets no suggestions" in refused.err
+
+
 def test_a_suggestion_does_not_preserve_erased_words(group: Group) -> None:
     first = group.propose("Key", "The code is 4711.\n\nLock up.")
     copy = group.amend("eve", "Key", "The code is 4711.\n\nAlways lock up.", "--suggest")

@@ -1,7 +1,7 @@
 """Tests with a bank's ZIP archive that contains one statement for each day."""
 
 from io import BytesIO
-from zipfile import ZipFile
+from zipfile import ZipFile, ZipInfo
 
 import pytest
 
@@ -72,3 +72,10 @@ def test_sum_that_differs_from_its_parts_is_not_split() -> None:
 def test_zip_with_other_content_asks_to_unpack_it() -> None:
     with pytest.raises(Malformed, match="Unpack this ZIP"):
         read_bank_file(build_zip(a="Date,Text,Amount\n2027-05-03,Shop,-5.00\n2027-05-04,Ann,6.00\n"), "EUR")
+
+
+def test_a_member_without_a_name_is_read_like_any_other() -> None:
+    packed = BytesIO()
+    with ZipFile(packed, "w") as out, out.open(ZipInfo(""), "w") as member:
+        member.write(daily_statement(3, 100, 20).encode())
+    assert read_bank_file(packed.getvalue()) == read_bank_file(build_zip(a=daily_statement(3, 100, 20)))
