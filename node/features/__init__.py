@@ -24,7 +24,7 @@ Each feature has a folder here, and the program finds its parts by their file na
 |---|---|
 | `list_day_entries(visit, first, days)` | what takes place on each of some days (`DayEntry`) |
 | `list_latest_events(visit, since)` | news for the home page that `list_news` does not have (`PastEvent`) |
-| `list_question_results(visit, since)` | the results of questions that ended after `since` (ms), for the pages "Now" and "All decisions by date" (`PastEvent`) |
+| `list_question_results(visit, since, only=None)` | the results of questions that ended after `since` (ms), for the pages "Now" and "All decisions by date" (`PastEvent`). `only` is a `QuestionFilter` |
 | `list_answered_questions(visit)` | open questions that the reader has answered (`AnsweredQuestion`) |
 | `list_commune_questions(visit)` | open questions of a common council to its communes, for its first page (`CommuneQuestion`) |
 | `list_beginnings(visit)` | what the button "New" offers (`Beginning`). Offer nothing until the council uses the feature |
@@ -53,7 +53,7 @@ asks. `id`, and `bytes` named after an operation, such as `proposal`, `version` 
 HACKING.md explains words such as hall, seat and motion.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import date
 from functools import cache
 from importlib import import_module
@@ -65,6 +65,10 @@ from typing import Any, Final, Literal, NamedTuple
 from node.isolated_tasks import FaultCounter
 
 _FEATURES_DIR: Final = Path(__file__).parent
+
+
+QuestionFilter = Callable[[bytes, int, int], bool]
+"""Says whether a question is wanted, given its id, the index of its title among the attachments, and its end (ms)."""
 
 
 class SharedItem(NamedTuple):

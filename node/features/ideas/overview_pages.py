@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from node.api.messages.reader_context import Reader
-from node.features import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent
+from node.features import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent, QuestionFilter
 from node.features.ideas.follow_up_queries import list_follow_ups
 from node.features.ideas.messages import describe_marks, describe_result, is_readable
 from node.features.ideas.pages import (
@@ -99,13 +99,13 @@ def _describe_state(question: IdeaQuestionAnswer, reader: Reader) -> str:
     return describe_result(question, reader) if question.ideas else reader.language.gettext("What do you suggest?")
 
 
-def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
+def list_question_results(visit: Visit, since: int, only: QuestionFilter | None = None) -> Iterator[PastEvent]:
     """Yield a news item, with title, outcome and link, for each ended question to which members could add ideas.
 
     since: questions that ended before this time are left out (ms).
     """
     reader = get_reader(visit)
-    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since):
+    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since, only=only):
         if question.over and not question.back and question.title is not None:
             yield PastEvent(
                 question.until, question.title, describe_result(question, reader), f"{visit.path}/ideas/{question.ask}"

@@ -15,6 +15,7 @@ from node.api.queries.hidden_comments import build_hiding_answer
 from node.api.queries.redundant_actions import list_absent_members
 from node.councils.council_service import CouncilService
 from node.errors import Refused
+from node.features import QuestionFilter
 from node.features.ideas.copies import find_copies, merge_marks, normalize_title
 from node.features.ideas.order import IdeaRanking, count_exclusive_likes, order_ideas
 from node.features.ideas.schemas import IdeaAnswer, IdeaMarks, IdeaPlace, IdeaQuestionAnswer
@@ -155,7 +156,14 @@ def _read_texts(service: CouncilService, council: Council, ideas: Mapping[bytes,
 
 
 def list_questions(
-    service: CouncilService, council: Council, me: Membership, now: int, *, since: int = 0, most: int | None = None
+    service: CouncilService,
+    council: Council,
+    me: Membership,
+    now: int,
+    *,
+    since: int = 0,
+    most: int | None = None,
+    only: QuestionFilter | None = None,
 ) -> list[IdeaQuestionAnswer]:
     """Return the questions for members' ideas, the latest first, as the membership `me` sees them.
 
@@ -168,7 +176,9 @@ def list_questions(
     questions = [
         question
         for question in reversed(council.ideas.all())
-        if question.until >= since and not is_withdrawn(council, question)
+        if question.until >= since
+        and not is_withdrawn(council, question)
+        and (only is None or only(question.id, question.asked.title, question.until))
     ]
     return [_build_question(service, council, question, me, now) for question in questions[:most]]
 

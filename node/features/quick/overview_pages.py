@@ -6,7 +6,7 @@ A question's result can also prefill the form for a new ballot or proposal.
 from collections.abc import Iterator
 from typing import Final
 
-from node.features import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent
+from node.features import AnsweredQuestion, AnswerForm, FormDefaults, PastEvent, QuestionFilter
 from node.features.quick.messages import describe_own_answers, describe_result, format_answer, list_best_answers
 from node.features.quick.pages import build_text_functions
 from node.features.quick.queries import build_question, list_questions
@@ -60,13 +60,13 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
         )
 
 
-def list_question_results(visit: Visit, since: int) -> Iterator[PastEvent]:
+def list_question_results(visit: Visit, since: int, only: QuestionFilter | None = None) -> Iterator[PastEvent]:
     """Yield the end time, title, result in words and page path of each finished quick question (informal poll).
 
     since: questions that ended before this time are left out (ms).
     """
     reader = get_reader(visit)
-    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since):
+    for question in list_questions(visit.service, visit.council, visit.me, reader.now, since=since, only=only):
         if question.over and question.title is not None:
             times = visit.council.quick.question(parse_operation_id(question.ask)).times.values()  # type: ignore[union-attr]  # A listed question exists.
             last = max((time for by_option in times for time in by_option.values()), default=question.until)

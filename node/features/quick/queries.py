@@ -14,6 +14,7 @@ from node.api.queries.cache import cached_by_subject
 from node.api.queries.redundant_actions import list_absent_members
 from node.councils.council_service import CouncilService
 from node.errors import Refused
+from node.features import QuestionFilter
 from node.features.quick.schemas import ChoiceAnswer, QuickAnswer
 from protocol.council.council import Council
 from protocol.council.household.quick_questions import QuickQuestion
@@ -23,7 +24,14 @@ _WORD: Final = re.compile(r"[^\W\d_]+(?:-[^\W\d_]+)*")
 
 
 def list_questions(
-    service: CouncilService, council: Council, me: Membership, now: int, *, since: int = 0, most: int | None = None
+    service: CouncilService,
+    council: Council,
+    me: Membership,
+    now: int,
+    *,
+    since: int = 0,
+    most: int | None = None,
+    only: QuestionFilter | None = None,
 ) -> list[QuickAnswer]:
     """Return the quick questions (polls that decide nothing), the latest first, as the membership `me` sees them.
 
@@ -36,6 +44,8 @@ def list_questions(
     questions, ends = council.quick.all(), _sort_by_end(council)
     indexes = sorted((index for _, index in ends[bisect_right(ends, (since, len(questions))) :]), reverse=True)
     visible = (question for question in map(questions.__getitem__, indexes) if not question.back)
+    if only is not None:
+        visible = (question for question in visible if only(question.id, question.asked.title, question.until))
     return [_build_question(service, council, question, me, now) for question in islice(visible, most)]
 
 

@@ -14,7 +14,7 @@ from litestar.params import FromQuery
 from node import features
 from node.api.messages import status
 from node.api.messages.assignments import describe_assignment
-from node.api.messages.attachments import attachment_text, proposal_title, signed_at
+from node.api.messages.attachments import attachment_text, load_title, proposal_title, signed_at
 from node.api.messages.current_text import find_current_text
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
@@ -27,6 +27,7 @@ from node.api.queries.mandates import list_mandates
 from node.api.queries.rules_and_tasks import list_open_tasks, list_rules
 from node.api.schemas.annotations import UndertakingAnswer
 from node.api.schemas.news import DecidedAnswer
+from node.features import QuestionFilter
 from node.web.rendering import get_reader, render_page
 from node.web.search_text import normalize_for_search
 from node.web.visits import Visit, VisitDependency
@@ -290,7 +291,7 @@ def show_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: Fr
     return _render_list(visit, q, after)
 
 
-def _list_rows(visit: Visit, limit: int | None) -> list[_Row]:
+def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = None) -> list[_Row]:
     """List decisions, minutes and answered questions, the newest first. limit: how many; None for all."""
     faults, reader = visit.service.faults, get_reader(visit)
     decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
@@ -302,7 +303,7 @@ def _list_rows(visit: Visit, limit: int | None) -> list[_Row]:
     span = reader.now if limit is None else _FIRST_SPAN_MS
     while True:
         since = max(reader.now - span, 0)
-        results = features.collect_from_features(faults, "pages", "list_question_results", visit, since)
+        results = features.collect_from_features(faults, "pages", "list_question_results", visit, since, only)
         if limit is None or since == 0 or sum(row.time > since for row in (*rows, *results)) >= limit:
             break
         span *= 3
@@ -316,13 +317,19 @@ def _list_rows(visit: Visit, limit: int | None) -> list[_Row]:
 def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
     reader, start = get_reader(visit), max(after, 0)
     format_month = reader.language.format_month_of_time
-    rows = [(row, format_month(row.time)) for row in _list_rows(visit, None if q else start + _PAGE_ROWS + 1)]
-    if terms := normalize_for_search(q).split():
-        rows = [
-            (row, month)
-            for row, month in rows
-            if all(word in normalize_for_search(f"{row.title} {month}") for word in terms)
-        ]
+    terms = normalize_for_search(q).split()
+
+    def matches(*parts: str) -> bool:
+        words = normalize_for_search(" ".join(parts))
+        return all(term in words for term in terms)
+
+    def may_match(id: bytes, index: int, until: int) -> bool:
+        """Spare the count of a question that cannot match. It may have ended early, in the month when it began."""
+        title = load_title(visit.service, visit.council, id, index) or ""
+        return matches(title, format_month(visit.council.time_of(id)), format_month(until))
+
+    listed = _list_rows(visit, None, may_match) if terms else _list_rows(visit, start + _PAGE_ROWS + 1)
+    rows = [(row, month) for row in listed if matches(row.title, month := format_month(row.time))]
     return render_page(
         visit,
         "decisions_by_date.html",

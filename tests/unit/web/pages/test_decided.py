@@ -170,3 +170,5 @@ async def test_pages_of_all_decisions_have_each_old_question_once(tmp_path: Path
     async with open_pages(tmp_path / "home", world) as hall:
         texts = [*await read_texts(hall, "/decided/all"), *await read_texts(hall, "/decided/all?after=50")]
         assert [text for text in texts if text.startswith("Question")] == [f"Question {n}" for n in range(54, -1, -1)]
+        texts = await read_texts(hall, "/decided/all?q=question+13")
+        assert [text for text in texts if text.startswith("Question")] == ["Question 13"]
