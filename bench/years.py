@@ -126,6 +126,7 @@ async def _measure(home: Path) -> dict[str, Any]:
         now = await time_page(people[0], "")
         warmup_steps = list(_time_warmup(service, council, hall.hall.search_index))
         me, pages, whole = devices[derive_public_key(device_seed(people[0]))], dict[str, list[float]](), list[str]()
+        revised = dict[str, float]()
         for request in list_requests(hall, council, me):
             measure = (
                 partial(_time_api_request, hall, request)

@@ -1,7 +1,7 @@
 """Save everything that a member can read in one ZIP file.
 
 It contains the pages as plain HTML, with their pictures and files, so that any browser can open them, now and in twenty
-years. Each result comes with its proof, and the log has all signatures. Both can be checked with Folkmoot, or with any
+years. A list of all texts has those that no saved page shows. Each result comes with its proof, and the log has all signatures. Both can be checked with Folkmoot, or with any
 program that follows the specification, which is in the file too.
 """
 
@@ -9,19 +9,25 @@ import io
 import json
 import re
 import zipfile
+from collections import deque
 from collections.abc import AsyncIterator, Mapping
 from pathlib import Path
 from typing import Any, Final
+from urllib.parse import parse_qsl, urlencode
 
 import trio
 
+from node.api.messages.comment_texts import list_edits
 from node.api.queries.ballot_results import find_certificate
 from node.api.queries.ballots import build_ballot_line
+from node.api.queries.comments import get_comment_subject
 from node.api.token_auth import Application
 from node.documents.certificate_file import to_json
 from node.serialization.council_export import pack_council
 from node.web.attachments import detect_image_type
+from node.web.member_texts import find_body, find_page, is_folded
 from node.web.rendering import render_page
+from node.web.saved_texts import FIRST_TEXTS_FILE, render_text_pages
 from node.web.visits import Visit
 from protocol.council.voting.certificate import read_certificate
 from protocol.ids import parse_operation_id
@@ -38,7 +44,15 @@ _SPECIFICATION_PATHS: Final = (
 )
 _MAX_PAGES: Final = 20_000
 _CHUNK_BYTES: Final = 1 << 16
-_LINK: Final = re.compile(r'(?<=\s)(href|src)="(/[^"#]*)((?:#[^"]*)?)"')
+_LINK: Final = re.compile(r'(?<=\s)(href|src)="([/?][^"#]*)((?:#[^"]*)?)"')
+_LENGTH_PARAMETERS: Final = ("words", "cards")
+"""The query parameters with which a page shows more comments, or more suggestions. A page is saved once, with all."""
+_FULL_LENGTH: Final = urlencode(dict.fromkeys(_LENGTH_PARAMETERS, 1_000_000))
+_PAGING_PARAMETERS: Final = frozenset(("after", "page", "skip", "text"))
+"""The query parameters with which a page's links to itself lead to more content. Others, such as a month, never end."""
+_DISCUSSION: Final = re.compile(r'<section class="discussion\b.*?</section>', re.DOTALL)
+"""A proposal's discussion. It is saved with the proposal's text, and not again with each other version."""
+_COMMENT_PAGE: Final = re.compile(r"/w/([a-z2-7]+)$")
 _ATTACHMENT: Final = re.compile(r"/operations/([a-z2-7]+)/contents/(\d+)$")
 _EXTENSIONS: Final = {"image/png": ".png", "image/jpeg": ".jpg", "image/webp": ".webp"}
 _PROOF: Final = re.compile(r"/b/([a-z2-7]+)/proof$")
@@ -56,6 +70,7 @@ _HIDE_CONTROLS_STYLE: Final = (
 _EXCLUDED_SEGMENTS: Final = frozenset(
     [
         "again",
+        "at",
         "away",
         "bell",
         "change",
@@ -73,7 +88,7 @@ _EXCLUDED_SEGMENTS: Final = frozenset(
 )
 """URL path segments that exclude a page from the archive.
 
-They belong to forms, and to pages that would let anyone who finds the file act as the member who saved it.
+They belong to forms, to pages that repeat a part of another one, and to pages that would let anyone who finds the file act as the member who saved it.
 """
 
 
@@ -110,22 +125,19 @@ class SavedPages:
     def __init__(self, application: Application, scope: Mapping[str, Any], visit: Visit) -> None:
         self._application, self._scope, self._visit = application, scope, visit
         self._file_names = {visit.path: _INDEX_FILE, _CHECKER_ADDRESS: _CHECKER_FILE, "/check": _CHECKER_FILE}
-        self._queue = [visit.path, _CHECKER_ADDRESS]
+        self._queue = deque([_CHECKER_ADDRESS])
 
     async def pack(self) -> AsyncIterator[bytes]:
         """Yield the bytes of the ZIP file with the council's pages in chunks, for a streaming download."""
         output = _StreamBuffer()
         with zipfile.ZipFile(output, "w", zipfile.ZIP_DEFLATED) as archive:
-            archive.writestr(_INDEX_FILE, self._prepare_page(self._render_contents()))
-            self._queue.remove(self._visit.path)
+            archive.writestr(_INDEX_FILE, self._prepare_page(self._render_contents(), self._visit.path))
             specification = next((path for path in _SPECIFICATION_PATHS if path.exists()), None)
             if specification is not None:
                 archive.writestr(_SPECIFICATION_FILE, specification.read_bytes())
-            while self._queue:
-                path = self._queue.pop(0)
-                if (page := await self._fetch(path)) is not None:
-                    archive.writestr(self._file_names[path], page)
-                    yield output.take()
+            async for name, page in self._list_pages():
+                archive.writestr(name, page)
+                yield output.take()
             with archive.open(_LOG_FILE, "w", force_zip64=True) as log:
                 for chunk in pack_council(self._visit.service, self._visit.council):
                     log.write(chunk)
@@ -133,6 +145,20 @@ class SavedPages:
                         yield output.take()
                         await trio.lowlevel.checkpoint()
         yield output.take()
+
+    async def _list_pages(self) -> AsyncIterator[tuple[str, bytes]]:
+        """Yield the name and the content of each page and file that links lead to, and of the list of all texts."""
+        texts = render_text_pages(self._visit)
+        while True:
+            while self._queue:
+                address = self._queue.popleft()
+                if (page := await self._fetch(address)) is not None:
+                    yield self._file_names[address], page
+            name, html = next(texts, ("", ""))
+            if not name:
+                return
+            yield name, self._prepare_page(html, self._visit.path)
+            await trio.lowlevel.checkpoint()
 
     def _render_contents(self) -> str:
         """Render the archive's index page, which says where everything is and how to verify it.
@@ -145,7 +171,13 @@ class SavedPages:
         rows.sort(key=lambda row: (-row.deadline, row.ballot))
         has_archives = bool(visit.council.archives.all())
         return render_page(
-            visit, "saved_contents.html", None, proven=rows, archived=has_archives, commands=_CHECK_COMMANDS
+            visit,
+            "saved_contents.html",
+            None,
+            proven=rows,
+            archived=has_archives,
+            texts=FIRST_TEXTS_FILE,
+            commands=_CHECK_COMMANDS,
         ).content
 
     async def _fetch(self, address: str) -> bytes | None:
@@ -154,16 +186,25 @@ class SavedPages:
         HTML is rewritten for offline reading, and proofs are converted to JSON. Return None unless the status is 200.
         """
         path, _, query = address.partition("?")
+        is_version = query.startswith("text=")
+        query = query or _FULL_LENGTH
         response_start: dict[str, Any] = {}
-        body = bytearray()
+        body, request_sent, answered = bytearray(), trio.Event(), trio.Event()
 
         async def receive() -> dict[str, Any]:
+            if request_sent.is_set():
+                await answered.wait()  # The response with a streamed file only ends when its client disconnects.
+                return {"type": "http.disconnect"}
+            request_sent.set()
             return {"type": "http.request", "body": b"", "more_body": False}
 
         async def send(message: Any) -> None:
-            response_start.update(message) if message["type"] == "http.response.start" else body.extend(
-                message.get("body", b"")
-            )
+            if message["type"] == "http.response.start":
+                response_start.update(message)
+                return
+            body.extend(message.get("body", b""))
+            if not message.get("more_body"):
+                answered.set()
 
         inherited = {
             name: self._scope[name] for name in ("type", "http_version", "scheme", "headers", "client", "server")
@@ -188,25 +229,48 @@ class SavedPages:
             return bytes(body)  # The checker page needs its script and its input field.
         if _PROOF.search(path):
             return json.dumps(to_json(read_certificate(bytes(body))), ensure_ascii=False, indent=1).encode()
-        return self._prepare_page(body.decode()) if headers[b"content-type"].startswith(b"text/html") else bytes(body)
+        if not headers[b"content-type"].startswith(b"text/html"):
+            return bytes(body)
+        return self._prepare_page(_DISCUSSION.sub("", body.decode()) if is_version else body.decode(), path)
 
-    def _prepare_page(self, html: str) -> bytes:
-        """Return a page whose links lead to other files of the archive, without parts that do nothing there."""
+    def _prepare_page(self, html: str, path: str) -> bytes:
+        """Return a page whose links lead to other files of the archive, without parts that do nothing there.
+
+        path: the page's URL path, to which its links can be relative.
+        """
         return (
-            _LINK.sub(self._replace_link, _INTERACTIVE_PARTS.sub("", html))
+            _LINK.sub(lambda link: self._replace_link(link, path), _INTERACTIVE_PARTS.sub("", html))
             .replace("</head>", _HIDE_CONTROLS_STYLE, 1)
             .encode()
         )
 
-    def _replace_link(self, link: re.Match[str]) -> str:
-        attribute, address, fragment = link.groups()
-        address = address.replace("&amp;", "&")
+    def _replace_link(self, link: re.Match[str], page: str) -> str:
+        attribute, target, fragment = link.groups()
+        path, _, query = target.replace("&amp;", "&").partition("?")
+        parameters = [pair for pair in parse_qsl(query, keep_blank_values=True) if pair[0] not in _LENGTH_PARAMETERS]
+        if not path and not _PAGING_PARAMETERS.issuperset(name for name, _ in parameters):
+            return f"data-{link[0]}"
+        address = self._skip_comment_page(path or page) + (f"?{urlencode(parameters)}" if parameters else "")
         if address not in self._file_names:
             if not self._should_save(address) or len(self._file_names) == _MAX_PAGES:
                 return f"data-{link[0]}"
             self._file_names[address] = self._choose_name(address)
             self._queue.append(address)
         return f'{attribute}="{self._file_names[address]}{fragment}"'
+
+    def _skip_comment_page(self, path: str) -> str:
+        """Return the path of a comment's discussion instead of that of its own page. Return other paths unchanged.
+
+        The own page only adds buttons, unless the comment is hidden or was edited.
+        """
+        council, match = self._visit.council, _COMMENT_PAGE.search(path)
+        comment = None if match is None else parse_operation_id(match[1])
+        if comment not in council.talk.remarks or is_folded(council, comment) or list_edits(council, comment):
+            return path
+        subject = get_comment_subject(council, comment)
+        if find_body(council, subject) is None:
+            return path
+        return f"{self._visit.path}/{find_page(council, subject).partition('?')[0]}"
 
     def _should_save(self, address: str) -> bool:
         if address.startswith("/static/"):

@@ -7,21 +7,18 @@ the meantime are detected when a result is shown, since it is read from the coun
 import unicodedata
 from array import array
 from bisect import bisect_right
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from datetime import datetime
+from collections.abc import Callable, Container, Iterator, Sequence
 from heapq import merge
 from itertools import accumulate
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import attachment_text
-from node.api.queries.comments import get_comment_subject, is_withdrawn_question
-from node.api.queries.hidden_comments import is_hidden
-from node.archives.entry import format_plain_text
+from node.api.messages.current_text import find_current_text
+from node.api.queries.comments import get_comment_subject
 from node.councils.council_service import CouncilService
-from node.web.search_text import find_word, normalize_for_search
+from node.web.member_texts import TextKey, find_body, is_shown, list_texts, read_text
+from node.web.search_text import find_word, normalize_for_search, parse_query
 from protocol.council.council import Council
-from protocol.council.household.archives import Archive
-from protocol.council.operations.annotations import EditComment, SayInApp, Summarise, Touch, Undertake, is_valid_date
+from protocol.council.operations.annotations import EditComment
 from protocol.council.operations.archives import AddToArchive
 
 MAX_RESULTS: Final = 50
@@ -37,8 +34,6 @@ _BATCH_SIZE: Final = 4000
 _COUNTED_WORDS: Final = 3
 """The number of the longest search words that are counted in a block, in order to search for the rarest."""
 
-_TextKey = tuple[bytes, int]
-
 
 class SearchResult(NamedTuple):
     """A text that contains all words of a search.
@@ -52,7 +47,7 @@ class SearchResult(NamedTuple):
     subject: bytes
     """The proposal, ballot or motion that the text belongs to."""
     attachment: int
-    """The position of the text among the operation's attachments."""
+    """The position of the text among the operation's attachments, or `CHOICES`."""
     time: int
     """The time at which the text was written, in ms. For the text of a ballot, the ballot's deadline."""
     before: str
@@ -67,22 +62,24 @@ class SearchIndex:
         self._texts: dict[bytes, _CouncilTexts] = {}
 
     def search(self, service: CouncilService, councils: list[Council], query: str) -> list[SearchResult]:
-        """Return up to `MAX_RESULTS` texts in these councils that contain all words of `query`, the newest first."""
-        words = normalize_for_search(query).split()
+        """Return up to `MAX_RESULTS` texts in these councils that contain all terms of `query`, the newest first."""
+        words = parse_query(query)
         texts = [(council, self._get_current_texts(service, council)) for council in councils]
         if not words:
             return []  # An empty search only loads the index, while the user is still typing.
         hits = merge(*(_find_hits(council, indexed, words) for council, indexed in texts), key=lambda hit: hit[0])
-        results = []
+        results, repetitions = list[SearchResult](), _Repetitions(service, words)
         for (negated_time, (id, index)), council in hits:
-            subject = get_comment_subject(council, id)
-            if is_hidden(council, id) or is_withdrawn_question(council, subject):
-                continue  # Such a text can only be read on its own page.
-            text = _load_text(service, council, id, index)
+            if not is_shown(council, id):
+                continue
+            text = read_text(service, council, (id, index))
             if text is None:
                 self._texts[council.id].remove_text((id, index))  # The text was erased after it was indexed.
                 continue
-            results.append(SearchResult(council, id, subject, index, -negated_time, *_build_excerpt(text, words[0])))
+            subject = get_comment_subject(council, id)
+            result = SearchResult(council, id, subject, index, -negated_time, *_build_excerpt(text, words[0]))
+            if repetitions.add(result):
+                results.append(result)
             if len(results) == MAX_RESULTS:
                 break
         return results
@@ -105,7 +102,7 @@ class SearchIndex:
             yield
 
 
-_Hit = tuple[int, _TextKey]  # The time is negated, so that the newest text sorts first.
+_Hit = tuple[int, TextKey]  # The time is negated, so that the newest text sorts first.
 
 
 def _find_hits(council: Council, texts: "_CouncilTexts", words: Sequence[str]) -> Iterator[tuple[_Hit, Council]]:
@@ -122,7 +119,7 @@ class _CouncilTexts:
         self._limbo = frozenset[int]()
         self._blocks: list[_Block] = []
         self._new: list[tuple[_Hit, str]] = []
-        self._missing: dict[_TextKey, int] = {}
+        self._missing: dict[TextKey, int] = {}
 
     def update(self, service: CouncilService) -> bool:
         """Add the next batch of the council's new texts to the index, and return whether more remain."""
@@ -133,44 +130,40 @@ class _CouncilTexts:
             removed, restored, self._limbo = dag.limbo - self._limbo, self._limbo - dag.limbo, frozenset(dag.limbo)
             if removed:
                 self._remove_texts({dag.ids[row] for row in removed})
-            self._missing.update(entry for row in restored for entry in _list_texts(council, dag.ids[row]))
+            self._missing.update(entry for row in restored for entry in list_texts(council, dag.ids[row]))
         self._indexed_rows = _find_step_end(council, start)
-        self._missing.update(entry for id in dag.ids[start : self._indexed_rows] for entry in _list_texts(council, id))
-        self._add_texts(service.list_texts(council.id, start, self._indexed_rows))
+        self._missing.update(entry for id in dag.ids[start : self._indexed_rows] for entry in list_texts(council, id))
+        for id, index, data in service.list_texts(council.id, start, self._indexed_rows):
+            if (id, index) in self._missing:
+                self._add_text(service, (id, index), data.decode("utf-8", "replace"))
         has_more = self._indexed_rows < len(dag.ids)
         if not has_more:
             self._last_change = service.changed
-            loaded = ((key, attachment_text(service, council, *key)) for key in list(self._missing))
-            self._add_texts((*key, text.encode()) for key, text in loaded if text is not None)
+            for key in list(self._missing):
+                self._add_text(service, key)
         if len(self._new) > _MIN_BLOCK_TEXTS:
             self._blocks.append(_Block(sorted(self._new)))
             self._new = []
         return has_more
 
-    def _add_texts(self, texts: Iterable[tuple[bytes, int, bytes]]) -> None:
-        """Add texts to the index in normalized form, if `_list_texts` has listed them and they are not indexed yet.
+    def _add_text(self, service: CouncilService, key: TextKey, loaded: str | None = None) -> None:
+        """Move a text from `_missing` to the index, if it can be read now.
 
-        So comments and the titles and texts of proposals are added, while others, such as attached files, are skipped.
-
-        texts: for each, the operation's id, the attachment's index, and the text in UTF-8.
+        loaded: as in `read_text`.
         """
-        for id, index, data in texts:
-            time = self._missing.pop((id, index), None)
-            if time is not None:
-                text = data.decode("utf-8", "replace")
-                if id in self.council.archives.said:
-                    text = format_plain_text(text)
-                self._new.append(((-time, (id, index)), normalize_for_search(text)))
+        text = read_text(service, self.council, key, loaded)
+        if text is not None:
+            self._new.append(((-self._missing.pop(key), key), normalize_for_search(text)))
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield the texts that contain all these words, the newest first.
 
         The search goes only as far as the caller reads.
         """
-        new = (hit for hit, text in sorted(self._new) if all(word in text for word in words))
+        new = (hit for hit, text in sorted(self._new) if _has_terms(text, words))
         return merge(new, *(block.find_hits(words) for block in self._blocks))
 
-    def remove_text(self, key: _TextKey) -> None:
+    def remove_text(self, key: TextKey) -> None:
         """Remove one text from the council's search index, after it was erased.
 
         key: `(operation id, attachment index)` of the text.
@@ -183,7 +176,7 @@ class _CouncilTexts:
         index: remove only the attachment with this index.
         """
 
-        def should_keep(key: _TextKey) -> bool:
+        def should_keep(key: TextKey) -> bool:
             return key[0] not in ids or index not in (None, key[1])
 
         self._new = [entry for entry in self._new if should_keep(entry[0][1])]
@@ -218,7 +211,7 @@ class _Block:
                 yield hits[index]
             position = text.find(rarest, end)
 
-    def keep_only(self, should_keep: Callable[[_TextKey], bool]) -> None:
+    def keep_only(self, should_keep: Callable[[TextKey], bool]) -> None:
         """Blank out the texts in this block of the search index for which `should_keep` returns False.
 
         should_keep: is called with `(operation id, attachment index)` of each text.
@@ -240,58 +233,44 @@ def _find_step_end(council: Council, start: int) -> int:
     return next((row + 1 for row in range(start, end) if ids[row] in archived), end) if archived else end
 
 
-def _load_text(service: CouncilService, council: Council, id: bytes, index: int) -> str | None:
-    """Return the attachment number `index` of the operation `id` as text, for the excerpt in a search result.
+class _Repetitions:
+    """Recognizes the results of one search that would only repeat others.
 
-    Texts from an imported archive are converted to plain text. None if this node lacks the attachment, for example
-    because it was erased.
+    Each operation is listed once, a comment together with its edits. Versions of a proposal with the same excerpt are
+    listed once too: as the proposal's text if that is among them, and otherwise as the newest.
     """
-    text = attachment_text(service, council, id, index)
-    return format_plain_text(text) if text is not None and id in council.archives.said else text
+
+    def __init__(self, service: CouncilService, terms: Sequence[str]) -> None:
+        self._service, self._terms = service, terms
+        self._listed: set[bytes] = set()
+        self._versions: dict[bytes, dict[tuple[str, str, str], bytes]] = {}  # proposal -> excerpt -> version
+
+    def add(self, result: SearchResult) -> bool:
+        """Return whether to list a result, and remember it for the following ones."""
+        council, id = result.council, result.id
+        body = find_body(council, id)
+        if isinstance(body, AddToArchive):
+            return True  # Each of its texts is another entry.
+        if id in council.talk.proposal_of:
+            if result.subject not in self._versions:
+                self._versions[result.subject] = dict(self._search_current_text(council, result.subject))
+            if self._versions[result.subject].setdefault((result.before, result.match, result.after), id) != id:
+                return False
+        original = body.on if isinstance(body, EditComment) else id
+        is_new = original not in self._listed
+        self._listed.add(original)
+        return is_new
+
+    def _search_current_text(self, council: Council, proposal: bytes) -> Iterator[tuple[tuple[str, str, str], bytes]]:
+        current = find_current_text(council, council.talk.proposals[proposal]).version.id
+        for key, _ in list_texts(council, current) if is_shown(council, current) else ():
+            text = read_text(self._service, council, key) or ""
+            if _has_terms(normalize_for_search(text), self._terms):
+                yield _build_excerpt(text, self._terms[0]), current
 
 
-def _list_archived_texts(archive: Archive, id: bytes, added: AddToArchive) -> Iterator[tuple[_TextKey, int]]:
-    """Yield `((operation id, attachment index), time in ms)` for the texts that an operation added to an archive.
-
-    An archive holds texts imported from elsewhere. Texts that a later operation replaced are skipped. The time is the
-    day on which the text's entry began if that is known, and otherwise the archive's time.
-    """
-    for text, (entry, page, day) in zip(added.texts, added.pages, strict=True):
-        stored = archive.pages[entry, page]
-        if (stored.operation, stored.text) == (id, text):
-            has_date = day is not None and is_valid_date(day)
-            time = datetime.fromisoformat(f"{day}T12:00Z").timestamp() * 1000 if has_date else archive.time
-            yield (id, text), round(time)
-
-
-def _list_texts(council: Council, id: bytes) -> Iterator[tuple[_TextKey, int]]:
-    """Yield `((operation id, attachment index), time in ms)` for each searchable text of the operation `id`.
-
-    These are comments and their edits, the titles and texts of proposals and ballots, archived texts, what members
-    wrote in an app, summaries, and the texts of assignments and of members who are strongly affected. The time of a
-    ballot's text is its deadline.
-    """
-    talk = council.talk
-    if (remark := talk.remarks.get(id)) is not None:
-        yield (id, remark.text), remark.time
-    elif id in talk.proposal_of:
-        version = talk.proposals[talk.proposal_of[id]].versions[id]
-        indexes = (version.body.title, version.body.text)
-        yield from (((id, index), version.time) for index in indexes if index is not None)
-    elif (ballot := council.box.ballots.get(id)) is not None:
-        ballot_texts = (ballot.body.title, ballot.body.text)
-        yield from (((id, index), ballot.body.deadline) for index in ballot_texts if index is not None)
-    elif (added := council.archives.said.get(id)) is not None:
-        if isinstance(added.body, AddToArchive) and (archive := council.archives.find(added.body.on)) is not None:
-            yield from _list_archived_texts(archive, id, added.body)
-    elif (annotation := council.beside.said.get(id)) is not None and isinstance(annotation.body, SayInApp):
-        yield from (
-            ((id, index), annotation.time)
-            for index in (annotation.body.title, annotation.body.text)
-            if index is not None
-        )
-    elif annotation is not None and isinstance(annotation.body, EditComment | Touch | Summarise | Undertake):
-        yield from () if annotation.body.text is None else [((id, annotation.body.text), annotation.time)]
+def _has_terms(text: str, terms: Sequence[str]) -> bool:
+    return all(term in text for term in terms)
 
 
 def _build_excerpt(text: str, word: str) -> tuple[str, str, str]:

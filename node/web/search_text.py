@@ -1,5 +1,6 @@
 """Compare texts for searches, without regard to case, accents and other marks that people leave out when they type."""
 
+import re
 import unicodedata
 from bisect import bisect_right
 from itertools import accumulate
@@ -23,14 +24,22 @@ _SIMILAR_LETTERS: Final = str.maketrans(
         "œ": "oe",
         **dict(zip("ٱىیکة", "اييكه", strict=True)),
         **dict(zip("ךםןףץ", "כמנפצ", strict=True)),
+        **dict.fromkeys("‘’‚ʼ׳", "'"),
+        **dict.fromkeys("“”„‟«»「」『』״", '"'),
+        **dict.fromkeys("‐‑‒–—−", "-"),
         **dict.fromkeys(("\N{ARABIC TATWEEL}", *map(chr, range(0xFE00, 0xFE10))), ""),
     }
 )
 """Variants of letters that Unicode does not split into a letter and a mark -> the letters that they match.
 
-Characters that only change how others are drawn match nothing.
+So do the quotation marks, apostrophes and dashes that phones put in. Characters that only change how others are drawn
+match nothing.
 """
 _MAX_CACHED_LETTERS: Final = 1 << 15
+_PHRASE: Final = re.compile(r'(?<![a-zא-ת])"([^"]*)"')
+"""Words in quotation marks. The same mark within a word, as in Hebrew abbreviations, does not begin a phrase."""
+_WORD_BREAK: Final = re.compile(r"[ ;、。،]|,(?!\d)")
+_MEANINGFUL_SIGNS: Final = "#%&§"
 
 
 class _SearchLetters(dict[int, str]):
@@ -56,11 +65,28 @@ def normalize_for_search(text: str) -> str:
     return " ".join(letters.split())
 
 
+def parse_query(query: str) -> list[str]:
+    """Return the normalized terms that a text must contain: each phrase in quotation marks, and each other word.
+
+    Punctuation around a term is left out, unless the query has nothing else.
+    """
+    normalized = normalize_for_search(query)
+    terms = list[str]()
+    for position, part in enumerate(_PHRASE.split(normalized)):
+        terms += [part] if position % 2 else _WORD_BREAK.split(part)
+    return [term for term in map(_strip_punctuation, terms) if term] or normalized.split()
+
+
+def _strip_punctuation(term: str) -> str:
+    signs = [char for char in term if unicodedata.category(char)[0] == "P" and char not in _MEANINGFUL_SIGNS]
+    return term.strip("".join([" ", *signs]))
+
+
 def find_word(text: str, word: str) -> tuple[int, int] | None:
     """Return where the first match of a word begins and ends in a text, with the marks on its letters, or None.
 
     text: in Unicode's composed form (NFC).
-    word: a single word from `normalize_for_search`.
+    word: a term from `parse_query`.
     """
     start = (text.lower() if text.isascii() else text.translate(_LETTERS)).find(word)
     if start < 0:

@@ -20,6 +20,12 @@ pytestmark = pytest.mark.trio
 ADA = Person("Ada")
 
 
+async def download_files(hall, who=ADA) -> dict[str, bytes]:
+    data = await hall.download(who, f"/everything/{format_operation_id(hall.world.council.id)}")
+    with ZipFile(BytesIO(data)) as saved:
+        return {name: saved.read(name) for name in saved.namelist()}
+
+
 async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: Path) -> None:
     world = World(named=True)
     hold_vote(world, "Do we keep the old bench?", "majority-simple/1", (), [(ADA, "yes")])
@@ -27,9 +33,7 @@ async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: P
     for number in range(55):
         world.say(ADA, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=(f"Plank {number}.",))
     async with open_pages(tmp_path, world) as hall:
-        data = await hall.download(ADA, f"/everything/{format_operation_id(world.council.id)}")
-    with ZipFile(BytesIO(data)) as saved:
-        files = {name: saved.read(name) for name in saved.namelist()}
+        files = await download_files(hall)
     pages = {name: data.decode() for name, data in files.items() if name.endswith(".html")}
     assert "Do we keep the old bench?" in pages["index.html"]
     assert any(all(text in page for text in ("Of larch.", "Plank 0.", "Plank 54.")) for page in pages.values())
@@ -44,3 +48,49 @@ async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: P
     assert verify_certificate(certificate, frozenset(certificate.tellers)).refusal is None
     assert b"archive.add" in files["protocol.md"]
     assert files["council.log"]
+
+
+async def test_a_long_discussion_is_saved_once_and_in_full(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("node.web.saved_texts._PAGE_ROWS", 40)
+    world = World(named=True)
+    text = rules = world.proposal(ADA, "Rules", "We meet on Mondays.\n\nWe cook in turns.")
+    for number in range(2):
+        body = {"proposal": rules, "replaces": text, "text": 0}
+        text = world.say(ADA, "proposal.amend", body, tuple({rules, text}), texts=(f"We meet on day {number}.",))
+    comments, notes = [f"Remark {n}." for n in range(60)], [f"Reason {n}." for n in range(8)]
+    for comment in comments:
+        world.say(ADA, "comment.write", {"on": rules, "text": 0}, (rules,), texts=(comment,))
+    for note in notes:
+        texts = (f"We meet on day 1.\n\nIdea {note[-2]}.", note)
+        world.say(ADA, "proposal.suggest", {"on": text, "text": 0, "note": 1}, (text,), texts=texts)
+    async with open_pages(tmp_path, world) as hall:
+        live = await hall.page(ADA, f"/p/{format_operation_id(rules)}")
+        files = await download_files(hall)
+    pages = {name: data.decode() for name, data in files.items() if re.fullmatch(r"\d+\.html", name)}
+    assert not all(comment in live for comment in comments)
+    (full,) = (page for page in pages.values() if "Remark " in page)
+    assert [text for text in (*comments, *notes) if text not in full] == []
+    assert any("We cook in turns." in page and "Remark " not in page for page in pages.values()), "the first version"
+    first, second = files["texts-1.html"].decode(), files["texts-2.html"].decode()
+    assert 'href="texts-1.html"' in files["index.html"].decode()
+    assert ('href="texts-2.html"' in first, 'href="texts-3.html"' in second) == (True, False)
+    assert re.findall(r"Remark \d+\.", first + second) == comments
+
+
+async def test_attached_files_are_saved(tmp_path: Path) -> None:
+    world, plan = World(named=True), "%PDF-1.4 " + "plan " * 100
+    world.say(ADA, "proposal.open", {"title": 0, "text": 1, "files": [2]}, texts=("A shed", "See the plan.", plan))
+    async with open_pages(tmp_path, world) as hall:
+        files = await download_files(hall)
+    assert [data.decode() for name, data in files.items() if name.endswith(".pdf")] == [plan]
+
+
+async def test_every_text_is_saved_even_if_there_are_too_many_pages(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("node.web.saved_pages._MAX_PAGES", 5)
+    world = World(named=True)
+    world.proposal(ADA, "A new bench", "Of <b>larch</b>.")
+    async with open_pages(tmp_path, world) as hall:
+        files = await download_files(hall)
+    assert [name for name, data in files.items() if b"Of &lt;b&gt;larch" in data] == ["texts-1.html"]

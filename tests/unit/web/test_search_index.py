@@ -75,6 +75,39 @@ async def test_later_operations_are_found_like_earlier_ones(
     )
 
 
+@pytest.mark.parametrize(
+    ("typed", "found"),
+    [
+        ('"tool shed"', ["phrase"]),
+        ("“tool shed”", ["phrase"]),
+        ("„Tool Shed“", ["phrase"]),
+        ("« tool shed »", ["phrase"]),
+        ('roof "tool shed"', ["phrase"]),
+        ('"shed tool"', []),
+        ('"tool shed', ["apart", "phrase"]),
+        ("‘tool shed’", ["apart", "phrase"]),
+        ("shed, tool?", ["apart", "phrase"]),
+        ("shed,tool", ["apart", "phrase"]),
+        ("(shed) tool !", ["apart", "phrase"]),
+        ("Ben's", ["apart"]),
+        ("isn’t", ["phrase"]),
+        ("2-4", ["apart"]),
+        ("1,5", ["apart"]),
+        ("15%", ["phrase"]),
+        ("?", ["apart"]),
+        ('""', []),
+    ],
+)
+async def test_punctuation_in_a_search_hides_nothing(hall: CouncilOnNode, typed: str, found: list[str]) -> None:
+    bins = hall.world.proposal(ADA, "Bins", "By the door.")
+    names = {
+        write_comment(hall, bins, "The roof of the tool\nshed isn't 15% done, 1 of 5."): "phrase",
+        write_comment(hall, bins, "Is Ben’s tool in the shed for 2–4 days, at 1,50 or 15?"): "apart",
+    }
+    await hall.settle()
+    assert sorted(names[one.id] for one in SearchIndex().search(hall.service, [hall.council], typed)) == found
+
+
 SPELLINGS = (  # Pairs of a word as written and as typed in a search.
     ("συνέλευση", "συνελευση"),
     ("ΣΥΝΕΛΕΥΣΗ", "συνέλευση"),

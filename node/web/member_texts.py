@@ -1,0 +1,241 @@
+"""List and read the texts that members wrote in a council, for the search and for the saved pages."""
+
+from collections.abc import Iterator
+from datetime import datetime
+from typing import Final
+from weakref import WeakKeyDictionary
+
+from node import features
+from node.api.messages.attachments import attachment_text
+from node.api.messages.current_text import find_current_text, is_version_erased
+from node.api.queries.comments import get_comment_subject, is_withdrawn_question
+from node.api.queries.hidden_comments import is_hidden
+from node.api.queries.suggestions import is_base_erased
+from node.archives.entry import format_plain_text
+from node.councils.council_service import CouncilService
+from node.texts.paragraphs import list_paragraphs, list_sentence_spans
+from protocol.council.cached_value import CachedValue
+from protocol.council.council import Council
+from protocol.council.household.archives import Archive
+from protocol.council.household.meetings import Meeting
+from protocol.council.operations.annotations import EditComment, Hide, NameFiles, Suggest, is_valid_date
+from protocol.council.operations.archives import AddToArchive, OpenArchive
+from protocol.council.operations.assemblies import CallAssembly
+from protocol.council.operations.base import Body
+from protocol.council.operations.idea_questions import TopicAsk, TopicHide
+from protocol.council.operations.kinds import Move
+from protocol.council.operations.lists import ListAdd
+from protocol.council.operations.meetings import Call, Hold, Note
+from protocol.council.operations.orders import OpenOrder
+from protocol.council.operations.quick_questions import QuickAsk
+from protocol.council.operations.signup import SignupOffer
+from protocol.council.operations.surveys import SurveyAsk
+from protocol.council.operations.talks import OpenTalk
+from protocol.ids import format_operation_id
+
+TextKey = tuple[bytes, int]
+"""The id of an operation, and the index of its attachment with a text, or `CHOICES`."""
+
+CHOICES: Final = -1
+"""The index that stands for the options of a vote, the answers to a question, or the articles of an order.
+
+These are in the operation's body, not in an attachment.
+"""
+_TEXT_FIELDS: Final = ("title", "text", "note", "reason", "where", "names")
+"""The fields of a body that contain the index of a text."""
+_PAGES: Final[dict[type, str]] = {
+    CallAssembly: "assembly",
+    Move: "m",
+    OpenArchive: "archive",
+    OpenOrder: "orders",
+    OpenTalk: "t",
+    QuickAsk: "quick",
+    SignupOffer: "signup",
+    TopicAsk: "ideas",
+}
+"""The body of an operation that has a page of its own -> the part of that page's path before the id."""
+_CLEARED_ITEMS: "WeakKeyDictionary[Council, CachedValue[set[bytes]]]" = WeakKeyDictionary()
+
+
+def list_texts(council: Council, id: bytes) -> Iterator[tuple[TextKey, int]]:
+    """Yield each text of an operation with its time in ms, even if it was erased, or has not arrived.
+
+    The time of a ballot's text is its deadline.
+    """
+    if (remark := council.talk.remarks.get(id)) is not None:
+        yield (id, remark.text), remark.time
+        return
+    body = find_body(council, id)
+    if isinstance(body, AddToArchive):
+        if (archive := council.archives.find(body.on)) is not None:
+            yield from _list_archived_texts(archive, id, body)
+    elif body is not None:
+        ballot = council.box.ballots.get(id)
+        time = council.time_of(id) if ballot is None else ballot.body.deadline
+        indexes = [*(getattr(body, name, None) for name in _TEXT_FIELDS), *getattr(body, "titles", ())]
+        indexes += [CHOICES] if _list_choices(body) else []
+        yield from (((id, index), time) for index in dict.fromkeys(indexes) if index is not None)
+
+
+def find_body(council: Council, id: bytes) -> Body | None:
+    """Return the fields of an operation that has an effect and may have texts. None for comments."""
+    if id in council.talk.proposal_of:
+        return council.talk.proposals[council.talk.proposal_of[id]].versions[id].body
+    record = (
+        council.book.entry(id)
+        or council.book.bill(id)
+        or council.beside.said.get(id)
+        or council.box.ballots.get(id)
+        or council.talks.said.get(id)
+        or council.motions.get(id)
+        or council.assemblies.get(id)
+        or council.meetings.said.get(id)
+        or council.quick.said.get(id)
+        or council.ideas.said.get(id)
+        or council.signups.said.get(id)
+        or council.orders.said.get(id)
+        or council.lists.said.get(id)
+        or council.surveys.said.get(id)
+        or council.archives.said.get(id)
+    )
+    return None if record is None else record.body
+
+
+def read_text(service: CouncilService, council: Council, key: TextKey, loaded: str | None = None) -> str | None:
+    """Return a text from `list_texts`, or None if it was erased or has not arrived.
+
+    Of a suggestion, only what it changes is returned, and nothing of that once its base is erased. Texts from an
+    archive are converted to plain text.
+
+    loaded: the attachment, if the caller has already read it.
+    """
+    id, index = key
+    if index == CHOICES:
+        body = find_body(council, id)
+        return None if body is None or council.erased(id) else "\n".join(_list_choices(body))
+    text = attachment_text(service, council, id, index) if loaded is None else loaded
+    if text is None:
+        return None
+    suggestion = council.beside.suggestion(id)
+    if suggestion is not None and index in (suggestion.text, suggestion.title):
+        return _read_suggested(service, council, suggestion, index, text)
+    return format_plain_text(text) if id in council.archives.said else text
+
+
+def is_shown(council: Council, id: bytes) -> bool:
+    """Return whether the pages show the texts of an operation, which they do not if it is hidden or withdrawn.
+
+    The same applies to a replaced note in the minutes, an item that was cleared from a list, and what is left of an
+    erased comment, version or suggestion.
+    """
+    body = find_body(council, id)
+    if isinstance(body, EditComment):
+        remark = council.talk.remarks.get(body.on)
+        return remark is not None and remark.text not in council.erased(body.on) and is_shown(council, body.on)
+    if is_folded(council, id) or is_withdrawn_question(council, get_comment_subject(council, id)):
+        return False
+    if id in council.talk.proposal_of and is_version_erased(council, id):
+        current = find_current_text(council, council.talk.proposals[council.talk.proposal_of[id]])
+        return current.why == "decided" and current.version.id == id
+    match body:
+        case Suggest():
+            return body.text not in council.erased(id)
+        case Hide() | TopicHide():
+            annotations = council.beside if isinstance(body, Hide) else council.ideas
+            requests, _ = annotations.folding(body.on, council.membership_of(body.on), council.head.members)
+            return any(request.id == id for request in requests)
+        case Note():
+            return any(note.id == id for note in council.meetings.meeting(body.on).notes)
+        case ListAdd():
+            has_page = any(body.to in lists for lists in features.feature_exports("messages", "LISTS"))
+            return has_page and id not in _list_cleared_items(council)
+        case NameFiles():
+            naming = council.beside.names(body.on)
+            return naming is not None and naming.id == id and not council.erased(body.on)
+        case Call():
+            return council.meetings.meeting(council.meetings.of(id)).where == (id, body.title)
+    survey = council.surveys.survey(id) if id in council.surveys.said else None
+    return survey is None or not survey.back
+
+
+def find_page(council: Council, id: bytes) -> str:
+    """Return the path of the page that shows the texts of an operation, relative to the council's address.
+
+    Comments have their own pages, since a long discussion shows only the latest ones.
+    """
+    while isinstance(body := find_body(council, id), EditComment | NameFiles | Hide | TopicHide | AddToArchive):
+        id = body.on
+    talk, name = council.talk, format_operation_id(id)
+    if id in talk.proposal_of:
+        proposal = talk.proposals[talk.proposal_of[id]]
+        is_text = find_current_text(council, proposal).version.id == id
+        return f"p/{format_operation_id(proposal.id)}{'' if is_text else f'?text={name}'}"
+    match body:
+        case Suggest():
+            return f"p/{format_operation_id(talk.proposal_of[body.on])}/s/{name}"
+        case Call():
+            return f"meet/{format_operation_id(council.meetings.of(id))}"
+        case Note() if _has_ended(council.meetings.meeting(body.on)):  # Until then, its page shows only some notes.
+            return f"meet/{format_operation_id(body.on)}"
+        case ListAdd():
+            return f"list/{body.to}"
+        case SurveyAsk():
+            return "surveys"
+    if (bill := council.book.bill(id)) is not None:
+        return f"w/{format_operation_id(council.book.parts(bill)[0].id)}" if council.book.parts(bill) else "money"
+    return f"{'b' if id in council.box.ballots else _PAGES.get(type(body), 'w')}/{name}"
+
+
+def is_folded(council: Council, id: bytes) -> bool:
+    """Return whether members have hidden a comment, suggestion, talk or idea."""
+    if id in council.ideas.said:
+        return council.ideas.folding(id, council.membership_of(id), council.head.members)[1]
+    return is_hidden(council, id)
+
+
+def _has_ended(meeting: Meeting) -> bool:
+    return meeting.held is not None and isinstance(meeting.held.body, Hold) and meeting.held.body.ended is not None
+
+
+def _list_cleared_items(council: Council) -> set[bytes]:
+    return _CLEARED_ITEMS.setdefault(council, CachedValue()).of(
+        (council.lists.changes,), lambda: {item.id for item in council.lists.all() if item.is_gone}
+    )
+
+
+def _list_choices(body: Body) -> list[str]:
+    if isinstance(body, OpenOrder):
+        return [name for name, *_ in body.articles]
+    options = getattr(getattr(body, "question", None), "options", ())
+    return [*options, *getattr(body, "answers", ()), *getattr(body, "statements", ())]
+
+
+def _read_suggested(service: CouncilService, council: Council, body: Suggest, index: int, text: str) -> str | None:
+    """Return a suggestion's title if it is new, or the sentences of its text that its base does not have."""
+    if is_base_erased(council, body):
+        return None
+    proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
+    base = proposal.versions[body.on] if index == body.text else proposal.titled(body.on) or proposal.versions[body.on]
+    before = attachment_text(service, council, base.id, base.body.text if index == body.text else base.body.title)
+    if before is None:
+        return None
+    known = set(_list_sentences(before))
+    return "\n".join(sentence for sentence in _list_sentences(text) if sentence not in known)
+
+
+def _list_sentences(text: str) -> Iterator[str]:
+    for paragraph in list_paragraphs(text):
+        yield from (" ".join(paragraph.text[start:end].split()) for start, end in list_sentence_spans(paragraph.text))
+
+
+def _list_archived_texts(archive: Archive, id: bytes, added: AddToArchive) -> Iterator[tuple[TextKey, int]]:
+    """Yield the texts that an operation added to an archive, except those that a later operation replaced.
+
+    The time is the day on which the text's entry began if that is known, and otherwise the archive's time.
+    """
+    for text, (entry, page, day) in zip(added.texts, added.pages, strict=True):
+        stored = archive.pages[entry, page]
+        if (stored.operation, stored.text) == (id, text):
+            has_date = day is not None and is_valid_date(day)
+            time = datetime.fromisoformat(f"{day}T12:00Z").timestamp() * 1000 if has_date else archive.time
+            yield (id, text), round(time)

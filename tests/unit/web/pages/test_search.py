@@ -1,0 +1,110 @@
+"""Tests of the search page: which texts of proposals, suggestions and talks it lists, and what it says about them."""
+
+import re
+from html import unescape
+
+import pytest
+
+from node.api.messages.people import PeopleNames
+from protocol.ids import format_operation_id
+from tests.page_client import open_pages
+from tests.small_councils import Person, World
+
+pytestmark = pytest.mark.trio
+
+ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
+RULES = "Bicycles stand in the yard. The gate closes at ten.\n\nGuests may stay for a week."
+
+
+@pytest.fixture
+def world():
+    world = World(named=True)
+    world.admit(BEN, ADA)
+    world.admit(CLEO, ADA, BEN)
+    return world
+
+
+async def search(hall, query):
+    """Return the address below the council's and the visible text of each result."""
+    await hall.hears()
+    rows = re.findall(
+        r'<li><a href="/c/\w+/([^"]+)" dir="auto">(.*?)</li>', await hall.page(ADA, f"/search?q={query}"), re.S
+    )
+    return [(address, unescape(" ".join(re.sub("<[^>]+>", "", row).split()))) for address, row in rows]
+
+
+def get_name(hall, operation):
+    council = hall.node.service.councils[hall.world.council.id]
+    return PeopleNames(hall.node.service, council).person(council.membership_of(operation)).name
+
+
+def amend(world, who, proposal, text):
+    body = {"proposal": proposal, "replaces": proposal, "title": 0, "text": 1}
+    return world.say(who, "proposal.amend", body, (proposal,), texts=("House rules", text))
+
+
+def suggest(world, version, text, note):
+    return world.say(BEN, "proposal.suggest", {"on": version, "text": 0, "note": 1}, (version,), texts=(text, note))
+
+
+def erase(world, who, id, index):
+    world.say(who, "talk.erase", {"operation": id, "attachments": [index]}, (id,))
+
+
+async def test_copies_of_a_text_are_one_result_and_only_their_changes_are_more(tmp_path, world):
+    rules = world.proposal(ADA, "House rules", RULES)
+    suggestions = [suggest(world, rules, RULES.replace("a week", f"{n} nights"), f"Reason {n}.") for n in range(3)]
+    other = amend(world, CLEO, rules, f"{RULES}\n\nNo trumpets.")
+    page = f"p/{format_operation_id(rules)}"
+    async with open_pages(tmp_path, world) as hall:
+        for query in ("bicycles", "house"):
+            assert [address for address, _ in await search(hall, query)] == [page]
+        for query in ("1+nights", "reason+1"):
+            ((address, row),) = await search(hall, query)
+            assert address == f"{page}/s/{format_operation_id(suggestions[1])}"
+            assert row.startswith("House rules")
+            assert f"A suggestion by {get_name(hall, suggestions[1])}," in row
+        ((address, row),) = await search(hall, "trumpets")
+        assert address == f"{page}?text={format_operation_id(other)}"
+        assert f"Not the proposal's current text, but a version by {get_name(hall, other)}," in row
+
+
+async def test_a_version_beside_a_decided_text_is_not_called_decided(tmp_path, world):
+    rules = world.proposal(ADA, "House rules", RULES)
+    motion = world.move(ADA, {"kind": "adopt", "proposal": rules, "version": rules, "replaces": None}, (rules,))
+    for member in (BEN, CLEO):
+        world.assent(member, motion)
+    world.epoch()
+    amend(world, ADA, rules, f"{RULES}\n\nNo trumpets.")
+    async with open_pages(tmp_path, world) as hall:
+        ((_, later),), ((_, decided),) = await search(hall, "trumpets"), await search(hall, "bicycles")
+    assert "Not the decided text, but a version by Ada" in later
+    assert "Not the" not in decided
+
+
+@pytest.mark.parametrize("is_indexed", [False, True])
+async def test_a_suggestion_keeps_no_word_of_an_erased_text(tmp_path, world, is_indexed):
+    rules = world.proposal(ADA, "House rules", RULES)
+    suggest(world, rules, RULES.replace("a week", "two nights"), "Beds are scarce.")
+    async with open_pages(tmp_path, world) as hall:
+        if is_indexed:
+            assert await search(hall, "nights")
+        erase(world, ADA, rules, 1)
+        assert [await search(hall, word) for word in ("bicycles", "guests", "nights")] == [[], [], []]
+        ((_, row),) = await search(hall, "scarce")
+        assert "Guests" not in row
+
+
+async def test_talks_and_their_comments_are_found_until_they_are_hidden(tmp_path, world):
+    talk = world.say(BEN, "talk.open", {"title": 0, "text": 1}, texts=("The oven", "The oven smokes."))
+    comment = world.say(BEN, "comment.write", {"on": talk, "text": 0}, (talk,), texts=("Sweep the flue.",))
+    world.say(BEN, "talk.edit", {"on": comment, "text": 0}, (comment,), texts=("Sweep the flue soon.",))
+    async with open_pages(tmp_path, world) as hall:
+        assert [address for address, _ in await search(hall, "oven")] == [f"t/{format_operation_id(talk)}"]
+        ((address, row),) = await search(hall, "flue")
+        assert address == f"w/{format_operation_id(comment)}"
+        assert row.startswith("The oven Sweep the flue soon.")
+        for hidden, word in ((talk, "oven"), (comment, "flue")):
+            world.say(CLEO, "talk.hide", {"on": hidden, "hidden": True, "reason": 0}, (hidden,), texts=("Rude.",))
+            assert await search(hall, word) == []
+            assert all("oven" not in row for _, row in await search(hall, "flue"))
