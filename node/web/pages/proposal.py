@@ -234,6 +234,7 @@ def _describe_reactions(
     return {
         "discussion": discussion,
         "replies": discussion.replies,
+        "is_secret": discussion.is_secret,
         "unread": discussion.muted,
         "names": sorted(visit.names.person(parse_operation_id(member)).name for member in supporters),
         "noes": [

@@ -10,7 +10,7 @@ from node.api.queries.hidden_comments import build_hiding_answer
 from node.api.queries.proposal_status import list_comment_ids
 from node.api.queries.suggestions import is_base_erased
 from node.web.components.comment_threads import group_comments
-from node.web.components.discussion import build_discussion
+from node.web.components.discussion import build_discussion, is_under_secret_vote
 from node.web.components.paragraph_notes import build_paragraph_notes
 from node.web.components.proposal_cards import MAX_CARDS, build_suggestion_card, build_suggestion_cards
 from node.web.components.proposal_editing import build_editing, get_proposal, get_version
@@ -94,6 +94,7 @@ def _describe_proposal(visit: Visit, proposal: Proposal, version: Version) -> di
         "proposer": visit.names.person(proposal.author),
         "version": format_operation_id(version.id),
         "editing": build_editing(visit, proposal),
+        "is_secret": is_under_secret_vote(visit.council, proposal.id),
     }
 
 

@@ -155,6 +155,16 @@ async def test_a_vote_on_another_version_is_only_a_line_above_the_text(garden: G
     assert ("proposal", "waiting") in await garden.asked(JO)
 
 
+async def test_a_hidden_vote_takes_the_likes_off_suggestions(garden: Garden) -> None:
+    garden.suggest(DAN, FIRST.replace("30", "20"))
+    assert "Good idea" in await garden.read(JO, "suggestions")
+    effect = {"kind": "adopt", "proposal": garden.first, "version": garden.first}
+    tellers = [TellerTasks(garden.world.council, garden.world.teller.seed, PunctualWitness())]
+    terms = {"effect": effect, "proposal": garden.first, "hidden": True}
+    open_ballot(garden.world, tellers, {"rule": "majority-simple/1"}, (garden.first,), **terms)
+    assert "Good idea" not in await garden.read(JO, "suggestions") + await garden.html(JO, "/at/1")
+
+
 async def test_equal_versions_share_a_card_and_one_agreement(garden: Garden) -> None:
     copies = [garden.amend(who, "The fee is 20 euros.") for who in (HUGO, EVA)]
     garden.agree(copies[0], HUGO, ANA, BEN)
