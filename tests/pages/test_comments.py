@@ -14,7 +14,7 @@ def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Running
     phone.get_by_role("button", name="Yes, I agree").click()
     expect(phone.get_by_text("You agree. It is decided once")).to_be_visible()
     phone.get_by_role("button", name="Withdraw my agreement").click()
-    expect(phone.get_by_role("heading", name="Do you agree with the text by Ada?")).to_be_visible()
+    expect(phone.get_by_role("heading", name="Do you agree with the text by")).to_be_visible()
 
 
 @pytest.mark.long

@@ -46,7 +46,7 @@ def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, h
     cleo.get_by_label("Your comment").fill("Who pays for it?")
     cleo.get_by_role("button", name="Send").last.click()
     expect(cleo.locator("#answer .next")).to_be_visible()
-    first = ben.locator("#talk > li").first
+    first = ben.locator("#talk > li:has(.who)").first
     expect(first).to_contain_text("Waiting for a reply")
     expect(first).to_contain_text("Who pays for it?")
     first.get_by_text("Reply", exact=True).click()

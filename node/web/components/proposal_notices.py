@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.proposal_status import ProposalStatuses
+from node.api.queries.talks import list_talk_proposals
 from node.web.components.proposal_cards import get_version_path
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -48,6 +49,14 @@ def list_notices(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, s
     ):
         name = visit.names.person(proposal.author).name
         notices.append(Notice(language.gettext("%(name)s has left. Anyone can propose a changed text.", name=name)))
+    dag = visit.council.dag
+    for talk in (dag.ids[row] for row in dag.deps(dag.rows[proposal.id]) if dag.ids[row] in visit.council.talks.said):
+        if any(made is proposal for made in list_talk_proposals(visit.service, visit.council, talk)):
+            notices.append(
+                Notice(
+                    language.gettext("This began as a talk."), language.gettext("Read it"), visit.get_page_path(talk)
+                )
+            )
     return notices
 
 

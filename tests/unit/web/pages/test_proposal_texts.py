@@ -258,6 +258,15 @@ async def test_a_conflict_is_asked_and_an_answer_never_applies_to_other_wordings
     assert 'data-act="amend"' not in await garden.html(CLEO, f"/change?{take}&{key}=theirs")
 
 
+async def test_a_proposal_links_to_the_talk_from_which_it_was_made(garden: Garden) -> None:
+    talk = garden.world.say(FINN, "talk.open", {"title": 0}, texts=("Slugs",))
+    ducks = garden.world.proposal(BEN, "Ducks", "We keep ducks.")
+    garden.path = f"/p/{format_operation_id(ducks)}"
+    assert await garden.read(JO, "notices") == ""
+    garden.comment(BEN, talk, f"I made a proposal from this: {garden.path}")
+    assert await garden.read(JO, "notices") == "This began as a talk. Read it"
+
+
 async def test_withdrawing_names_the_alternatives_that_it_stops(garden: Garden) -> None:
     rival = garden.amend(HUGO, "The fee is 60 euros.")
     assert "This also stops the texts by Hugo." in await garden.html(CLEO)
