@@ -31,6 +31,8 @@ _PROPOSES_COPY: Final = gettext_noop(
 )
 _MIN_SUPPORT: Final = 2
 """The number of members who have to agree to an alternative before the others are asked, and not only told."""
+_MAX_VOTE_WAIT_MS: Final = 31 * 86_400_000
+"""How long before its end a vote on a text takes the place of agreeing. One member could otherwise shelve it for years."""
 _MAX_ASKED: Final = 3
 """The most alternatives of a proposal about which members are asked, one after the other."""
 
@@ -132,6 +134,8 @@ def _build_item(
     council, asked, best = snapshot.council, wordings[0], wordings[0].best
     is_final, is_in_force = _is_final(council, proposal), proposal.id in council.head.adopted
     ballot, answered = statuses.find_ballot(proposal, asked), _list_answered(snapshot, asked)
+    if ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline - _MAX_VOTE_WAIT_MS):
+        ballot = None
     can = {
         "motion.assent": NO_MEMBERS
         if is_final

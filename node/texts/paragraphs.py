@@ -1,6 +1,7 @@
 """Split a text into paragraphs and sentences, and quote a paragraph."""
 
 import re
+from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 from unicodedata import category
@@ -91,25 +92,31 @@ def quote_paragraph(text: str) -> str:
 def split_quote(comment: str) -> tuple[str | None, str]:
     """Return the quotation with which a comment begins, without its sign, and the rest. Without one: `None, comment`.
 
-    "> 50 euros" looks like a quotation too, so show the whole comment unless `find_quoted` finds the paragraph.
+    "> 50 euros" looks like a quotation too, so show the whole comment unless `QuoteIndex` finds the paragraph.
     """
     normalized = normalize_line_breaks(comment)
     match = _QUOTE.match(normalized)
     return (None, comment) if match is None else (match[1].rstrip(), normalized[match.end() :])
 
 
-def find_quoted(quote: str, paragraphs: Sequence[Paragraph]) -> int | None:
-    """Return the index of the first paragraph that begins with `quote`, ignoring the kind and amount of white space.
+class QuoteIndex:
+    """Finds the paragraphs that comments quote, without reading the whole text again for each comment."""
 
-    A paragraph that is quoted in full comes first, so a comment on "- Tea" does not end up at "- Tea towels".
-    """
-    words = quote.split()
-    if not words:
-        return None
-    wanted, longest = " ".join(words), max(words, key=len)
-    starts = {index: _shorten(one.text) for index, one in enumerate(paragraphs) if longest in one.text}
-    found = [(start != wanted, index) for index, start in starts.items() if start.startswith(wanted)]
-    return min(found)[1] if found else None
+    def __init__(self, paragraphs: Sequence[Paragraph]) -> None:
+        entries = sorted((_shorten(paragraph.text), index) for index, paragraph in enumerate(paragraphs))
+        self._starts, self._indexes = [start for start, _ in entries], [index for _, index in entries]
+
+    def find(self, quote: str) -> int | None:
+        """Return the index of the first paragraph that begins with `quote`, ignoring the kind and amount of white space.
+
+        A paragraph that is quoted in full comes first, so a comment on "- Tea" does not end up at "- Tea towels".
+        """
+        wanted = " ".join(quote.split())
+        first = bisect_left(self._starts, wanted)
+        end = bisect_right(self._starts, wanted, first, key=lambda start: start[: len(wanted)])
+        if not wanted or first == end:
+            return None
+        return self._indexes[first] if self._starts[first] == wanted else min(self._indexes[first:end])
 
 
 def _shorten(paragraph: str) -> str:

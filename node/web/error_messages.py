@@ -190,7 +190,6 @@ REFUSAL_MESSAGES: Final = {
         "Someone has already asked to join a council from this computer. Reload the page to see how that is going."
     ),
     "not-alone": gettext_noop("Others have already joined, so this council is theirs too."),
-    "motion-several": gettext_noop("There are several versions of this request. Open the one you mean."),
     "motion-version": PAGE_OUTDATED,
     "several-versions": gettext_noop("Several people changed this text at the same time. Open the version you mean."),
     "restore-room": gettext_noop(

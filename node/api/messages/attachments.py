@@ -84,9 +84,13 @@ def proposal_title(
 ) -> str | None:
     """Return a proposal's title as of `version`, or else that of its text.
 
-    A version without a title of its own has that of the closest earlier one. None if this node has no title for it.
+    A version without a title of its own has that of the closest earlier one. None if this node has no title for it, or
+    if the title that it inherits was erased: its supporters have not agreed to a still earlier one.
     """
-    titled = proposal.titled((version or find_current_text(council, proposal).version).id)
+    version = version or find_current_text(council, proposal).version
+    titled = proposal.titled(version.id)
+    if titled is not None and titled.id != version.id and titled.body.title in council.erased(titled.id):
+        return None
     while titled is not None:
         title = load_title(service, council, titled.id, titled.body.title)
         if title is not None:

@@ -1,12 +1,12 @@
 """The versions that stand beside the text of a proposal, and who agrees to each."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from hashlib import sha256
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import proposal_title
+from node.api.messages.attachments import load_title
 from node.api.messages.current_text import CurrentText, find_current_text, is_version_erased
 from node.councils.council_service import CouncilService
 from node.features import find_in_features
@@ -50,7 +50,7 @@ class ProposalVersions(NamedTuple):
     """The versions of a proposal that still matter. All others are history.
 
     alternatives: the versions that compete with the text, the best supported first.
-    earlier: the proposer's earlier texts to which someone still agrees, the latest first.
+    earlier: the proposer's earlier texts to which someone still agrees, the best supported first.
     deleted: erased versions to which someone had agreed.
     support: version id -> the best-supported open motion to adopt it in place of what is adopted now.
     """
@@ -68,7 +68,12 @@ class ProposalVersions(NamedTuple):
 
 
 def arrange_versions(
-    service: CouncilService, council: Council, proposal: Proposal, motions: Iterable[Motion], named: Collection[bytes]
+    service: CouncilService,
+    council: Council,
+    proposal: Proposal,
+    motions: Iterable[Motion],
+    named: Collection[bytes],
+    matters: Mapping[bytes, str],
 ) -> ProposalVersions:
     """Sort the versions of a proposal into its text, alternatives and earlier texts.
 
@@ -77,6 +82,7 @@ def arrange_versions(
 
     motions: the open motions to adopt one of its versions.
     named: the ids of the versions that are in a running vote, on an agenda, or waiting for endorsement.
+    matters: version id -> its subject. Versions with different subjects are not equal.
     """
     current, support = find_current_text(council, proposal), _map_support(council, proposal, motions)
     supported = {id for id, count in support.items() if count.yes}
@@ -86,14 +92,14 @@ def arrange_versions(
     recent = _list_recent(council, proposal, current.version, others)
     shown = [version for version in others if version.id in recent or version.id in supported or version.id in named]
     earlier = _list_earlier(council, proposal, current, shown)
-    groups = _group_equal(service, council, proposal, current, shown, motions=support)
+    groups = _group_equal(service, council, proposal, current, shown, support, matters)
     text, *rest = (_build_wording(group, support) for group in groups)
     rest.sort(key=lambda wording: (-wording.agree, -wording.version.depth, wording.version.id))
     return ProposalVersions(
         current,
         text,
         [wording for wording in rest if not earlier.issuperset(wording.ids)],
-        sorted((one for one in rest if one.yes and earlier.issuperset(one.ids)), key=lambda one: -one.version.depth),
+        [wording for wording in rest if wording.yes and earlier.issuperset(wording.ids)],
         [_build_wording([proposal.versions[id]], support) for id in sorted(erased & supported)],
         support,
     )
@@ -166,6 +172,7 @@ def _group_equal(
     current: CurrentText,
     shown: Sequence[Version],
     motions: Mapping[bytes, MotionCount],
+    matters: Mapping[bytes, str],
 ) -> list[list[Version]]:
     """Group equal versions. The first group begins with the text, and every other with its best-supported version.
 
@@ -173,11 +180,6 @@ def _group_equal(
     """
     if not shown:
         return [[current.version]]
-    matters = {
-        motion.effect.version: motion.effect.matter
-        for motion in (council.pending().motions.values() if council.head.seats else ())
-        if getattr(motion.effect, "proposal", None) == proposal.id
-    }
 
     def get_key(version: Version) -> object:
         is_alone = version is current.version and current.why != "proposed"
@@ -193,7 +195,15 @@ def _group_equal(
 
 def _build_wording(group: Sequence[Version], support: Mapping[bytes, MotionCount]) -> Wording:
     first, *rest = group
-    copies = [version for version in rest if version.id in support and support[version.id].yes][:_MAX_COPIES]
+    turns = Counter([first.author])
+
+    def take_turn(version: Version) -> int:
+        turns[version.author] += 1
+        return turns[version.author]
+
+    # Authors take turns, so that one member's copies cannot displace the version of another.
+    supported = [version for version in rest if version.id in support and support[version.id].yes]
+    copies = sorted(supported, key=take_turn)[:_MAX_COPIES]
     counts = [support[version.id] for version in (first, *copies) if version.id in support]
     supporters = [count.yes for count in counts if count.yes]
     yes = frozenset[Membership]().union(*supporters)
@@ -201,8 +211,8 @@ def _build_wording(group: Sequence[Version], support: Mapping[bytes, MotionCount
     return Wording(first, tuple(copies), best, yes, yes - yes.intersection(*supporters))
 
 
-_BODY_DIGESTS: "WeakKeyDictionary[Council, dict[bytes, bytes]]" = WeakKeyDictionary()
-"""Version id -> the digest of its text and files, which never change."""
+_BODY_DIGESTS: "WeakKeyDictionary[Council, dict[bytes, tuple[bytes, Version]]]" = WeakKeyDictionary()
+"""Version id -> the digest of its text and files, and the version that has its title. Neither ever changes."""
 
 
 def compute_wording_digest(
@@ -220,9 +230,11 @@ def compute_wording_digest(
             if content is None:
                 return None
             digest.update(sha256(content.data).digest())
-        digests[version.id] = digest.digest()
-    title = proposal_title(service, council, proposal, version)
-    return None if title is None or carries_data(service, council, version.id) else (title, digests[version.id])
+        base = digests.get(version.replaces or b"") if version.body.title is None else None
+        digests[version.id] = digest.digest(), (proposal.titled(version.id) or version) if base is None else base[1]
+    body_digest, titled = digests[version.id]
+    title = load_title(service, council, titled.id, titled.body.title)
+    return None if title is None or carries_data(service, council, version.id) else (title, body_digest)
 
 
 def carries_data(service: CouncilService, council: Council, version: bytes) -> bool:

@@ -11,7 +11,6 @@ from node.api.messages.attachments import proposal_title
 from node.api.messages.current_text import is_version_erased, list_latest_versions
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.json_data import effect_data, is_same_effect
-from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.parent_membership import find_prior_join_motion
 from node.api.queries.proposal_status import find_proposed_matter, get_adoption, group_adoption_motions
@@ -162,24 +161,17 @@ def _build_text_plan(
         for motion in motions
         if motion.id in council.pending().motions and get_adoption(motion).replaces == effect.replaces
     ]
-    if len({get_adoption(motion).matter for motion in matching}) > 1:
-        names = PeopleNames(service, council)
-        listed = "; ".join(
-            f"to {describe_motion(service, council, names, motion.body.effect)} ({format_operation_id(motion.id)[:_SHORT_ID_LENGTH]})"
-            for motion in matching
-            if isinstance(motion.body, Move)
-        )
-        raise Refused(
-            "motion-several",
-            f"There are several motions for this text, which apply to different councils: {listed}. Name the one that you mean.",
-        )
-    if matter is not None and any(get_adoption(motion).matter != matter for motion in matching):
+    # Any member can move the same version under another matter. That must not keep the others from agreeing.
+    chosen = [motion for motion in matching if get_adoption(motion).matter == text_matter]
+    if matter is not None and matching and not chosen:
         raise Refused(
             "matter-other", "Someone has already agreed to this text under a different matter, or without naming one."
         )
-    plan = _build_plan(council, matching, effect, [proposal.id, version], me)
+    plan = _build_plan(council, chosen, effect, [proposal.id, version], me)
     return replace(
-        plan, back=[] if council.charter.in_turn else list(_list_other_assents(council, proposal, version, me))
+        plan,
+        given=_build_plan(council, matching, None, [], me).given,
+        back=[] if council.charter.in_turn else list(_list_other_assents(council, proposal, version, me)),
     )
 
 

@@ -74,7 +74,14 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
         and motion.effect.version in versions
     ]
     by_version, by_depth = dict[bytes, str](), dict[int, str]()
-    for motion in sorted(motions, key=lambda motion: (motion.time, motion.id)):  # the first motion counts
+
+    def get_rank(motion: Motion) -> tuple[bool, int, bytes]:
+        assert isinstance(motion.effect, Adopt)
+        return council.membership_of(motion.id) != versions[motion.effect.version].author, motion.time, motion.id
+
+    # The first motion counts. The author's comes first, since any other member could backdate theirs.
+    for motion in sorted(motions, key=get_rank):
+        assert isinstance(motion.effect, Adopt)
         by_version.setdefault(motion.effect.version, motion.effect.matter)
         by_depth.setdefault(versions[motion.effect.version].depth, motion.effect.matter)
     if adopted is not None:
@@ -140,7 +147,11 @@ class ProposalStatuses:
             named |= {version for _, version in self.agendas.get(proposal.id, ())}
             named |= set() if adopted is None else {adopted.version}
             motions = self._open_motions.get(proposal.id, ())
-            self._arranged[proposal.id] = arrange_versions(self._service, self._council, proposal, motions, named)
+            has_matters = self._council.head.seats and len(proposal.versions) > 1
+            matters = map_proposed_matters(self._council, proposal) if has_matters else {}
+            self._arranged[proposal.id] = arrange_versions(
+                self._service, self._council, proposal, motions, named, matters
+            )
         return self._arranged[proposal.id]
 
     def list_open(self, proposal: Proposal) -> list[Wording]:

@@ -1,7 +1,7 @@
 """Proposals as the API shows them: versions, motions and comments."""
 
 from bisect import insort
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from functools import partial
 from heapq import nlargest, nsmallest
 from typing import Literal
@@ -132,12 +132,14 @@ def build_proposal_answer(
     *,
     statuses: ProposalStatuses | None = None,
     suggestions: bool = True,
+    texts: Container[bytes] | None = None,
 ) -> ProposalAnswer:
     """Build the API's full answer about a proposal: its state, versions and comments, and who agrees to it.
 
     newest: include only so many of the latest comments, and those that they reply to.
     statuses: to reuse, if the caller has them.
     suggestions: False to leave them out, since each has a copy of the whole text.
+    texts: the ids of the only versions whose text is read, since a member can write any number of long ones.
     """
     statuses = statuses or ProposalStatuses(service, council, PeopleNames(service, council))
     names, adopted = statuses.names, council.head.adopted.get(proposal.id)
@@ -172,7 +174,16 @@ def build_proposal_answer(
         endorsement=find_proposal_endorsement(service, council, proposal.id),
         versions=[
             _build_version(
-                service, council, names, version, number, version.id in latest, motions, matters, arranged.support
+                service,
+                council,
+                names,
+                version,
+                number,
+                version.id in latest,
+                motions,
+                matters,
+                arranged.support,
+                has_text=texts is None or version.id in texts,
             )
             for number, version in enumerate(versions, start=1)
         ],
@@ -241,6 +252,8 @@ def _build_version(
     motions: Mapping[bytes, list[str]],
     matters: Mapping[bytes, str],
     support: Mapping[bytes, MotionCount],
+    *,
+    has_text: bool,
 ) -> VersionAnswer:
     """Build the API's answer about one version of a proposal, with its title, text, author and attached files.
 
@@ -248,15 +261,20 @@ def _build_version(
     matters: version id -> its subject, such as `transport`, if it binds only the member councils that delegated that
         subject.
     """
-    body = version.body
+    body, base = (
+        version.body,
+        council.talk.proposals[council.talk.proposal_of[version.id]].versions.get(version.replaces or b""),
+    )
+    # Without a title, programs would look past the erased one, and show one to which no supporter has agreed.
+    has_lost_title = body.title is None and base is not None and base.body.title in council.erased(base.id)
     return VersionAnswer(
         version=format_operation_id(version.id),
         number=number,
         replaces=None if version.replaces is None else format_operation_id(version.replaces),
         author=names.person(version.author),
         time=version.time,
-        title=attachment_text(service, council, version.id, body.title),
-        text=attachment_text(service, council, version.id, body.text),
+        title="" if has_lost_title else attachment_text(service, council, version.id, body.title),
+        text=attachment_text(service, council, version.id, body.text) if has_text else None,
         erased=body.text in council.erased(version.id),
         note=attachment_text(service, council, version.id, getattr(body, "note", None)),
         files=list_attached_files(service, council, version.id, body.files or ()),

@@ -155,6 +155,7 @@ class VersionAnswer(Answer, frozen=True):
     author: PersonAnswer
     time: int
     title: str | None
+    """Null if it has the title of the version that it replaces. Empty if that title was erased."""
     text: str | None
     erased: bool
     note: str | None

@@ -107,7 +107,9 @@ def _build_point(
     return PointAnswer(
         id=item.id,
         sort=kind,
-        title=find_topic_title(service, council, names, parse_operation_id(about)) or item.title or "",
+        title=find_topic_title(service, council, names, parse_operation_id(about))
+        or (item.title if proposal is None else None)
+        or "",
         words=status,
         page=page if item.requests[0].kind != "seat" else "communes",
         about=about,

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from node.api.messages.comment_texts import comment_text
 from node.api.queries.hidden_comments import is_hidden
 from node.texts.pairing import MAX_LINES
-from node.texts.paragraphs import Paragraph, find_quoted, list_paragraphs, normalize_line_breaks, split_quote
+from node.texts.paragraphs import Paragraph, QuoteIndex, list_paragraphs, normalize_line_breaks, split_quote
 from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.components.proposal_cards import AlternativeCard, SuggestionCard
 from node.web.components.text_comparisons import read_text
@@ -51,15 +51,17 @@ def build_paragraph_notes(
 
 def _map_comments(visit: Visit, proposal: Proposal, paragraphs: list[Paragraph]) -> dict[int, list[bytes]]:
     """Find the comments that begin by quoting a paragraph of the version on which they comment, and of `paragraphs`."""
-    talk, found = visit.council.talk, list[tuple[int, bytes, int]]()
+    talk, found, shown = visit.council.talk, list[tuple[int, bytes, int]](), QuoteIndex(paragraphs)
     for version in proposal.versions:
         commented = None
         for id in talk.thread.get(version, ()):
             quote, _ = split_quote(comment_text(visit.service, visit.council, id) or "")
-            index = None if quote is None or is_hidden(visit.council, id) else find_quoted(quote, paragraphs)
+            index = None if quote is None or is_hidden(visit.council, id) else shown.find(quote)
             if quote is not None and index is not None:
-                commented = commented or list_paragraphs((read_text(visit, version) or "")[:MAX_TEXT_LENGTH])
-                if find_quoted(quote, commented) is not None:
+                commented = commented or QuoteIndex(
+                    list_paragraphs((read_text(visit, version) or "")[:MAX_TEXT_LENGTH])
+                )
+                if commented.find(quote) is not None:
                     found.append((talk.remarks[id].depth, id, index))
     comments = defaultdict[int, list[bytes]](list)
     for _, id, index in sorted(found):

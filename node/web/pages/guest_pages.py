@@ -15,6 +15,7 @@ from litestar import Response
 from node import features
 from node.api.messages import status
 from node.api.messages.count_rounds import describe_class_results, describe_count, describe_threshold
+from node.api.messages.current_text import find_current_text
 from node.api.messages.reader_context import remove_final_note
 from node.api.messages.vote_counts import ANSWER_LABELS, describe_count_chart
 from node.api.queries import ballots, proposals
@@ -124,7 +125,9 @@ def _build_vote_line(guest: Guest, ballot: Ballot) -> GuestLine:
 
 def _list_proposals(guest: Guest) -> Iterator[GuestLine]:
     for proposal in list_impersonal_proposals(guest.council)[:_MAX_OPEN]:
-        answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, newest=0)
+        answer = proposals.build_proposal_answer(
+            guest.service, guest.council, proposal, newest=0, suggestions=False, texts=()
+        )
         if answer.title is not None:
             yield GuestLine(answer.title, _describe_proposal(answer, guest), f"{guest.path}/p/{answer.proposal}")
 
@@ -164,7 +167,10 @@ def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
     proposal = guest.council.talk.proposals.get(id)
     if proposal is None or not is_impersonal_proposal(guest.council, proposal):
         return None
-    answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, newest=0)
+    shown = find_current_text(guest.council, proposal).version
+    answer = proposals.build_proposal_answer(
+        guest.service, guest.council, proposal, newest=0, suggestions=False, texts={shown.id}
+    )
     if answer.state == "withdrawn" or answer.title is None:
         return None
     wanted, text = guest.browser.query_params.get("text"), answer.get_text()

@@ -1,6 +1,6 @@
 """The page of a proposal: its text or another version, the reader's answer, the cards beside the text, the discussion."""
 
-from typing import Any, Literal, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
@@ -43,6 +43,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 Role = Literal["text", "alternative", "earlier", "adopted", "history"]
 """What a version is to its proposal. `adopted`: it is decided, but an earlier one is still in force."""
+_MAX_RIVALS: Final = 3
+"""The most other versions that are named after an agreement."""
 
 
 class _View(NamedTuple):
@@ -78,8 +80,17 @@ async def show_proposal(
     record, most = get_proposal(visit, proposal), max(cards, MAX_CARDS)
     statuses = ProposalStatuses(visit.service, visit.council, visit.names)
     view = _choose_view(visit, statuses, record, text or visit.browser.headers.get("reads"))
-    answer = build_proposal_answer(visit.service, visit.council, record, newest=0, statuses=statuses, suggestions=False)
-    current, shown = statuses.arrange(record).current.version, answer.get_version(format_operation_id(view.version.id))
+    current = statuses.arrange(record).current.version
+    answer = build_proposal_answer(
+        visit.service,
+        visit.council,
+        record,
+        newest=0,
+        statuses=statuses,
+        suggestions=False,
+        texts={current.id, view.version.id},
+    )
+    shown = answer.get_version(format_operation_id(view.version.id))
     values = {
         **_describe_version(visit, statuses, record, answer, view),
         **_describe_decision(visit, statuses, record, answer, view),
@@ -139,9 +150,18 @@ def _describe_version(
     is_title_late = load_title(service, council, titled.id, titled.body.title) is None and not council.erased(titled.id)
     standing = answer.standing if view.wording is None else statuses.build_standing(proposal, view.wording)
     is_compared = view.role in ("alternative", "adopted", "earlier")
+    title = None if is_title_late else proposal_title(service, council, proposal, version)
+    if title is None and shown.text is not None and not is_title_late:
+        title = get_reader(visit).language.gettext("A proposal")
+    earlier = {one.version.id for one in versions.earlier}
+    rivals = [
+        one
+        for one in (statuses.list_open(proposal) if council.charter.in_turn else ())
+        if one is not view.wording and visit.me not in one.yes and one.version.id not in earlier
+    ]
     return {
         "role": view.role,
-        "title": None if is_title_late else proposal_title(service, council, proposal, version),
+        "title": title,
         "is_here": shown.text is not None and not is_title_late,
         "is_erased": is_version_erased(council, version.id)
         and view.role != "adopted"
@@ -161,11 +181,7 @@ def _describe_version(
         "earlier": [
             (format_operation_id(one.version.id), len(one.yes), visit.me in one.yes) for one in versions.earlier
         ],
-        "rivals": [
-            answer.get_version(format_operation_id(one.version.id))
-            for one in (statuses.list_open(proposal) if council.charter.in_turn else ())
-            if one is not view.wording and visit.me not in one.yes and all(one is not old for old in versions.earlier)
-        ],
+        "rivals": [answer.get_version(format_operation_id(one.version.id)) for one in rivals[:_MAX_RIVALS]],
         "is_reserved": is_reserved(council, proposal.id),
         "erasure": build_erasure(visit, statuses, proposal, version),
     }

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 
 from node.texts.paragraphs import (
-    find_quoted,
+    QuoteIndex,
     find_style,
     list_paragraphs,
     list_sentence_spans,
@@ -12,6 +12,7 @@ from node.texts.paragraphs import (
     quote_paragraph,
     split_quote,
 )
+from tests.step_counter import count_instructions
 from tests.unit.texts.samples import ODD_TEXTS
 
 
@@ -72,7 +73,7 @@ def test_a_comment_finds_the_paragraph_that_it_quotes(text: str) -> None:
         quote, rest = split_quote(quote_paragraph(paragraph.text) + "\r\n\r\nWhy?\n\n> Really")
         assert quote is not None
         assert rest == "Why?\n\n> Really"
-        index = find_quoted(quote, paragraphs)
+        index = QuoteIndex(paragraphs).find(quote)
         assert index is not None
         assert paragraphs[index].text.split() == paragraph.text.split()
 
@@ -82,9 +83,19 @@ def test_a_quotation_is_one_short_line_and_follows_its_paragraph() -> None:
     assert quote_paragraph(long) == "> " + ("Water the plots " * 30)[:200]
     paragraphs = list_paragraphs(f"- Tea towels\n- Tea\n\n{long}daily.")
     quotes = [quote_paragraph(long)[2:], "- Tea", "- Te", "towels", " "]
-    assert [find_quoted(quote, paragraphs) for quote in quotes] == [2, 1, 0, None, None]
+    assert [QuoteIndex(paragraphs).find(quote) for quote in quotes] == [2, 1, 0, None, None]
 
 
 @pytest.mark.parametrize("comment", ["Why?", ">Why?\n\nNo", "> 50: ask\n< 50: buy", f"> {'a' * 201}\n\nNo", "> \n\nNo"])
 def test_other_comments_have_no_quotation(comment: str) -> None:
     assert split_quote(comment) == (None, comment)
+
+
+def test_the_work_to_find_a_quotation_hardly_grows_with_the_text() -> None:
+    def measure(count: int) -> int:
+        index = QuoteIndex(list_paragraphs("".join(f"Plot {number} is free.\n" for number in range(count))))
+        with count_instructions() as work:
+            assert index.find("Plot") == 0
+        return work.steps
+
+    assert measure(2000) < 3 * measure(20)

@@ -299,3 +299,42 @@ async def test_a_flood_by_one_member_is_one_row_and_buries_no_one(garden: Garden
         cards = await garden.read(JO, part)
         assert name in cards.partition("And ")[0]
         assert cards.endswith("Show more")
+
+
+async def test_one_members_copies_cannot_displace_the_version_of_another(garden: Garden) -> None:
+    honest = garden.amend(ANA, "The fee is 25 euros.")
+    garden.agree(honest, ANA)
+    for _ in range(6):
+        garden.agree(garden.amend(HUGO, "The fee is 25 euros.", deps=(garden.first,)), HUGO)
+    (card,) = (await garden.answer()).alternatives
+    assert format_operation_id(honest) in await garden.signs(JO, f"?text={card.version}")
+
+
+async def test_further_edits_cannot_bury_a_well_supported_earlier_text(garden: Garden) -> None:
+    garden.agree(garden.first, ANA, BEN, DAN, EVA)
+    for fee in range(4):
+        garden.agree(garden.amend(CLEO, f"The fee is {fee} euros."), CLEO)
+    assert (await garden.read(JO, "rivals")).startswith("4 of us still agree to an earlier text.")
+
+
+async def test_a_backdated_motion_with_a_subject_does_not_split_the_supporters(garden: Garden) -> None:
+    motion = garden.agree(garden.first, CLEO, ANA)
+    garden.world.clock -= 60_000
+    effect = {"kind": "adopt", "proposal": garden.first, "version": garden.first, "matter": "roads"}
+    garden.world.move(HUGO, effect, (garden.first,))
+    garden.world.clock += 60_000
+    await garden.pages.hears()
+    _, plan = await garden.pages.press(JO, f"/agree/{format_operation_id(garden.first)}", {})
+    assert plan["assent"] == [format_operation_id(motion)]
+
+
+async def test_the_page_does_not_read_the_texts_of_its_history(garden: Garden, monkeypatch: pytest.MonkeyPatch) -> None:
+    *history, _ = [garden.amend(HUGO, f"The fee is {fee} euros.") for fee in range(3)]
+    service, read = garden.pages.node.service, set[tuple[bytes, int]]()
+    await garden.pages.hears()
+    find = type(service).find_attachment
+    monkeypatch.setattr(type(service), "find_attachment", lambda *given: read.add(given[2:]) or find(*given))
+    for who in (JO, None):
+        assert "The fee is 30 euros." in await garden.html(who)
+    assert (garden.first, 1) in read
+    assert read.isdisjoint((version, 0) for version in history)
