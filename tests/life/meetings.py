@@ -6,6 +6,7 @@ from node.api.messages.reader_context import Reader
 from node.api.queries.redundant_actions import list_absent_members
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
+from node.parsing.dates import today
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.council.operations.meetings import Hold
 from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
@@ -132,6 +133,9 @@ class MeetingsFeature(Feature):
             return
         for meeting in c.council.meetings.all():
             is_ahead = queries.get_stage(meeting, c.world.clock) == "called" and meeting.at > c.world.clock
+            day, wishes = today(meeting.at, None), c.council.rota.wishes().get(me)
+            if wishes is not None and any(first <= day <= last for first, last in wishes.away):
+                continue  # she has said that she is not there on that day
             if is_ahead and me != meeting.said.author and me not in {reply.author for reply in meeting.replies}:
                 yield ExpectedItem(frozenset({meeting.id, meeting.said.id}), "whether they come to a meeting")
 

@@ -11,7 +11,7 @@ from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.life.commune import NAMES, Commune, ImpossibleAction, prefix_with_markup
+from tests.life.commune import DAY, NAMES, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 from tests.life.proposal_model import Choice, Words, find_base, find_choice, get_proposal, list_choices, read_words
 from tests.life.text_signing import agree_to_version, find_asked, publish_version, withdraw_from
@@ -265,12 +265,12 @@ class MotionsFeature(Feature):
                     yield ExpectedItem(frozenset({proposal.id}), "an alternative")
 
     def _list_asked(self, c: Commune, proposal: Proposal) -> list[Choice]:
-        """List the open choices of a proposal. Empty while everyone is asked to vote on the first of them instead."""
+        """List the open choices of a proposal. Empty while the first of them is in a vote that ends within a month."""
         choices = list_choices(c, proposal)
         voted = {
             ballot.adopts
             for ballot in c.council.box.running.values()
-            if not ballot.refused() and c.shelf.clock() < ballot.current.deadline
+            if not ballot.refused() and 0 < ballot.current.deadline - c.shelf.clock() <= 31 * DAY
         }
         return choices if choices and voted.isdisjoint(choices[0].ids) else []
 

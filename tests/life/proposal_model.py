@@ -19,6 +19,7 @@ __all__ = [
     "find_text",
     "get_proposal",
     "get_version",
+    "has_rota",
     "list_choices",
     "list_replaced",
     "map_support",
@@ -82,6 +83,11 @@ def read_words(c: Commune, id: bytes) -> Words:
     return Words(read_attachment(c, titled.id, titled.body.title), read_attachment(c, id, version.body.text))
 
 
+def has_rota(c: Commune, version: bytes) -> bool:
+    """Return whether adopting a version also adopts a rota. It is then unlike every other, and gets no suggestions."""
+    return any(body.on == version for _, body in c.council.rota.lists())
+
+
 def find_text(c: Commune, proposal: Proposal) -> Version:
     """Return the decided version, else the proposer's last one of which nothing is erased, else the first."""
     decided = c.council.head.in_force(proposal.id) or c.council.head.adopted.get(proposal.id)
@@ -98,7 +104,7 @@ def find_base(c: Commune, proposal: Proposal) -> Version:
 def map_support(c: Commune, proposal: Proposal) -> dict[bytes, MotionCount]:
     """Map versions to the count of the best-supported open motion that adopts them in place of the adopted one."""
     adopted, counts = c.council.head.adopted.get(proposal.id), list[tuple[bytes, MotionCount]]()
-    for motion in c.council.pending().motions.values():
+    for motion in sorted(c.council.pending().motions.values(), key=lambda one: (one.time, one.id), reverse=True):
         effect = motion.effect
         if isinstance(effect, Adopt) and (effect.proposal, effect.replaces) == (
             proposal.id,
@@ -127,9 +133,10 @@ def list_choices(c: Commune, proposal: Proposal) -> list[Choice]:
     recent -= followed | {one.id for one in _list_bases(c, text)}
     cards = [one for one in readable if one is not text and one.id in {*recent, *supported, *_list_named(c)}]
     cards.sort(key=lambda one: -len(support[one.id].yes) if one.id in support else 0)
-    groups = dict[Words, list[Version]]()
+    groups = dict[Words | bytes, list[Version]]()
     for version in [*([text] if text in readable and not is_decided else []), *cards]:
-        groups.setdefault(read_words(c, version.id), []).append(version)
+        key = version.id if has_rota(c, version.id) else read_words(c, version.id)
+        groups.setdefault(key, []).append(version)
     choices = list[Choice]()
     for first, *copies in groups.values():
         versions = [first, *(one for one in copies if one.id in supported)]

@@ -9,7 +9,7 @@ from node.texts.paragraphs import quote_paragraph
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.operations.annotations import Suggest
 from tests.life.ballots import open_vote
-from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
+from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, Feature, OfferedAction
 from tests.life.proposal_model import (
     Words,
@@ -17,6 +17,7 @@ from tests.life.proposal_model import (
     find_text,
     get_proposal,
     get_version,
+    has_rota,
     list_choices,
     list_replaced,
     read_attachment,
@@ -47,8 +48,8 @@ def _reword(c: Commune, version: bytes, how: int) -> Words:
 
 
 def _suggest(c: Commune, who: str, base: bytes, how: int) -> bytes:
-    if c.council.withdrawn(get_proposal(c, base).id):
-        raise ImpossibleAction("it was withdrawn")
+    if c.council.withdrawn(get_proposal(c, base).id) or has_rota(c, base):
+        raise ImpossibleAction("it takes no suggestions")
     title, text = _reword(c, base, how)
     texts = {"text": text, "note": "It is fairer.", **({} if title == read_words(c, base).title else {"title": title})}
     body = {"on": base, **{name: index for index, name in enumerate(texts)}}
@@ -199,6 +200,13 @@ def ask_in_disguise(c: Commune, who: str, on: bytes, _: int) -> bytes:
     text = find_text(c, proposal).id
     more = {"proposal": proposal.id, "pins": [text], "effect": _build_adoption(c, on)}
     return open_vote(c, who, {"rule": "majority-simple/1"}, "This text?", *{proposal.id, text, on}, **more)
+
+
+def ask_for_years(c: Commune, who: str, on: bytes, _: int) -> bytes:
+    """puts this version to a vote that ends in ten years"""
+    proposal, deadline = get_proposal(c, on).id, c.world.clock + 3650 * DAY
+    more = {"proposal": proposal, "pins": [on], "effect": _build_adoption(c, on), "deadline": deadline}
+    return open_vote(c, who, {"rule": "majority-simple/1"}, "This text?", *{proposal, on}, **more)
 
 
 def move_with_subject(c: Commune, who: str, on: bytes, _: int) -> None:

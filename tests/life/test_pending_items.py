@@ -207,3 +207,11 @@ def test_a_vote_with_an_empty_class_can_be_shown() -> None:
     c.epoch()
     shown = build_ballot_answer(c.shelf, c.council, c.council.box.ballots[vote])
     assert [(one.people, one.weight) for one in shown.classes] == [(0, "0"), (3, "1")]
+
+
+def test_a_vote_that_ends_in_ten_years_does_not_shelve_a_text() -> None:
+    def list_kinds(story: str) -> set[str]:
+        return {item.kind for item in commune_after(story).now("Cyd")}
+
+    assert list_kinds("Ada propose; Ben ask_text 1") == {"vote"}
+    assert list_kinds("Ada propose; Ben ask_for_years 1") == {"vote", "proposal"}

@@ -10,6 +10,7 @@ from tests.life.proposal_model import (
     find_base,
     find_choice,
     get_proposal,
+    has_rota,
     list_choices,
     list_replaced,
     map_support,
@@ -65,7 +66,7 @@ def publish_version(c: Commune, who: str, on: bytes, words: Words, note: str = "
     if c.council.withdrawn(proposal.id) or (words == read_words(c, base.id) and not c.council.erased(base.id)):
         raise ImpossibleAction("it would change nothing")
     for choice in () if is_proposer else list_choices(c, proposal):
-        if read_words(c, choice.ids[0]) == words:
+        if read_words(c, choice.ids[0]) == words and not has_rota(c, choice.ids[0]):
             _agree(c, who, choice.ids if c.council.charter.in_turn else choice.ids[:1], [])
             return choice.ids[0]
     agreed = [id for id, count in map_support(c, proposal).items() if me in count.yes]
