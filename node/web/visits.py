@@ -636,11 +636,6 @@ class Visit:
         For a vote, this is its ballot's page. For an operation without a page, it is that of the latest comment on it.
         """
         ballots, talk = self.council.box.ballots, self.council.talk
-        envelope = self.service.find_envelope(self.council.id, id)
-        kind = None if envelope is None else envelope.operation.kind
-        if kind == "ballot.cast" and envelope is not None:
-            ballot_id = envelope.operation.body.get("ballot")  # In a vote without effect, this can have any type.
-            id = ballot_id if isinstance(ballot_id, bytes) and ballot_id in ballots else id
         if id in ballots or id in talk.proposals:
             return f"{self.path}/{'b' if id in ballots else 'p'}/{format_operation_id(id)}"
         if id in talk.proposal_of:
@@ -649,6 +644,12 @@ class Visit:
             return f"{self.get_page_path(talk.proposal_of[suggestion.on])}/s/{format_operation_id(id)}"
         if id in self.council.talks.said:
             return f"{self.path}/t/{format_operation_id(id)}"
+        envelope = self.service.find_envelope(self.council.id, id)
+        kind = None if envelope is None else envelope.operation.kind
+        if kind == "ballot.cast" and envelope is not None:
+            ballot_id = envelope.operation.body.get("ballot")  # In a vote without effect, this can have any type.
+            if isinstance(ballot_id, bytes) and ballot_id in ballots:
+                return self.get_page_path(ballot_id)
         feature_path = features.find_in_features(self.service.faults, "pages", "find_page_path", self.council, id)
         if feature_path is not None:
             return f"{self.path}/{feature_path}"
