@@ -141,7 +141,7 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
         press(button(cleo, "Propose and agree"))
         expect(cleo.locator("#text .pressable > p", has_text=own[1])).to_be_visible()
         # An open page keeps the text that its reader has read.
-        expect(phone["Bo"].get_by_text("The proposal has another text since you opened this page.")).to_be_visible()
+        expect(phone["Bo"].get_by_text("The text has changed since you opened this page.")).to_be_visible()
         for name in ("Dan", "Ines"):
             phone[name].context.set_offline(False)
         expect(cleo.get_by_role("heading", name="15 suggestions")).to_be_visible()

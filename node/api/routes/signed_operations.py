@@ -89,7 +89,15 @@ def _check(
             operation.id,
             Refusal("standing", "This device was removed from the council, so it cannot sign in its groups."),
         )
-    if any(time > LAST_CALENDAR_TIME for time in _list_times(operation)):
+    # A substitute's motion repeats the end of the delegate's term, which the council may have decided long ago.
+    decided = (
+        {mandate.until for mandate in council.head.mandates.values()}
+        if council is not None and operation.kind == "motion.move"
+        else set()
+    )
+    if any(
+        time > LAST_CALENDAR_TIME and (time not in decided or time == operation.time) for time in _list_times(operation)
+    ):
         return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
     if _has_invisible_title(envelope):
         return Rejected(operation.id, Refusal("invisible", "A title or a name needs at least one visible character."))

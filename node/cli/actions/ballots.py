@@ -6,7 +6,7 @@ from node.api.messages import status
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
 from node.api.schemas import CommentAnswer
-from node.api.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, ResultAnswer, VoterAnswer
+from node.api.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
 from node.api.schemas.hall import HallAnswer
 from node.cli.actions.comment_output import show_comments
 from node.cli.actions.endorsement_output import describe_answer_command, show_endorsing_councils
@@ -173,7 +173,7 @@ def show_ballot(answer: BallotAnswer, reader: Reader, details: bool = False, *, 
     if answer.state in ("waiting", "open"):
         show_ballot_texts(answer)
     else:
-        print_lines([f"  on {clean_text(version)}" for version in answer.pinned])
+        print_lines([f"  on {_name_text(text)}, version {text.version}" for text in answer.texts])
     for line in [] if answer.endorsement is None else describe_review(answer.endorsement.review):
         print_lines(f"  {line}")
     for number, option in enumerate(format_options(answer), 1):
@@ -254,9 +254,13 @@ def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
 def show_ballot_texts(answer: BallotAnswer) -> None:
     """Print the full text of each proposal that a ballot is about, since voters may not have read it yet."""
     for proposal in answer.texts:
-        print_lines(f"  on “{one_line(proposal.title, 200)}”{':' if proposal.text else ''}")
+        print_lines(f"  on {_name_text(proposal)}{':' if proposal.text else ''}")
         if proposal.text:
             print_lines(indent(proposal.text))
+
+
+def _name_text(text: PinnedText) -> str:
+    return f"“{one_line(text.title, 200)}” by {clean_text(text.author.name)}"
 
 
 def format_options(answer: BallotAnswer) -> list[str]:

@@ -15,7 +15,6 @@ from node import features
 from node.api.messages import status
 from node.api.messages.assignments import describe_assignment
 from node.api.messages.attachments import attachment_text, load_title, proposal_title, signed_at
-from node.api.messages.current_text import find_current_text
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
@@ -29,7 +28,7 @@ from node.api.schemas.annotations import UndertakingAnswer
 from node.api.schemas.news import DecidedAnswer
 from node.features import QuestionFilter
 from node.web.rendering import get_reader, render_page
-from node.web.search_text import normalize_for_search
+from node.web.search_text import normalize_for_search, parse_query
 from node.web.visits import Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.ids import format_operation_id, parse_operation_id
@@ -42,7 +41,6 @@ _MAX_LATEST: Final = 3
 _MAX_EXCERPT: Final = 160
 _FIRST_SPAN_MS: Final = 30 * 86_400_000
 """How far back a list first looks for answered questions, in ms."""
-_PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
 
 
 class _Decision(NamedTuple):
@@ -175,17 +173,14 @@ def _read_adopted_text(visit: Visit, decision: DecidedAnswer) -> str | None:
 def _build_row(visit: Visit, decision: DecidedAnswer) -> _Row:
     """Build the row of a decision. An adopted text has its own title, whatever the vote on it was called."""
     reader, title = get_reader(visit), decision.title
-    page = f"{'asked' if decision.above or decision.by else _PAGE_PREFIXES[decision.sort]}/{decision.id}"
     if (adopted := _find_adopted(visit, decision)) is not None:
         proposal, version = adopted
         title = proposal_title(visit.service, visit.council, proposal, version) or title
-        if decision.sort == "proposal" and find_current_text(visit.council, proposal).version is not version:
-            page += f"?text={decision.on}"
     return _Row(
         decision.time,
         title or f"{status.format_decision_title(decision)}.",
         status.describe_decision(decision, reader).words,
-        f"{visit.path}/{page}",
+        f"{visit.path}/{decision.page}",
         None if decision.deed is None else describe_assignment(decision.deed, reader),
     )
 
@@ -317,7 +312,7 @@ def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = No
 def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
     reader, start = get_reader(visit), max(after, 0)
     format_month = reader.language.format_month_of_time
-    terms = normalize_for_search(q).split()
+    terms = parse_query(q)
 
     def matches(*parts: str) -> bool:
         words = normalize_for_search(" ".join(parts))

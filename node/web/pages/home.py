@@ -40,7 +40,6 @@ _IDENTITY_KINDS: Final = ("phone", "renewed")
 """The kinds of questions about members' new phones and new keys, which `identity_checks.html` shows."""
 _RECENT_BACKUP_MS: Final = 30 * 86_400_000
 """The age up to which a backup counts as recent, in ms."""
-_PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
 _MAX_NEWS: Final = 3
 _MAX_QUESTIONS: Final = 2
 
@@ -230,7 +229,7 @@ def list_welcome_decisions(visit: Visit) -> list[tuple[str, str, str]] | None:
         lambda decision: (
             decision.title or "",
             status.describe_decision(decision, reader).words,
-            f"{visit.path}/{_PAGE_PREFIXES[decision.sort]}/{decision.id}",
+            f"{visit.path}/{decision.page}",
         ),
     )
 

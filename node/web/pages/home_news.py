@@ -33,7 +33,6 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 _PAGE_ID: Final = re.compile(r"/(?!w/)[a-z]+/(bafyrei[a-z2-7]{52})")
 _MAX_QUOTE_LENGTH: Final = 90
-_PAGE_PREFIXES: Final = {"ballot": "b", "proposal": "p", "motion": "m"}
 _ASKED_ELSEWHERE: Final = "unopened"
 """The kind of news about secret votes whose ballots the tellers never opened for counting.
 
@@ -140,8 +139,7 @@ def _describe_item(item: NewsAnswer, reader: Reader) -> tuple[str, str | None]:
 def _get_path(visit: Visit, item: NewsAnswer) -> str:
     """Return the path of the page with more about a news item."""
     if item.decided is not None:
-        prefix = "asked" if item.decided.above or item.decided.by else _PAGE_PREFIXES[item.decided.sort]
-        return f"{visit.path}/{prefix}/{item.decided.id}"
+        return f"{visit.path}/{item.decided.page}"
     if item.on is None:
         return f"{visit.path}/us"
     if item.kind == "folded":

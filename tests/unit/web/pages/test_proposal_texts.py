@@ -203,7 +203,7 @@ async def test_an_open_page_keeps_the_version_that_it_shows(garden: Garden) -> N
     garden.agree(garden.first, CLEO)
     garden.amend(CLEO, "The fee is 3000 euros.")
     garden.pages.adds["reads"] = format_operation_id(garden.first)
-    assert "another text since you opened this page" in await garden.read(JO, "head")
+    assert "has changed since you opened this page" in await garden.read(JO, "head")
     assert await garden.signs(JO) == [format_operation_id(garden.first)]
     # The id of the proposal is also that of its first version.
     _, plan = await garden.pages.press(JO, f"/agree/{format_operation_id(garden.first)}", {})
