@@ -89,15 +89,7 @@ def _check(
             operation.id,
             Refusal("standing", "This device was removed from the council, so it cannot sign in its groups."),
         )
-    # A substitute's motion repeats the end of the delegate's term, which the council may have decided long ago.
-    decided = (
-        {mandate.until for mandate in council.head.mandates.values()}
-        if council is not None and operation.kind == "motion.move"
-        else set()
-    )
-    if any(
-        time > LAST_CALENDAR_TIME and (time not in decided or time == operation.time) for time in _list_times(operation)
-    ):
+    if any(time > LAST_CALENDAR_TIME for time in _list_times(operation)):
         return Rejected(operation.id, Refusal("calendar", "That date is too far in the future. Choose an earlier one."))
     if _has_invisible_title(envelope):
         return Rejected(operation.id, Refusal("invisible", "A title or a name needs at least one visible character."))
@@ -129,28 +121,17 @@ def _reject_beyond_limit(operation: Operation, allowed: Sequence[str]) -> Reject
 
 
 def _list_times(operation: Operation) -> Iterator[int]:
-    """Yield an operation's own time and all times in its body, such as a deadline or the end of a delegate's term."""
+    """Yield an operation's own time and the times in its body, such as a deadline.
+
+    The end of a delegate's term is left out: a time beyond every calendar is how programs say that it has none.
+    """
     yield operation.time
-    if _list_time_fields(OPERATION_KINDS.get(operation.kind)):
-        # The type of a ballot does not say which fields its effect has, so look for the names of all kinds.
-        yield from _list_numbers(operation.body, _list_time_fields(*OPERATION_KINDS.values()))
-
-
-def _list_numbers(value: Any, names: frozenset[str]) -> Iterator[int]:
-    """Yield the integers that have one of these field names, at any depth of a body that is not validated yet."""
-    if isinstance(value, dict):
-        yield from (item for name, item in value.items() if name in names and isinstance(item, int))
-    if isinstance(value, dict | list):
-        for item in value.values() if isinstance(value, dict) else value:
-            yield from _list_numbers(item, names)
+    times = map(operation.body.get, _list_time_fields(OPERATION_KINDS.get(operation.kind, Body)))
+    yield from (time for time in times if isinstance(time, int))
 
 
 @cache
-def _list_time_fields(*hints: Any) -> frozenset[str]:
-    """Return the names of the fields that hold a time, in all bodies that these types contain."""
-    names = set[str]()
-    for hint in hints:
-        fields = get_type_hints(hint, include_extras=True) if isinstance(hint, type) and issubclass(hint, Body) else {}
-        names |= {name for name, field in fields.items() if Time in (field, *get_args(field))}
-        names |= _list_time_fields(*fields.values(), *get_args(hint))
-    return frozenset(names)
+def _list_time_fields(body: type[Body]) -> list[str]:
+    """Return the names of a body's fields that hold a time."""
+    hints = get_type_hints(body, include_extras=True)
+    return [name for name, hint in hints.items() if Time in (hint, *get_args(hint))]

@@ -221,10 +221,11 @@ def _describe_group(source: Source, group: SourceGroup, pages: list[DraftPage], 
         text = language.gettext("%(texts)s from %(year)s", texts=text, year=years[0])
     if len(source.groups) == 1 and not group.is_closed:
         return text
-    if group.is_closed and source.is_privacy_unknown:
-        text = f"{group.name or language.gettext('Unknown group')}: {text}"
+    is_unknown = group.is_closed and source.is_privacy_unknown
+    name = group.name or (language.gettext("Unknown group") if is_unknown else language.gettext("Not in a group"))
+    text = f"{name}: {text}"
+    if is_unknown:
         return language.gettext("%(group)s. The file does not say who could read this.", group=text)
-    text = f"{group.name or language.gettext('Not in a group')}: {text}"
     return language.gettext("%(group)s. Only some people could read this.", group=text) if group.is_closed else text
 
 

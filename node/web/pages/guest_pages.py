@@ -184,7 +184,7 @@ def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
     if version is None:
         return None
     earlier = build_pinned_text(guest.service, guest.council, guest.names, version)
-    state = guest.reader.language.gettext("This text was once adopted, but is not in force.")
+    state = guest.reader.language.gettext("We once decided on this text, but it is not in force.")
     return guest.render("guest_proposal.html", it=answer, title=earlier.title, state=state, text=earlier)
 
 

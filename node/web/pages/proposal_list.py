@@ -162,7 +162,7 @@ def _list_questions(visit: Visit) -> Iterator[_OpenItem]:
 def _build_question_row(visit: Visit, item: PendingItem, kind: ItemKind) -> _Row:
     reader, asked = get_reader(visit), item.answered.union(*(request.members for request in item.requests))
     until = reader.language.until(item.until or 0, reader.now)
-    text = item.requests[0].words or reader.language.gettext("Question %(until)s", until=until)
+    text = item.requests[0].words or reader.language.gettext("Open for answers %(until)s", until=until)
     return _Row(item.title, text, f"{visit.path}/{kind.page.format(id=item.id)}", len(item.answered), len(asked))
 
 

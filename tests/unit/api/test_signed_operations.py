@@ -135,15 +135,15 @@ def test_no_route_takes_operations_without_the_checks() -> None:
 
 
 @pytest.mark.trio
-async def test_times_are_checked_at_any_depth(hall: PageClient) -> None:
-    term = {"parent": bytes(32), "since": 0, "until": NEVER}
-    for kind, body in (
-        ("meet.say", {"at": NEVER}),
-        ("council.invite", {"key": bytes(32), "uses": 1, "expires": NEVER}),
-        ("motion.move", {"effect": {"kind": "mandate", **term}}),
-        ("ballot.open", {"deadline": 1, "effect": {"kind": "elect-delegates", **term}}),
+async def test_a_term_without_end_is_the_only_time_beyond_the_calendar(hall: PageClient) -> None:
+    term = {"kind": "mandate", "parent": bytes(32), "delegates": [], "since": 0, "until": NEVER}
+    for kind, body, is_refused in (
+        ("meet.call", {"at": NEVER}, True),
+        ("council.invite", {"key": bytes(32), "uses": 1, "expires": NEVER}, True),
+        ("motion.move", {"effect": term}, False),
     ):
-        assert (await post(hall, "/v1/operations", sign(hall, kind, body)))[1]["rule"] == "calendar", kind
+        answer = (await post(hall, "/v1/operations", sign(hall, kind, body)))[1]
+        assert (answer.get("rule") == "calendar") == is_refused, kind
 
 
 @pytest.mark.trio

@@ -352,6 +352,7 @@ def test_guides_and_texts_quote_current_button_and_page_names() -> None:
         "Folkmoot",
         "Help & About",
         "I bring it",
+        "Open in browser",
         "Proxied",
         "Share",
     }
