@@ -6,7 +6,7 @@ from other nodes.
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
-from typing import Any, get_args, get_type_hints
+from typing import get_args, get_type_hints
 
 from node.api.context import NodeContext
 from node.calendar_time import LAST_CALENDAR_TIME

@@ -11,7 +11,7 @@ import trio
 from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title
 from node.api.queries.suggestions import read_suggested_text
 from node.texts.changes import Change, list_changes
-from node.texts.merge import merge_changes
+from node.texts.outcomes import OutcomeFinder
 from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -85,10 +85,14 @@ async def compare_for_cards(visit: Visit, wanted: Iterable[Compared]) -> Mapping
     """Return the comparison of each triple. Do not ask for an erased text, whose words may still be remembered."""
     cache = _COMPARISONS.setdefault(visit.council, {})
     results = {ids: cache.get(ids, _UNKNOWN) for ids in wanted}
-    for ids in [ids for ids, result in results.items() if result is _UNKNOWN]:
-        base, text, changed = (read_text(visit, id) for id in ids)
-        if base is not None and text is not None and changed is not None:
-            results[ids] = cache[ids] = await trio.to_thread.run_sync(_compare, base, text, changed, _MAX_EXCERPT)
+    missing = [ids for ids, result in results.items() if result is _UNKNOWN]
+    texts = {
+        id: text for id in {id for ids in missing for id in ids} if (text := _read_comparable(visit, id)) is not None
+    }
+    if ready := [ids for ids in missing if texts.keys() >= set(ids)]:
+        found = await trio.to_thread.run_sync(_compare_all, ready, texts, _MAX_EXCERPT)
+        cache |= found
+        results |= found
     while len(cache) > _MAX_CACHED:
         del cache[next(iter(cache))]
     return results
@@ -96,27 +100,33 @@ async def compare_for_cards(visit: Visit, wanted: Iterable[Compared]) -> Mapping
 
 async def compare_in_full(visit: Visit, ids: Compared) -> Comparison:
     """Return a comparison that has all differences."""
-    base, text, changed = (read_text(visit, id) for id in ids)
-    if base is None or changed is None:
+    texts = {id: text for id in ids if (text := _read_comparable(visit, id)) is not None}
+    ids = ids if ids.text in texts else ids._replace(text=ids.base)
+    if not texts.keys() >= set(ids):
         return _UNKNOWN
-    return await trio.to_thread.run_sync(_compare, base, base if text is None else text, changed, None)
+    return (await trio.to_thread.run_sync(_compare_all, [ids], texts, None))[ids]
 
 
-def _compare(base: str, text: str, changed: str, most: int | None) -> Comparison:
-    """Compare three texts. most: the number of characters after which differences are only counted."""
-    if max(len(base), len(text), len(changed)) > MAX_TEXT_LENGTH:
-        return Comparison(is_known=False)
-    changes = applied = list_changes(base, changed)
-    has_conflict = False
-    if base != text:
-        draft = merge_changes(text, [(base, changed)])
-        if has_conflict := bool(draft.questions):
-            draft = merge_changes(text, [(base, changed)], {one.key: one.theirs for one in draft.questions})
-        applied = list_changes(text, draft.text)
-    places = frozenset(index for change in applied for index in change.old or [max(change.old.start - 1, 0)])
-    sizes = accumulate(sum(len(words) for _, words in change.parts) for change in changes)
-    shown = changes if most is None else changes[: sum(size <= most for size in sizes)]
-    return Comparison(shown, len(changes) - len(shown), places, not applied and not has_conflict, has_conflict)
+def _read_comparable(visit: Visit, id: bytes) -> str | None:
+    text = read_text(visit, id)
+    return None if text is None or len(text) > MAX_TEXT_LENGTH else text
+
+
+def _compare_all(
+    wanted: Sequence[Compared], texts: Mapping[bytes, str], most: int | None
+) -> dict[Compared, Comparison]:
+    """Compare triples of `texts`. most: the number of characters after which differences are only counted."""
+    finders = {pair: OutcomeFinder(texts[pair[0]], texts[pair[1]]) for pair in {ids[:2] for ids in wanted}}
+    results = dict[Compared, Comparison]()
+    for ids in wanted:
+        changes = list_changes(texts[ids.base], texts[ids.changed])
+        outcome = finders[ids[:2]].find(texts[ids.changed], changes)
+        sizes = accumulate(sum(len(words) for _, words in change.parts) for change in changes)
+        shown = changes if most is None else changes[: sum(size <= most for size in sizes)]
+        results[ids] = Comparison(
+            shown, len(changes) - len(shown), outcome.places, outcome.is_contained, outcome.has_conflict
+        )
+    return results
 
 
 def build_differences(visit: Visit, proposal: Proposal, old: Version, new: Version, text: Comparison) -> Differences:
