@@ -176,7 +176,7 @@ def _group_equal(
 ) -> list[list[Version]]:
     """Group equal versions. The first group begins with the text, and every other with its best-supported version.
 
-    A decided text has no copies, since no one can agree to it any more.
+    A decided text has no copies, since no one can agree to it any more. Nor has a version that carries data.
     """
     if not shown:
         return [[current.version]]
@@ -186,10 +186,12 @@ def _group_equal(
         digest = None if is_alone else compute_wording_digest(service, council, proposal, version)
         return version.id if digest is None else (digest, matters.get(version.id, ""))
 
-    groups = defaultdict[object, list[Version]](list)
     ranked = sorted(shown, key=lambda version: -len(motions[version.id].yes) if version.id in motions else 0)
-    for version in (current.version, *ranked):
-        groups[get_key(version)].append(version)
+    keys = {version.id: get_key(version) for version in (current.version, *ranked)}
+    sizes, groups = Counter(keys.values()), defaultdict[object, list[Version]](list)
+    for id, key in keys.items():
+        is_unlike = sizes[key] > 1 and carries_data(service, council, id)
+        groups[id if is_unlike else key].append(proposal.versions[id])
     return list(groups.values())
 
 
@@ -220,7 +222,7 @@ def compute_wording_digest(
 ) -> tuple[str, bytes] | None:
     """Return a value that is equal for versions with the same title, text and files.
 
-    None if a part has not arrived, or if the version carries data, which makes it unlike every other.
+    None if a part has not arrived.
     """
     digests = _BODY_DIGESTS.setdefault(council, {})
     if version.id not in digests:
@@ -234,7 +236,7 @@ def compute_wording_digest(
         digests[version.id] = digest.digest(), (proposal.titled(version.id) or version) if base is None else base[1]
     body_digest, titled = digests[version.id]
     title = load_title(service, council, titled.id, titled.body.title)
-    return None if title is None or carries_data(service, council, version.id) else (title, body_digest)
+    return None if title is None else (title, body_digest)
 
 
 def carries_data(service: CouncilService, council: Council, version: bytes) -> bool:

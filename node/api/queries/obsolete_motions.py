@@ -172,6 +172,8 @@ def _is_already_done(council: Council, reason: bytes, done: dict[str, object], e
         )
         is_same = wanted == [delegate["person"] for delegate in elected][: len(wanted)]
         return is_same and term_ms == effect.until - effect.since
+    if isinstance(effect, Adopt) and done.get("version") != effect.version:
+        return False  # This spares the search through all ballots below.
     fact = council.motions.get(reason)
     if fact is not None:
         return isinstance(fact.body, Move) and _are_equal_effects(fact.body.effect, effect)

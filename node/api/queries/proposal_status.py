@@ -204,6 +204,7 @@ class ProposalStatuses:
             versions.earlier if text is versions.text else (),
         )
         adopted = head.adopted.get(proposal.id)
+        assents = None if adopted is None else self.find_adopting_assents(proposal, adopted.version)
         open_motions = council.pending().motions
         text_motions = [fact.id for fact in motions if get_adoption(fact).version in text.ids]
         return StandingAnswer(
@@ -222,7 +223,7 @@ class ProposalStatuses:
             ballot=None if ballot is None else format_operation_id(ballot.id),
             until=None if ballot is None else ballot.get_end(ballot.current, self._service.earliest_clock()),
             settled=self._get_settled_time(proposal),
-            decided=None if adopted is None else self.count_adopters(proposal, adopted.version),
+            decided=None if assents is None else len(assents),
             final=council.adopted(proposal.id) != adopted,
         )
 
@@ -248,12 +249,12 @@ class ProposalStatuses:
             return signed_at(self._service, self._council, self._council.branch.links[adopted.epoch].operation)
         return min((signed_at(self._service, self._council, id) for id in proposal.withdrawn), default=None)
 
-    def count_adopters(self, proposal: Proposal, version: bytes) -> int | None:
-        """Return how many agreed to the motion that adopted a version. None if a ballot adopted it."""
+    def find_adopting_assents(self, proposal: Proposal, version: bytes) -> list[bytes] | None:
+        """Return the ids of the assents that adopted a version. None if no motion adopted it."""
         for fact in reversed(self.adoptions.get(proposal.id, ())):
             settled = self._council.settled.get(fact.id)
             if settled is not None and settled[1]["kind"] == "adopt" and get_adoption(fact).version == version:
-                return len(settled[1].get("assents", ()))
+                return list(settled[1].get("assents", ()))
         return None
 
 

@@ -131,14 +131,14 @@ def build_proposal_answer(
     newest: int | None = None,
     *,
     statuses: ProposalStatuses | None = None,
-    suggestions: bool = True,
+    brief: bool = False,
     texts: Container[bytes] | None = None,
 ) -> ProposalAnswer:
     """Build the API's full answer about a proposal: its state, versions and comments, and who agrees to it.
 
     newest: include only so many of the latest comments, and those that they reply to.
     statuses: to reuse, if the caller has them.
-    suggestions: False to leave them out, since each has a copy of the whole text.
+    brief: whether to leave out the motions, comments and suggestions, which take the most time.
     texts: the ids of the only versions whose text is read, since a member can write any number of long ones.
     """
     statuses = statuses or ProposalStatuses(service, council, PeopleNames(service, council))
@@ -150,7 +150,7 @@ def build_proposal_answer(
     annotations = council.beside.about(*proposal.versions)
     # Members can also reply to annotations, such as a statement by someone who is strongly affected.
     roots += [annotation.id for annotation in annotations if not isinstance(annotation.body, SayInApp)]
-    shown = None if newest is None else select_newest_comments(council, roots, newest)
+    shown = None if newest is None or brief else select_newest_comments(council, roots, newest)
     matters = map_proposed_matters(council, proposal) if council.head.seats else {}
     motions: dict[bytes, list[str]] = {}
     for fact in adoptions:
@@ -187,8 +187,10 @@ def build_proposal_answer(
             )
             for number, version in enumerate(versions, start=1)
         ],
-        motions=[build_motion_answer(service, council, names, fact) for fact in adoptions],
-        comments=[comment for root in roots for comment in list_comments(service, council, names, root, shown)],
+        motions=[] if brief else [build_motion_answer(service, council, names, fact) for fact in adoptions],
+        comments=[]
+        if brief
+        else [comment for root in roots for comment in list_comments(service, council, names, root, shown)],
         standing=statuses.build_standing(proposal),
         touched=list_affected_by_proposal(service, council, names, proposal),
         deed=None if adopted is None else build_assignment_answer(service, council, names, adopted.version),
@@ -221,7 +223,7 @@ def build_proposal_answer(
         ],
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)
-            for suggestion in (list_suggestions(council, proposal) if suggestions else ())
+            for suggestion in (() if brief else list_suggestions(council, proposal))
         ],
     )
 

@@ -91,7 +91,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
     # Only the proposal's own page says to which communes a matter applies.
     if find_proposed_matter(visit.council, proposal, proposal.id):
         return None
-    details = build_proposal_answer(visit.service, visit.council, proposal, newest=0)
+    details = build_proposal_answer(visit.service, visit.council, proposal, brief=True)
     version = details.get_text()
     if details.touched or version.files or version.text is None or len(version.text) > _MAX_TEXT:
         return None

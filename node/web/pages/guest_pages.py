@@ -125,9 +125,7 @@ def _build_vote_line(guest: Guest, ballot: Ballot) -> GuestLine:
 
 def _list_proposals(guest: Guest) -> Iterator[GuestLine]:
     for proposal in list_impersonal_proposals(guest.council)[:_MAX_OPEN]:
-        answer = proposals.build_proposal_answer(
-            guest.service, guest.council, proposal, newest=0, suggestions=False, texts=()
-        )
+        answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, brief=True, texts=())
         if answer.title is not None:
             yield GuestLine(answer.title, _describe_proposal(answer, guest), f"{guest.path}/p/{answer.proposal}")
 
@@ -168,9 +166,7 @@ def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
     if proposal is None or not is_impersonal_proposal(guest.council, proposal):
         return None
     shown = find_current_text(guest.council, proposal).version
-    answer = proposals.build_proposal_answer(
-        guest.service, guest.council, proposal, newest=0, suggestions=False, texts={shown.id}
-    )
+    answer = proposals.build_proposal_answer(guest.service, guest.council, proposal, brief=True, texts={shown.id})
     if answer.state == "withdrawn" or answer.title is None:
         return None
     wanted, text = guest.browser.query_params.get("text"), answer.get_text()

@@ -82,19 +82,13 @@ async def show_proposal(
     view = _choose_view(visit, statuses, record, text or visit.browser.headers.get("reads"))
     current = statuses.arrange(record).current.version
     answer = build_proposal_answer(
-        visit.service,
-        visit.council,
-        record,
-        newest=0,
-        statuses=statuses,
-        suggestions=False,
-        texts={current.id, view.version.id},
+        visit.service, visit.council, record, statuses=statuses, brief=True, texts={current.id, view.version.id}
     )
     shown = answer.get_version(format_operation_id(view.version.id))
     values = {
         **_describe_version(visit, statuses, record, answer, view),
         **_describe_decision(visit, statuses, record, answer, view),
-        **_describe_reactions(visit, record, answer, view, words),
+        **_describe_reactions(visit, statuses, record, answer, view, words),
     }
     alternatives = suggestions = Cards()
     if view.role == "text":
@@ -219,7 +213,7 @@ def _describe_decision(
         "kind": kind,
         "decided": is_last
         and is_recently_decided(visit, answer.standing.settled)
-        and format_operation_id(visit.me) in _list_adopters(answer, view),
+        and format_operation_id(visit.me) in _list_adopters(visit, statuses, proposal, view),
         "doing": build_assignment_section(visit, answer.proposal, adopted, answer.deed)
         if adopted and is_last
         else None,
@@ -236,12 +230,12 @@ def _describe_decision(
 
 
 def _describe_reactions(
-    visit: Visit, proposal: Proposal, answer: ProposalAnswer, view: _View, words: int
+    visit: Visit, statuses: ProposalStatuses, proposal: Proposal, answer: ProposalAnswer, view: _View, words: int
 ) -> dict[str, Any]:
     """Return the template's values about who agrees to the shown version, who objects, and the discussion."""
     reader, wording, shown = get_reader(visit), view.wording, format_operation_id(view.version.id)
     agree = [] if wording is None else list(map(format_operation_id, wording.yes))
-    supporters = {*agree, *_list_adopters(answer, view)}  # A later agreement cancels an objection.
+    supporters = {*agree, *_list_adopters(visit, statuses, proposal, view)}  # A later agreement cancels an objection.
     discussion = build_discussion(
         visit, proposal.id, view.version.id, words=words, supporters=supporters, affected=view.is_open
     )
@@ -263,13 +257,10 @@ def _describe_reactions(
     }
 
 
-def _list_adopters(proposal: ProposalAnswer, view: _View) -> set[str]:
+def _list_adopters(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, view: _View) -> set[str]:
     """Return the membership ids of those whose agreement adopted the shown version."""
-    motions = proposal.get_version(format_operation_id(view.version.id)).motions
-    adopted = [motion for motion in proposal.motions if motion.state == "effective" and motion.motion in motions]
-    return {
-        one.member.membership for motion in adopted for one in motion.assents if one.counts and one.member.membership
-    }
+    members = map(visit.council.membership_of, statuses.find_adopting_assents(proposal, view.version.id) or ())
+    return {format_operation_id(member) for member in members if member is not None}
 
 
 def _find_file_pages(visit: Visit, version: VersionAnswer) -> dict[int, str]:

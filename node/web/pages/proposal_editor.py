@@ -11,7 +11,7 @@ from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.messages.attachments import load_title, proposal_title
 from node.api.messages.current_text import find_base_version
-from node.api.queries.alternatives import compute_wording_digest, list_bases
+from node.api.queries.alternatives import carries_data, compute_wording_digest, list_bases
 from node.api.queries.proposal_status import ProposalStatuses, map_proposed_matters
 from node.api.schemas import PersonAnswer
 from node.texts.merge import Draft, Question, merge_changes
@@ -185,7 +185,8 @@ def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[
     matter = matters[base.id] if data.matter is None else data.matter
 
     def is_equal(version: Version) -> bool:
-        return matters[version.id] == matter and compute_wording_digest(service, council, record, version) == digest
+        is_same = matters[version.id] == matter and compute_wording_digest(service, council, record, version) == digest
+        return is_same and (version is base or not carries_data(service, council, version.id))
 
     is_proposer = record.author == visit.me and record.id not in council.head.adopted
     wordings = [] if is_proposer else statuses.list_open(record)

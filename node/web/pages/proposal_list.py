@@ -210,7 +210,7 @@ def _list_proposals(visit: Visit, discussed: Mapping[bytes, int]) -> Iterator[_O
         yield _OpenItem(math.inf, time, format_operation_id(proposal.id), build, is_quiet(proposal))
     returned = set[bytes]()
     for id in council.head.referred:
-        answer = proposals.build_proposal_answer(service, council, council.talk.proposals[id], newest=0)
+        answer = proposals.build_proposal_answer(service, council, council.talk.proposals[id], brief=True)
         state = status.describe_proposal_status(answer, get_reader(visit))
         if state.name == "returned":
             row = _Row(answer.title, state.words, f"{visit.path}/p/{answer.proposal}")
