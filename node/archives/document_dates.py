@@ -33,9 +33,10 @@ _LIST_ITEM: Final = re.compile(
 )
 _OTHER_MEETING: Final = re.compile(
     r"\b(?:previous|last|next|approv|accepted|adopted|letzte|vorige|nachste|genehmig|precedent|dernier|prochain|approb"
-    r"|approuv|anterior|proxim|aprob|aprueb|onceki|sonraki)"
+    r"|approuv|anterior|proxim|aprob|aprueb|onceki|sonraki"
+    r"|founded|established|printed|gegrundet|gedruckt|einladung vom|fondee?\b|imprime|fundad|impreso)"
 )
-"""Matches words in a line that is likely about another meeting."""
+"""Matches words in a line that is likely about another meeting, or about when the group or the copy was made."""
 
 
 def find_day(name: str, text: str) -> str | None:

@@ -11,7 +11,7 @@ DOCX_PARTS: Final = tuple(f"word/{name}.xml" for name in ("document", "styles", 
 _SKIPPED: Final = frozenset(("del", "moveFrom", "Fallback", "pPr", "rPr", "sdtPr", "rt"))
 """Elements with deleted text, with a second copy of a text box, or with settings."""
 _CHARACTERS: Final = {"br": "\n", "cr": "\n", "tab": " ", "ptab": " ", "noBreakHyphen": "-"}
-_FORMULA_PARTS: Final = {"den": "/{}", "sup": "^{}", "sub": "_{}"}
+_FORMULA_PARTS: Final = {"f": "({})", "den": "/{}", "sup": "^{}", "sub": "_{}"}
 _NUMBER_STYLES: Final = {"lowerLetter": "a", "upperLetter": "A", "lowerRoman": "i", "upperRoman": "I", "decimalZero": "01"}  # fmt: skip
 _LEVELS: Final = 9
 _MAX_ANCESTORS: Final = 20
@@ -180,6 +180,10 @@ class _DocxReader:
         if element.name == "checkBox":
             state = element.find("checked") if element.find("checked").name else element.find("default")
             return style.apply("☒" if _is_on(state) else "☐")
+        if element.name == "ddList":
+            chosen = element.find("result").get_number("val", element.find("default").get_number("val"))
+            entries = element.list_children("listEntry")[chosen : chosen + 1]
+            return style.apply("".join(entry.get("val") for entry in entries))
         if element.name in _CHARACTERS:
             return style._replace(font="").apply(_CHARACTERS[element.name])
         text = self.read_children(element, style)

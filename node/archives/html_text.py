@@ -73,7 +73,7 @@ _TAGS: Final = {
     "u",
 }
 _ATTRIBUTES: Final = {
-    "*": {"class", "style"},
+    "*": {"class", "hidden", "style"},
     "a": {"href"},
     "iframe": {"src"},
     "img": {"alt"},
@@ -179,6 +179,8 @@ class _TextParser(HTMLParser):
         attributes = {name: value or "" for name, value in attrs}
         if tag not in _VOID_TAGS:
             self._styles.append(self._choose_style(tag, attributes))
+        if self._styles[-1].is_hidden:
+            return
         if tag in _BLOCKS:
             self._break_line(blank_line=tag in _SPACED_BLOCKS)
         if tag == "br":
@@ -202,7 +204,8 @@ class _TextParser(HTMLParser):
         is_struck = tag in _STRUCK_TAGS or "line-through" in css
         is_struck |= not self._struck_classes.isdisjoint(attributes.get("class", "").split())
         position = "super" if tag == "sup" or "vertical-align:super" in css else "sub" if tag == "sub" else ""
-        return TextStyle(outer.is_struck or is_struck, position=position or outer.position)
+        is_hidden = outer.is_hidden or "hidden" in attributes or "display:none" in css
+        return TextStyle(outer.is_struck or is_struck, is_hidden, position or outer.position)
 
     def _start_cell(self, tag: str, attributes: dict[str, str]) -> None:
         if tag == "tr":
@@ -223,8 +226,8 @@ class _TextParser(HTMLParser):
 
     def handle_endtag(self, tag: str) -> None:
         """Handle a closing tag: end the line after a block, or add a link's address to its text."""
-        if tag not in _VOID_TAGS and len(self._styles) > 1:
-            self._styles.pop()
+        if tag not in _VOID_TAGS and len(self._styles) > 1 and self._styles.pop().is_hidden:
+            return
         if tag in ("ul", "ol") and self._lists:
             self._lists.pop()
             self._number_styles.pop()
@@ -246,7 +249,7 @@ class _TextParser(HTMLParser):
         text = data if self._preformatted else _SPACE.sub(" ", data)
         if self._end[-1] in " \n" and not self._preformatted:
             text = text.lstrip(" ")
-        if text:
+        if text and not self._styles[-1].is_hidden:
             self.parts.append(self._styles[-1].apply(text))
             self._end = (self._end + text)[-24:]
 

@@ -18,6 +18,7 @@ _SKIPPED: Final = frozenset(
         "hidden-text",
         "notes-configuration",
         "number",
+        "ruby-text",
         "scripts",
         "title",
         "tracked-changes",
@@ -84,6 +85,11 @@ class _List:
         return format_number(self.counters.get(depth, 1), style) if style else ""
 
 
+def _is_hidden(element: Element) -> bool:
+    """Return whether a section or a paragraph is hidden, always or by a condition that was true when it was saved."""
+    return element.get("display") == "none" or element.get("is-hidden") == "true"
+
+
 def _read_levels(style: Element) -> dict[int, Element]:
     return {level.get_number("level"): level for level in style.list_children()[:_LEVELS]}
 
@@ -115,6 +121,12 @@ class _OdtReader:
         self._lists_by_style: dict[str, _List] = {}
         self._open_list: _List | None = None
         self._depth = 0
+        self._controls = {
+            box.get(
+                "id"
+            ): f"{'☒' if box.get('current-state', box.get('state')) == 'checked' else '☐'} {box.get('label')}".strip()
+            for box in content.walk("checkbox")
+        }
         self.notes: list[str] = []
 
     def read_children(self, element: Element, style: TextStyle | None) -> str:
@@ -155,8 +167,10 @@ class _OdtReader:
             mark = f"[{self.read_children(element.find('note-citation'), TextStyle())}]"
             self.notes.append(f"{mark} {self._read_separately(element.find('note-body')).strip()}")
             return mark
-        if element.name == "note" or (element.name == "section" and element.get("display") == "none"):
+        if element.name == "note" or (element.name == "section" and _is_hidden(element)):
             return ""
+        if element.name == "control":
+            return (style or TextStyle()).apply(self._controls.get(element.get("control"), ""))
         return _CHARACTERS.get(element.name) or self.read_children(element, style)
 
     def _read_separately(self, element: Element) -> str:
@@ -167,6 +181,8 @@ class _OdtReader:
         return text
 
     def _read_paragraph(self, paragraph: Element) -> str:
+        if any(map(_is_hidden, paragraph.walk("hidden-paragraph"))):
+            return ""
         properties, label = self._resolve_style("paragraph", paragraph), ""
         depth = paragraph.get_number("outline-level", 1)
         is_numbered = paragraph.get("is-list-header") != "true" and properties.get("list-style-name") != ""

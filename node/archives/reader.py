@@ -179,7 +179,7 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
         return read_loomio_export(data)
     if _is_workbook(name, data):
         entries = list[ArchiveEntry]()
-        for sheet, rows in read_sheets(data):
+        for sheet, rows in read_sheets(data, hidden_columns=False):
             refuse_converted_export(row[0] for _, row in rows if row)
             entries += read_decisions(f"{name} {sheet}", rows)
         return entries

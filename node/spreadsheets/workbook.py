@@ -15,6 +15,7 @@ from zipfile import ZipFile
 
 from protocol.errors import Malformed
 
+from .hidden_columns import find_hidden_columns
 from .text_tables import MAX_CELLS, Row, clean_cell, collect_rows
 from .zip_files import ZIP_ERRORS, read_parts
 
@@ -27,22 +28,29 @@ MAX_UNPACKED_BYTES = 64 * 2**20
 _KEPT_PARTS = (".xml", ".rels", "mimetype")
 
 
-def read_sheets(data: bytes) -> list[tuple[str, list[Row]]]:
+def read_sheets(data: bytes, *, hidden_columns: bool = True) -> list[tuple[str, list[Row]]]:
     """Return the name and the rows of each sheet that is visible and not empty.
 
     Raises `Malformed` if the file is too large, protected by a password or not a spreadsheet.
+
+    hidden_columns: whether they are read. If not, their cells are empty.
     """
     from python_calamine import CalamineError, PasswordError, SheetVisibleEnum, load_workbook
 
     checked = _repack_checked(data)
     sheets: list[tuple[str, list[Row]]] = []
     try:
+        hidden = {} if hidden_columns else find_hidden_columns(checked)
+    except (expat.ExpatError, LookupError, ValueError):  # The last two are for encodings that expat does not have.
+        _raise_damaged()
+    checked.seek(0)
+    try:
         with load_workbook(checked) as book:
             for index, metadata in enumerate(book.sheets_metadata):
                 if metadata.visible is not SheetVisibleEnum.Visible:
                     continue
                 sheet = book.get_sheet_by_index(index)
-                rows = collect_rows(_list_rows(sheet))
+                rows = collect_rows(_list_rows(sheet, hidden.get(metadata.name, 0)))
                 if rows:
                     sheets.append((metadata.name, rows))
     except PasswordError:
@@ -54,9 +62,9 @@ def read_sheets(data: bytes) -> list[tuple[str, list[Row]]]:
     return sheets
 
 
-def _list_rows(sheet: Any) -> Iterator[Row]:
+def _list_rows(sheet: Any, hidden: int) -> Iterator[Row]:
     for number, row in enumerate(sheet.to_python(skip_empty_area=False), 1):
-        yield number, [_format_cell(cell) for cell in row]
+        yield number, ["" if hidden >> column & 1 else _format_cell(cell) for column, cell in enumerate(row)]
 
 
 def _format_cell(cell: object) -> str:

@@ -186,6 +186,8 @@ def test_decision_is_named_after_its_content(text: str) -> None:
         ["a.txt", "Meeting, May 2019\nPay by 7 June 2019", None],
         ["a.txt", "House meeting\n1. Pay by 7 June 2019", None],
         ["a.txt", "House meeting\nThe minutes of 5 April 2019 were approved.", None],
+        ["a.txt", "Rowing club, founded 4 June 1961\nMinutes of 3 May 2019", None],
+        ["a.txt", "Printed on 7 June 2020\nDate: 3 May 2019", "2019-05-03"],
         ["flat 12-13.txt", "Call 555-0123-22", None],
     ],
 )

@@ -22,6 +22,7 @@ from tests.table_tests import for_each_row
         ('<p style="text-decoration: line-through">a</p>40<sup>1</sup>', "~~a~~\n\n40¹"),
         ('<ol start="3"><li>a<ol type="a"><li>b</li></ol></li><li value="7">c</li></ol>', "3. a\n  a. b\n7. c"),
         ('<table><tr><td colspan="2">a</td><td>b<br>c</td></tr></table>', "a | | b c"),
+        ('a <span style="display: none">b <a href="https://x.org">c</a></span>d<ul hidden><li>e</li></ul>', "a d"),
         ("<![if !vml]>Word<![endif]> <!-- no --> text", "Word text"),
     ],
 )

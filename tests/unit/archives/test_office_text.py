@@ -1,16 +1,19 @@
 """Tests that the text of a .docx or .odt file says what the document says."""
 
 import re
+from io import BytesIO
 from random import Random
+from zipfile import ZipFile
 
 import pytest
 
 from node.archives.documents import read_document
 from node.archives.hidden_content import has_hidden_content
+from node.archives.reader import read_source
 from protocol.errors import Malformed
 from tests.office_documents import DOCX_LIST, DOCX_NUMBERING, ODT_LIST, ODT_LIST_STYLE, build_docx, build_odt
 from tests.table_tests import for_each_row
-from tests.workbooks import build_xlsx, xlsx_sheet
+from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
 
 DOCX_STYLES = (
     '<w:style w:styleId="Gone"><w:rPr><w:strike/></w:rPr></w:style>'
@@ -52,7 +55,8 @@ DOCX_CASES = [
     ('<w:sym w:font="Wingdings" w:char="F0FB"/><w:sym w:font="Symbol" w:char="F02D"/><w:sym w:font="Wingdings" w:char="F021"/>', "✗−\ufffd"),
     (run("þ", '<w:rFonts w:ascii="Wingdings"/>') + '<w:checkBox><w:default w:val="0"/><w:checked/></w:checkBox>', "☑☒"),
     (run("9") + run("2", '<w:vertAlign w:val="superscript"/>') + '<w:r><w:footnoteReference w:id="7"/></w:r>', "9²[1]\n\n[1] Net"),
-    ("<m:f><m:num><m:r><m:t>2</m:t></m:r></m:num><m:den><m:r><m:t>3</m:t></m:r></m:den></m:f>", "2/3"),
+    (run("1") + "<m:f><m:num><m:r><m:t>2</m:t></m:r></m:num><m:den><m:r><m:t>3</m:t></m:r></m:den></m:f>", "1(2/3)"),
+    ('<w:ddList><w:result w:val="1"/><w:listEntry w:val="carried"/><w:listEntry w:val="lost"/></w:ddList>', "lost"),
     (f"<mc:Choice>{run('Box')}</mc:Choice><mc:Fallback>{run('Box')}</mc:Fallback>", "Box"),
     (f'<w:tr><w:tc><w:tcPr><w:gridSpan w:val="2"/></w:tcPr>{run("Sum")}</w:tc><w:tc>{run("9")}</w:tc></w:tr>', "Sum |  | 9"),
 ]  # fmt: skip
@@ -60,6 +64,9 @@ ODT_CASES = [
     (f"<text:p>is {span('not ' + span('so', 'Back'), 'Old')}</text:p>", "is ~~not~~ so"),
     (f"<text:p>9{span('2', 'Up')} {span('ü', 'Ticks')}{span('psst', 'Hidden')}</text:p>", "9² ✓"),
     ("<text:p>40<text:note><text:note-citation>1</text:note-citation><text:note-body><text:p>Net</text:p></text:note-body></text:note> €</text:p>", "40[1] €\n\n[1] Net"),
+    ('<text:p>a</text:p><text:p><text:hidden-paragraph text:is-hidden="true"/>b</text:p><text:p><text:hidden-paragraph/>c</text:p>', "a\nc"),
+    ('<text:section text:display="condition" text:is-hidden="true"><text:p>a</text:p></text:section><text:p>b</text:p>', "b"),
+    ('<form:checkbox form:id="a" form:label="Lost" form:current-state="checked"/><form:checkbox form:id="b"/><text:p><draw:control draw:control="b"/> <draw:control draw:control="a"/></text:p>', "☐ ☒ Lost"),
     ("<text:h>Roof</text:h><text:h>Door</text:h>", "I. Roof\nII. Door"),
     ('<table:table-row><table:table-cell><text:p>Sum</text:p></table:table-cell><table:covered-table-cell/><table:table-cell table:number-columns-repeated="2"><text:p>9</text:p></table:table-cell></table:table-row>', "Sum |  | 9 | 9"),
 ]  # fmt: skip
@@ -92,11 +99,32 @@ def test_content_that_the_text_leaves_out_is_found() -> None:
         build_docx("<w:del><w:r><w:delText>a</w:delText></w:r></w:del>"),
         build_docx(run("a", "<w:vanish/>")),
         build_odt("<office:annotation><text:p>a</text:p></office:annotation>"),
+        build_odt('<text:section text:display="condition"/>'),
         build_xlsx(sheet, sheet, hidden=(1,)),
+        b'<p>a <span style="display: none">b</span>',
+        b"<p hidden>a</p>",
     ):
         assert has_hidden_content(data)
-    for data in (build_docx(run("a", '<w:vanish w:val="0"/>')), build_odt(ODT_LIST), build_xlsx(sheet), b"a"):
+    for data in (
+        build_docx(run("a", '<w:vanish w:val="0"/>')),
+        build_odt(ODT_LIST),
+        build_xlsx(sheet),
+        b"<p title='a hidden cost'>",
+    ):
         assert not has_hidden_content(data)
+
+
+def test_hidden_columns_of_a_table_are_left_out() -> None:
+    rows = [["Decision", "In arrears", "Phone", "Vote"], ["Send a reminder", "Uma", "555", "5 to 1"]]
+    with ZipFile(BytesIO(build_xlsx(xlsx_sheet(rows)))) as plain:
+        parts = {name: plain.read(name).decode() for name in plain.namelist()}
+    columns = '<cols><col min="1" max="1" hidden="0"/><col min="2" max="3" hidden="1"/></cols><sheetData>'
+    xlsx = build_zip({name: xml.replace("<sheetData>", columns) for name, xml in parts.items()})
+    hidden = '<table:table-column/><table:table-column table:number-columns-repeated="2" table:visibility="collapse"/>'
+    for name, data in (("a.xlsx", xlsx), ("a.ods", build_ods(hidden + ods_sheet(rows)))):
+        (entry,) = read_source([(name, data)]).groups[0].entries
+        assert (entry.title, entry.posts[0].text) == ("Send a reminder", "Vote: 5 to 1")
+        assert has_hidden_content(data)
 
 
 def test_document_that_is_too_deep_is_refused() -> None:

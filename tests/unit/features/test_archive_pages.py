@@ -291,3 +291,16 @@ async def test_hosted_archive_is_limited_by_the_servers_quota(tmp_path: Path, mo
         assert await add_to_archive(hall, ADA, preview)
         monkeypatch.setattr("node.web.hosted_space._MAX_COUNCIL_BYTES", 100_000)
         assert "There is no space left for an archive here." in await hall.page(ADA, "/archive/new")
+
+
+async def test_original_files_are_in_the_download_of_everything(tmp_path: Path) -> None:
+    world, _ = found_with_members("Ben")
+    files = [("May.md", b"# May\n\nThe **roof** leaks."), ("June.html", b"<p>It was mended.</p><script></script>")]
+    async with open_pages(tmp_path, world) as hall:
+        await add_with_originals(hall, *files)
+        data = await hall.download(BEN, f"/everything/{format_operation_id(world.council.id)}")
+    with ZipFile(BytesIO(data)) as saved:
+        contents = {name: saved.read(name) for name in saved.namelist()}
+    names = [name for _, original in files for name, content in contents.items() if content == original]
+    assert [Path(name).suffix for name in names] == [".md", ".txt"]
+    assert all(any(f'href="{name}"'.encode() in page for page in contents.values()) for name in names)
