@@ -38,6 +38,7 @@ _EMPTY_WORDS: Final = _NO_WORDS | parse_phrases(
 )
 _SPREADSHEET_EPOCH: Final = date(1899, 12, 30)
 """The day from which a spreadsheet counts, in a cell that has lost its format as a date."""
+_REMARK_START: Final = re.compile(r"[(\[]|\s[-–—]\s")
 _YEAR: Final = re.compile(r"(?<!\d)\d{4}(?!\d)")
 
 
@@ -53,6 +54,12 @@ def is_about_former_members(title: str) -> bool:
         "ehemalige mitglieder",
         "anciens membres",
     )
+
+
+def has_gone_remark(text: str) -> bool:
+    """Return whether a name has a dagger, or a remark such as `(moved out 2021)` or `- deceased`."""
+    remarks = _REMARK_START.split(text)[1:]
+    return "†" in text or any(map(is_about_former_members, remarks))
 
 
 def is_status_heading(heading: str) -> bool:
@@ -75,7 +82,7 @@ class FormerMembers:
     def is_gone(self, cells: Sequence[str], name_columns: Sequence[int]) -> bool:
         """Return whether a row marks its person as gone. Someone who leaves on a later day is still a member."""
         return any(
-            "†" in cell or (column not in name_columns and self._is_mark(heading, cell))
+            has_gone_remark(cell) or (column not in name_columns and self._is_mark(heading, cell))
             for column, (heading, cell) in enumerate(zip(self._headings, cells, strict=True))
             if cell
         )

@@ -134,7 +134,7 @@ class _ThreadBuilder:
         if not self._source.groups:
             raise Malformed("archive.empty", "The export has no discussions and no polls. Export the group again.")
         self._source.title = next(iter(groups.values())).name
-        self._source.people = self._list_people()
+        self._source.people, self._source.former_people = self._list_people()
         self._source.left_out["files"] = sum(map(len, self._files.values()))
         return self._source
 
@@ -388,21 +388,16 @@ class _ThreadBuilder:
                 (reply, reply_depth) for reply in sorted(replies, key=lambda reply: self._order[reply], reverse=True)
             ]
 
-    def _list_people(self) -> list[str]:
-        """Return the names of the current members in the Loomio export, without bots and deactivated users."""
-        names: dict[str, str] = {}  # By user, since two people can have the same name.
+    def _list_people(self) -> tuple[list[str], list[str]]:
+        """Return the names of the current members, and those of former members and deactivated users. Bots are left out."""
+        current, former = dict[str, str](), dict[str, str]()  # By user, since two people can have the same name.
         for membership in self._records.get("memberships", ()):
             user = self._users.get(get_text(membership, "user_id"), {})
-            is_excluded = (
-                membership.get("archived_at")
-                or membership.get("revoked_at")
-                or user.get("deactivated_at")
-                or user.get("bot")
-            )
+            is_gone = membership.get("archived_at") or membership.get("revoked_at") or user.get("deactivated_at")
             name = shorten_title(get_text(user, "name") or get_text(membership, "user_name"))
-            if name and not is_excluded:
-                names[get_text(membership, "user_id") or name] = name
-        return list(names.values())
+            if name and not user.get("bot"):
+                (former if is_gone else current)[get_text(membership, "user_id") or name] = name
+        return list(current.values()), [name for id, name in former.items() if id not in current]
 
 
 def _format_time(text: str) -> str:

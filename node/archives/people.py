@@ -17,7 +17,7 @@ from node.spreadsheets.workbook import read_sheets
 from protocol.errors import Malformed
 
 from .contacts import is_contacts, read_contacts
-from .former_members import FormerMembers, is_about_former_members
+from .former_members import FormerMembers, has_gone_remark, is_about_former_members
 from .loomio import is_loomio_export, read_loomio_export
 from .name_columns import find_heading_row, find_name_columns, guess_name_columns, is_name, is_name_heading
 from .total_rows import is_total_row
@@ -75,7 +75,9 @@ def read_member_tables(data: bytes, today: date) -> list[MemberTable]:
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         sheets = read_sheets(data)
     elif is_loomio_export(data):
-        return [_build_list([(number, [name]) for number, name in enumerate(read_loomio_export(data).people, 1)])]
+        source = read_loomio_export(data)
+        rows = [(number, [name]) for number, name in enumerate((*source.people, *source.former_people), 1)]
+        return [_build_list(rows, gone_from=len(source.people))]
     else:
         lines, _ = decode_lines(data)
         if is_contacts(lines):
@@ -114,6 +116,7 @@ def is_plain_list(lines: Sequence[str]) -> bool:
         or not any(map(str.isalpha, line))
         or is_total_row([line])
         or is_about_former_members(line)
+        or has_gone_remark(line)
         for line in filled
     )
 
@@ -185,10 +188,16 @@ def _trim_sheets(sheets: list[tuple[str, list[Row]]]) -> list[tuple[str, list[Ro
     return trimmed
 
 
-def _build_list(rows: list[Row]) -> MemberTable:
-    """Return the table for rows that are all people, with the name in the first cell."""
+def _build_list(rows: list[Row], gone_from: int = MAX_ROWS) -> MemberTable:
+    """Return the table for rows that are all people, with the name in the first cell.
+
+    gone_from: the index of the row with which the former members begin.
+    """
     ((_, rows),) = _trim_sheets([("", rows)])
-    members = [MemberRow(number, cells, list(map(clean_name, cells)), None) for number, cells in rows]
+    members = [
+        MemberRow(number, cells, list(map(clean_name, cells)), "gone" if index >= gone_from else None)
+        for index, (number, cells) in enumerate(rows)
+    ]
     return MemberTable("", [""] * len(rows[0][1]), members, [0])
 
 

@@ -42,6 +42,7 @@ class Source:
 
     title: a name for the archive.
     people: the names of the members in the files, if they list any.
+    former_people: the names of those who were members, and no longer are.
     left_out: how many items were left out, for each reason.
     unread: the names of files that could not be read.
     is_privacy_unknown: whether the files do not say who could read each group, and which texts were deleted.
@@ -50,6 +51,7 @@ class Source:
     title: str = ""
     groups: list[SourceGroup] = field(default_factory=list)
     people: list[str] = field(default_factory=list)
+    former_people: list[str] = field(default_factory=list)
     left_out: Counter[str] = field(default_factory=Counter)
     unread: list[str] = field(default_factory=list)
     is_privacy_unknown: bool = False

@@ -1,5 +1,6 @@
 """Tests of reading lists of members: which columns are suggested for the name, and which rows are left out."""
 
+import json
 import quopri
 from datetime import date
 from random import Random
@@ -105,7 +106,24 @@ def test_sheets_of_former_members_and_other_things_are_left_out() -> None:
 
 
 def test_members_of_a_loomio_export_are_read() -> None:
-    assert len(read_names(write_export(1, odd=False))) == 20
+    export = write_export(1, odd=False)
+    assert len(read_names(export)) == 20
+    records = [
+        ("users", {"id": 901, "name": "Uma"}),
+        ("users", {"id": 902, "name": "Vic"}),
+        ("memberships", {"user_id": 901, "revoked_at": "2020-01-01"}),
+        ("memberships", {"user_id": 902, "revoked_at": "2020-01-01"}),
+        ("memberships", {"user_id": 902}),
+    ]
+    export += "".join("\n" + json.dumps({"table": table, "record": record}) for table, record in records).encode()
+    (table,) = read_member_tables(export, TODAY)
+    assert [(row.cells, row.left_out) for row in table.rows[-2:]] == [(["Vic"], None), (["Uma"], "gone")]
+
+
+def test_a_remark_beside_a_name_can_say_that_someone_is_gone() -> None:
+    lines = ["Uma Lind (treasurer)", "Vic Roe (moved out 2021)", "Wen Li - deceased", "Xan Oz †"]
+    assert read_names("\n".join(lines)) == lines[:1]
+    assert [is_plain_list([line]) for line in lines] == [True, False, False, False]
 
 
 @for_each_row(
