@@ -1,4 +1,4 @@
-"""Work out what the column of discounts in a wholesaler's price list can mean, and subtract them."""
+"""Work out what the discounts and surcharges in a wholesaler's price list can mean, and apply them."""
 
 import re
 import unicodedata
@@ -35,19 +35,35 @@ def list_discount_kinds(
     has_list_price = any(rank_price_heading(text, header) < 0 for text in other_prices)
     if not filled or rank > 0 or (rank == 0 and has_list_price):
         return ["none"]  # The prices are those after the discount.
-    are_shares = all(number < 1 for _, number, _ in filled)
-    kinds: list[DiscountKind]
-    if any(_PERCENTAGE.search(normalize_digits(cell)) for cell, _, _ in filled):
-        kinds = ["percent"]
-    elif "%" in heading:
-        kinds = ["share", "percent"] if are_shares else ["percent"]
-    elif any(map(_is_money, (*heading.split(), *(cell for cell, _, _ in filled)))):
-        kinds = ["amount"]
-    else:
-        kinds = ["share" if are_shares else "percent", "amount"]
-    possible = [kind for kind in kinds if all(subtract_discount(price, cell, kind) >= 0 for cell, _, price in filled)]
+    possible = [
+        kind
+        for kind in _list_kinds(heading, [cell for cell, _, _ in filled])
+        if all(subtract_discount(price, cell, kind) >= 0 for cell, _, price in filled)
+    ]
     has_conditions = any(len(_NUMBER.findall(cell)) > 1 for cell, _, _ in filled)
     return possible if possible and rank < 0 and not has_conditions else [*possible, "none"]
+
+
+def list_surcharge_kinds(heading: str, cells: Sequence[str]) -> list[DiscountKind]:
+    """Return the possible ways to read a column of surcharges. They may always be included already, or not apply."""
+    filled = [cell for cell in cells if _parse_number(cell)]
+    return [*_list_kinds(heading, filled), "none"] if filled else ["none"]
+
+
+def _list_kinds(heading: str, cells: Sequence[str]) -> list[DiscountKind]:
+    are_shares = all(_parse_number(cell) < 1 for cell in cells)
+    if any(_PERCENTAGE.search(normalize_digits(cell)) for cell in cells):
+        return ["percent"]
+    if "%" in heading:
+        return ["share", "percent"] if are_shares else ["percent"]
+    if any(map(_is_money, (*heading.split(), *cells))):
+        return ["amount"]
+    return ["share" if are_shares else "percent", "amount"]
+
+
+def add_surcharge(price: Fraction, cell: str, kind: DiscountKind) -> Fraction:
+    """Return a price with the surcharge in `cell`, which is read like a discount."""
+    return 2 * price - subtract_discount(price, cell, kind)
 
 
 def subtract_discount(price: Fraction, cell: str, kind: DiscountKind) -> Fraction:

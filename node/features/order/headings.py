@@ -62,6 +62,10 @@ HEADINGS: Final = {
         discount | discounts | disc | rebate | reduction | off | rabatt | rabatte | nachlass | preisnachlass | mengenrabatt | remise | rabais |
         ristourne | descuento | dto | dcto | desconto | sconto | korting | iskonto | indirim | rabat | sleva | خصم | الخصم
     """),
+    "surcharge": parse_phrases("""
+        surcharge | surcharges | zuschlag | aufschlag | aufpreis | mindermengenzuschlag | teuerungszuschlag | supplément | majoration |
+        recargo | suplemento | maggiorazione | supplemento | toeslag | dopłata | příplatek
+    """),
     "deposit": parse_phrases("""
         deposit | bottle deposit | container deposit | crv | levy | pfand | pfandbetrag | leergut | consigne | éco participation |
         éco contribution | depósito | fianza | cauzione | statiegeld | pant | kaucja | záloha | depozito | التأمين
@@ -70,7 +74,7 @@ HEADINGS: Final = {
 """Maps the meaning of a column to its possible headings, as `normalize_words` returns them.
 
 unit: the size of one piece; many: the number of pieces in a pack; deposit: what the wholesaler charges in addition to
-the price; discount: what is subtracted from a list price.
+the price; discount: what is subtracted from a list price; surcharge: what may have to be added to it.
 """
 
 BULK_UNITS: Final = parse_phrases("kg | kilo | kilogramm | l | liter | litre | litros | lt | m")
@@ -174,8 +178,8 @@ _DESCRIPTION_WORDS: Final = parse_phrases(
 def guess_column_kind(heading: str) -> str | None:
     """Guess what a column of a wholesaler's price list contains, from a heading such as `Trade price`.
 
-    Return `price`, `pack price`, `piece price`, `discount`, `many` (pieces in a pack, as for `Qty per case`) or `name`.
-    None if that is unclear, or if the column has retail prices.
+    Return `price`, `pack price`, `piece price`, `discount`, `surcharge`, `many` (pieces in a pack, as for `Qty per
+    case`) or `name`. None if that is unclear, or if the column has retail prices.
     """
     words = set(normalize_words(split_joined_words(heading)).split())
     packs, pieces = words & _PACK_WORDS, words & _PIECE_WORDS
@@ -183,6 +187,8 @@ def guess_column_kind(heading: str) -> str | None:
         return None if words & _RETAIL_WORDS else "pack price" if packs else "piece price" if pieces else "price"
     if words & HEADINGS["discount"]:
         return "discount"
+    if words & HEADINGS["surcharge"]:
+        return "surcharge"
     if packs and words & _COUNT_WORDS:
         return "many"
     return "name" if words <= _PRODUCT_WORDS or (words & _PRODUCT_WORDS and words & _DESCRIPTION_WORDS) else None

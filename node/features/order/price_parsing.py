@@ -10,7 +10,13 @@ from fractions import Fraction
 from typing import Final, NamedTuple
 
 from node.accounting.importers.expense_headings import TOTAL_WORDS
-from node.features.order.discounts import DiscountKind, list_discount_kinds, subtract_discount
+from node.features.order.discounts import (
+    DiscountKind,
+    add_surcharge,
+    list_discount_kinds,
+    list_surcharge_kinds,
+    subtract_discount,
+)
 from node.features.order.headings import (
     BULK_UNITS,
     CONTAINER_WORDS,
@@ -159,14 +165,21 @@ def interpret_price_list(rows: Sequence[Row]) -> tuple[bool, list[ListInterpreta
         [header[columns[kind]] for kind in prices],
         header,
     )
-    return len(readings) == len(discounts) == 1 and not is_net, [
+    surcharges = list_surcharge_kinds(
+        header[columns["surcharge"]] if "surcharge" in columns else "", [row["surcharge"] for _, row, _ in articles]
+    )
+    return len(readings) == len(discounts) == len(surcharges) == 1 and not is_net, [
         ListInterpretation(
-            [_build_priced_article(amounts, *article, price, basis, taxed, discount) for article in articles],
+            [
+                _build_priced_article(amounts, *article, price, basis, taxed, discount, surcharge)
+                for article in articles
+            ],
             basis,
             taxed,
             skipped,
         )
         for discount in discounts
+        for surcharge in surcharges
         for taxed in ((True, False) if is_net else (False,))
         for price, basis in readings
     ]
@@ -181,11 +194,12 @@ def _build_priced_article(
     basis: str,
     taxed: bool,
     discount: DiscountKind,
+    surcharge: DiscountKind,
 ) -> PricedArticle:
     listed = _parse_price(amounts, row[column])
-    discounted = subtract_discount(listed, row["discount"], discount)
-    pack_price = _get_pack_price(discounted, row, size, basis, taxed)
-    cell = "" if _parse_deposit(row) or discounted != listed else row[column]
+    adjusted = add_surcharge(subtract_discount(listed, row["discount"], discount), row["surcharge"], surcharge)
+    pack_price = _get_pack_price(adjusted, row, size, basis, taxed)
+    cell = "" if _parse_deposit(row) or adjusted != listed else row[column]
     return PricedArticle(line, row["name"], size, pack_price, cell, row["number"], row["least"])
 
 
@@ -222,7 +236,7 @@ def _match_price_columns(
 def _get_pack_price(price: Fraction, row: Mapping[str, str], size: PackSize, basis: str, taxed: bool) -> Fraction:
     """Return the price of a pack, including its deposit.
 
-    price: the price in the list, after the discount.
+    price: the price in the list, with its discount and surcharge.
     row: the cells of the article.
     basis: whether that price is for a `pack` or a `piece`.
     taxed: whether tax has to be added.

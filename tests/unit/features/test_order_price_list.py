@@ -240,9 +240,13 @@ def test_price_after_the_discount_is_the_one_to_pay(header: str, price: str) -> 
         ("List price;Discount", "20%", ["32.00"]),
         ("List price;Discount", "€4", ["36.00 EUR"]),
         ("Price;Discount", "0%", ["40.00"]),
+        ("Price;Surcharge", "10%", ["44.00", "40.00"]),
+        ("Preis;Zuschlag EUR", "2.50", ["42.50 EUR", "40.00"]),
+        ("Price;Fuel surcharge", "5", ["42.00", "45.00", "40.00"]),
+        ("Price;Surcharge", "0", ["40.00"]),
     ],
 )
-def test_a_discount_is_subtracted_or_asked_about(header: str, cell: str, prices: list[str]) -> None:
+def test_a_discount_or_surcharge_is_applied_or_asked_about(header: str, cell: str, prices: list[str]) -> None:
     others = "".join(f"{name};1 kg;2.00;\n" for name in ("Salt", "Rice", "Oats"))
     parsed = parse_price_list(f"Product;Case;{header}\n{others}Spelt;25 kg;40.00;{cell}\n".encode())
     shown = parsed.list_samples() or [parsed.rows]
