@@ -5,12 +5,13 @@ import { kept } from "./browser_storage.js";
 
 // Telegram leaves the user agent unchanged, and adds one of these to the window instead.
 const TELEGRAM_OBJECTS = ["TelegramWebview", "TelegramWebviewProxy", "TelegramWebviewProxyProto"];
-// Android's embedded browser, WhatsApp, Instagram, Facebook and Messenger, Line, WeChat, Snapchat, TikTok, LinkedIn.
-const APP_AGENTS = /; wv\)|\bWA(4A|iOS)\/|\bInstagram|\bFB(AN|AV|_IAB)\/|\bLine\/|MicroMessenger\/|Snapchat|musical_ly|LinkedInApp/;
+// Android's embedded browser, WhatsApp, Instagram, Facebook and Messenger, Line, WeChat, Snapchat, TikTok, LinkedIn,
+// and those that say "inapp", such as KakaoTalk.
+const APP_AGENTS = /; wv\)|\bWA(4A|iOS)\/|\bInstagram|\bFB(AN|AV|_IAB)\/|\bLine\/|MicroMessenger\/|Snapchat|musical_ly|LinkedInApp|\(inapp/i;
 
 const { userAgent, standalone } = navigator;
-// On an iPhone, only embedded browsers and pages on the home screen leave out "Safari".
-const isEmbeddedOnIphone = /\((iPhone|iPad)/.test(userAgent) && !userAgent.includes("Safari/") && !standalone;
+// On an iPhone, and on an iPad, which may call itself a Mac, only embedded browsers and pages on the home screen leave out "Safari".
+const isEmbeddedOnIphone = /\((iPhone|iPad|Macintosh).*AppleWebKit/.test(userAgent) && !userAgent.includes("Safari/") && !standalone;
 export const inApp = TELEGRAM_OBJECTS.some((name) => name in window) || APP_AGENTS.test(userAgent) || isEmbeddedOnIphone;
 
 // Show the advice, unless this browser has a key already: its owner would be a stranger in any other.
