@@ -7,7 +7,7 @@ from collections.abc import Collection
 from typing import Final
 
 from node.api.messages import pledges
-from node.api.messages.failure_reasons import BALLOT_WITHDRAWN, describe_failure
+from node.api.messages.failure_reasons import BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
 from node.api.messages.reader_context import FINAL_NOTE, Reader, StatusText, capitalize, join_names
 from node.api.messages.seat_status import describe_settled_seat, list_seat_notes, list_seat_results
 from node.api.messages.secret_ballots import format_administrators, list_secrecy_notes
@@ -132,6 +132,10 @@ def _describe_withdrawn(language: Language) -> StatusText:
 def _describe_void(ballot: BallotAnswer | BallotLine, language: Language) -> StatusText:
     if ballot.void == BALLOT_WITHDRAWN:
         return _describe_withdrawn(language)
+    if ballot.void == BALLOT_NOT_NEEDED:
+        return StatusText(
+            "void", language.gettext("This vote is no longer needed: our rules already include this change.")
+        )
     text = language.gettext("This vote will have no result: %(why)s.", why=describe_failure(ballot.void, language))
     return StatusText("void", text, ("vote-anew",))
 

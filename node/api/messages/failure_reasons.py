@@ -11,8 +11,11 @@ _INVALID_KEYS: Final = gettext_noop("the new keys could not be verified, or have
 _INVALID_TELLERS: Final = gettext_noop("these computers cannot do the counting")
 BALLOT_WITHDRAWN: Final = "it was withdrawn"
 """The reason for which a withdrawn secret ballot has no result, while its votes stay sealed."""
+BALLOT_NOT_NEEDED: Final = "the charter has this change already"
+"""The reason for which a ballot on the charter has no result, if a later change of the charter included its own."""
 
 REASONS: Final = {
+    BALLOT_NOT_NEEDED: gettext_noop("it is already in force"),
     "too old": gettext_noop("too few people agreed in time"),
     "the same was decided already": gettext_noop("the same thing has already been decided"),
     "the council is forming": gettext_noop("there are too few of us to decide this"),

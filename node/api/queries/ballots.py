@@ -9,7 +9,7 @@ import msgspec
 from node.api.messages.attachments import attachment_text, describe_version, load_title
 from node.api.messages.ballot_events import describe_withdrawal
 from node.api.messages.committees import format_committee_name
-from node.api.messages.failure_reasons import BALLOT_WITHDRAWN, describe_failure
+from node.api.messages.failure_reasons import BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
 from node.api.messages.json_data import effect_data
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
@@ -44,6 +44,7 @@ from node.parsing.pledges import get_ballot_question, read_pledge_question
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import is_about_people
 from protocol.council.operations.committees import find_committee_lapse_reason
+from protocol.council.operations.kinds import CharterChange
 from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end, has_conflicting_values
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_terms import read_effect
@@ -127,7 +128,19 @@ def _find_void_reason(service: CouncilService, council: Council, ballot: Ballot)
     committee = ballot.body.committee
     if committee is not None:
         return find_committee_lapse_reason(council.head.committees, committee, ballot.epoch)
-    return find_obsolete_reason(council, read_effect(ballot.body.effect), service.earliest_clock(), by_vote=True)
+    effect = read_effect(ballot.body.effect)
+    reason = find_obsolete_reason(council, effect, service.earliest_clock(), by_vote=True)
+    if reason is not None and isinstance(effect, CharterChange) and effect.replaces == ballot.charter.digest():
+        is_included = _includes_changes(council.coming().charter.data(), ballot.charter.data(), effect.charter)
+        return BALLOT_NOT_NEEDED if is_included else reason
+    return reason
+
+
+def _includes_changes(current: object, old: object, new: object) -> bool:
+    """Return whether a charter has each value in which `new` differs from `old`. All three are plain data."""
+    if isinstance(current, dict) and isinstance(old, dict) and isinstance(new, dict):
+        return all(_includes_changes(current.get(key), old.get(key), new.get(key)) for key in {*old, *new})
+    return new in (old, current)
 
 
 def _describe_status(service: CouncilService, council: Council, ballot: Ballot, state: State) -> str:

@@ -10,6 +10,7 @@ import pytest
 from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from protocol.codec import decode
+from protocol.ids import format_operation_id
 from tests.page_client import open_pages
 from tests.pages.halls import request_to_join
 from tests.small_councils import Person, World
@@ -113,3 +114,20 @@ async def test_a_change_of_the_rules_on_the_first_day_keeps_safe_admission(path:
     assert [decided[part] for part in ("thresholds", "size", "limits")] == [
         usual[part] for part in ("thresholds", "size", "limits")
     ]
+
+
+@pytest.mark.parametrize("is_included", [True, False])
+async def test_the_first_vote_is_not_needed_once_its_change_is_in_the_rules(is_included: bool, tmp_path: Path) -> None:
+    world = World(charter=create_founding_charter("Larch House", "friends"), named=True)
+    ballot, charter = vote_on_usual_rules(world, ADA), world.council.charter
+    others = [BEN, CLEO, Person("Dov"), Person("Eli")]
+    for who in others:
+        world.admit(who, ADA)
+    changed = {**(build_usual_charter(charter) if is_included else charter.data()), "name": "Larch Court"}
+    motion = world.move(ADA, {"kind": "charter", "charter": changed, "replaces": charter.digest()})
+    for who in others:
+        world.assent(who, motion)
+    world.epoch(world.clock)
+    async with open_pages(tmp_path, world) as hall:
+        page = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
+    assert ("no longer needed" in page, "will have no result" in page) == (is_included, not is_included)
