@@ -8,6 +8,7 @@ from node.api.messages.audience_language import audience_language
 from node.api.messages.current_text import find_current_text
 from node.api.schemas import FileAnswer
 from node.councils.council_service import CouncilService
+from node.texts.invisible import format_code_point, is_invisible
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.annotations import NameFiles
@@ -23,6 +24,12 @@ def attachment_text(service: CouncilService, council: Council, operation: bytes,
         return None
     content = service.find_attachment(council.id, operation, index)
     return None if content is None else content.data.decode("utf-8", "replace")
+
+
+def title_text(service: CouncilService, council: Council, operation: bytes, index: int | None) -> str | None:
+    """Return a title like `attachment_text`, but an invisible one, which other nodes may accept, as `[U+200B]`."""
+    text = attachment_text(service, council, operation, index)
+    return format_code_point(text.strip()[0]) if text and text.strip() and is_invisible(text) else text
 
 
 def signed_at(service: CouncilService, council: Council, operation: bytes) -> int:
@@ -113,7 +120,7 @@ def load_title(service: CouncilService, council: Council, id: bytes, index: int 
     titles = _TITLE_CACHE.setdefault(council, {})
     if id in titles and id not in council.talk.erasures and (id, index) not in council.head.erased:
         return titles[id]
-    text = attachment_text(service, council, id, index)
+    text = title_text(service, council, id, index)
     if text is None:
         return None
     titles[id] = " ".join(text.split())

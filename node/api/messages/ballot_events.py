@@ -1,6 +1,6 @@
 """Descriptions of the actions of voters and tellers in ballots, as sentences without full stops."""
 
-from node.api.messages.attachments import attachment_text, proposal_title
+from node.api.messages.attachments import proposal_title, title_text
 from node.api.messages.audience_language import audience_language
 from node.api.messages.people import PeopleNames
 from node.councils.council_service import CouncilService
@@ -32,7 +32,7 @@ def describe_ballot(service: CouncilService, council: Council, ballot: Ballot | 
     """Return a ballot's name for use within a sentence: `the vote “Heat the hall”`, or `a vote` if it has no title."""
     language, title = (
         audience_language(service),
-        None if ballot is None else attachment_text(service, council, ballot.id, ballot.body.title),
+        None if ballot is None else title_text(service, council, ballot.id, ballot.body.title),
     )
     return (
         language.gettext("a vote")

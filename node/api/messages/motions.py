@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from node.api.messages.attachments import attachment_text, describe_version, format_version_title
+from node.api.messages.attachments import describe_version, format_version_title, title_text
 from node.api.messages.charter_diff import describe_charter_changes, find_charter_data
 from node.api.messages.committees import describe_committee_motion
 from node.api.messages.people import PeopleNames, short_key
@@ -213,7 +213,7 @@ def find_instruction_texts(
     answer = _describe_instructed_answer(names, get_ballot_question(ballot.body, ballot.charter), instruction)
     if instruction.why:
         answer = names.language.gettext("%(what)s, because: %(why)s", what=answer, why=format_one_line(instruction.why))
-    title = attachment_text(service, parent, ballot.id, ballot.body.title)
+    title = title_text(service, parent, ballot.id, ballot.body.title)
     if ballot.body.endorses in parent.talk.proposal_of and not names.language.is_precise:
         # Members know the title of the text, not that of the ballot about it.
         title = format_version_title(service, parent, ballot.body.endorses)

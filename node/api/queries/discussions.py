@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import attachment_text, title_text
 from node.api.messages.comment_texts import comment_text, is_editable
 from node.api.messages.mentions import has_mention_sign
 from node.api.queries.hidden_comments import is_hidden
@@ -155,7 +155,7 @@ def read_announced_text(service: CouncilService, council: Council, id: bytes) ->
         return None
     erased = council.erased(id)
     if (talk := council.talks.said.get(id)) is not None:
-        texts = (attachment_text(service, council, id, index) for index in (talk.body.title, talk.body.text))
+        texts = title_text(service, council, id, talk.body.title), attachment_text(service, council, id, talk.body.text)
         return None if talk.body.title in erased else "\n".join(filter(None, texts))
     if (suggestion := council.beside.suggestion(id)) is not None:
         is_gone = suggestion.text in erased or is_base_erased(council, suggestion)

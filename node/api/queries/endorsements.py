@@ -8,7 +8,7 @@ from typing import Final, Literal, NamedTuple
 
 import msgspec
 
-from node.api.messages.attachments import attachment_text, describe_version, format_version_label
+from node.api.messages.attachments import attachment_text, describe_version, format_version_label, title_text
 from node.api.messages.audience_language import audience_language
 from node.api.messages.motion_details import describe_rule_changes
 from node.api.messages.motions import describe_motion
@@ -210,7 +210,7 @@ def _get_ballot_subject(service: CouncilService, council: Council, ballot: Ballo
             return _EndorsementSubject(
                 subject, _get_ballot_subject(service, parent, parent_ballot).title, passes=effect
             )
-        language, title = audience_language(service), attachment_text(service, council, ballot.id, ballot.body.title)
+        language, title = audience_language(service), title_text(service, council, ballot.id, ballot.body.title)
         label = " ".join((title or language.gettext("a text from the common council")).split())
         return _EndorsementSubject(subject, f"'{label}'" if language.is_precise else label, passes=effect)
     proposal = council.talk.proposal_of.get(subject)

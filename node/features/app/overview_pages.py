@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.api.queries.hidden_comments import is_hidden
 from node.features import PastEvent
 from node.features.app.proposal_apps_queries import App, list_used_apps
@@ -40,7 +40,7 @@ def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotati
     """
     entries = []
     for annotation, body in visit.council.beside.entries(app.proposal, after):
-        title = attachment_text(visit.service, visit.council, annotation.id, body.title)
+        title = title_text(visit.service, visit.council, annotation.id, body.title)
         if annotation.author != visit.me and title is not None and not is_hidden(visit.council, annotation.id):
             entries.append((annotation, " ".join(title.split())))
     return entries

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.api.messages.attachments import attachment_text, content_state
+from node.api.messages.attachments import attachment_text, content_state, title_text
 from node.api.messages.comment_texts import comment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.hidden_comments import is_hidden
@@ -39,7 +39,7 @@ def build_app_entry(
 
     annotation, body: the signed operation that contains the entry.
     """
-    title, erased = attachment_text(service, council, annotation.id, body.title), council.erased(annotation.id)
+    title, erased = title_text(service, council, annotation.id, body.title), council.erased(annotation.id)
     attached = [index for index in (body.title, body.text, *(body.files or ())) if index is not None]
     return AppEntryAnswer(
         id=format_operation_id(annotation.id),

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date, datetime, tzinfo
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import attachment_text, title_text
 from node.archives.entry import ArchiveEntry, parse_page
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
@@ -58,7 +58,7 @@ def list_archives(service: CouncilService, council: Council) -> list[ArchiveSumm
 
 def get_archive_title(service: CouncilService, council: Council, archive: Archive) -> str:
     """Return the title of an archive on one line. Empty if the title has not reached this node yet."""
-    return " ".join((attachment_text(service, council, archive.id, archive.opened.title) or "").split())
+    return " ".join((title_text(service, council, archive.id, archive.opened.title) or "").split())
 
 
 def is_day(day: str) -> bool:

@@ -10,7 +10,7 @@ from typing import Any, Final, Literal, NamedTuple
 from msgspec import to_builtins
 from msgspec.structs import replace
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import attachment_text, title_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import is_voted_down
 from node.api.queries.ballots import is_open
@@ -229,7 +229,7 @@ def _build_item(
     states = {vote.id: _get_vote_state(service, council, vote) for vote in votes}
     shown = _choose_shown(votes, states)
     state: ItemState = "waiting" if shown is None else states[shown.id]
-    text = attachment_text(service, council, assembly.id, title)
+    text = title_text(service, council, assembly.id, title)
     status = ItemStatus(index, item, None if text is None else " ".join(text.split()), tuple(votes), shown, state)
     if item.version is not None and not (state == "decided" and shown and not is_voted_down(shown)):
         decided = {vote.adopts for vote in votes if states[vote.id] == "decided"}

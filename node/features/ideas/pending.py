@@ -6,7 +6,7 @@ A question is shown to the members who have not rated any of its ideas.
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.features.ideas.messages import describe_number
 from node.features.ideas.queries import get_last_part, is_withdrawn, list_people, read_state
 from node.i18n.languages import gettext_noop
@@ -38,7 +38,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         yield PendingItem(
             id,
             (ActionRequest("ideas", waiting, question.time, question.by, summary),),
-            title=attachment_text(snapshot.service, council, question.id, question.asked.title),
+            title=title_text(snapshot.service, council, question.id, question.asked.title),
             until=question.until,
             can={**can, "topic.end": snapshot.members & {question.by}},
             undoable=undoable,

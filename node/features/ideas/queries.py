@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from hashlib import sha256
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import attachment_text, list_attached_files
+from node.api.messages.attachments import attachment_text, list_attached_files, title_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.comments import list_comments
 from node.api.queries.hidden_comments import build_hiding_answer
@@ -149,7 +149,10 @@ def _read_texts(service: CouncilService, council: Council, ideas: Mapping[bytes,
     """
     texts = dict[bytes, str]()
     for id, idea in ideas.items():
-        title, text = (attachment_text(service, council, id, part) for part in (idea.body.title, idea.body.text))
+        title, text = (
+            title_text(service, council, id, idea.body.title),
+            attachment_text(service, council, id, idea.body.text),
+        )
         if title is not None and not idea.body.files and (text is not None or idea.body.text is None):
             texts[id] = f"{normalize_title(title)}\n{text or ''}"
     return texts
@@ -227,7 +230,7 @@ def _build_question(
         idea = question.ideas[id]
         return IdeaAnswer(
             idea=format_operation_id(id),
-            title=attachment_text(service, council, id, idea.body.title),
+            title=title_text(service, council, id, idea.body.title),
             text=attachment_text(service, council, id, idea.body.text),
             text_erased=idea.body.text in council.erased(id),
             files=list_attached_files(service, council, id, idea.body.files or ()),
@@ -252,7 +255,7 @@ def _build_question(
     ]
     return IdeaQuestionAnswer(
         ask=format_operation_id(question.id),
-        title=None if withdrawn else attachment_text(service, council, question.id, question.asked.title),
+        title=None if withdrawn else title_text(service, council, question.id, question.asked.title),
         text=None if withdrawn else attachment_text(service, council, question.id, question.asked.text),
         files=[] if withdrawn else list_attached_files(service, council, question.id, question.asked.files or ()),
         by=names.person(question.by),

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.schemas.people import PersonAnswer
 from node.councils.council_service import CouncilService
@@ -63,7 +63,7 @@ def iterate_items(council: Council, list_name: str) -> Iterator[ListItem]:
 
 
 def _read_title(service: CouncilService, council: Council, item: ListItem) -> str | None:
-    title = attachment_text(service, council, item.id, item.added.title)
+    title = title_text(service, council, item.id, item.added.title)
     return None if title is None else " ".join(title.split())[:_MAX_TITLE]
 
 

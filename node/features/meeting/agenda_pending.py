@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final, Literal
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.queries.proposal_status import ProposalStatuses
@@ -127,7 +127,7 @@ def _list_added_points(
         if not isinstance(operation.body, Point) or noted.get(operation.id, set()) - {meeting_id}:
             continue
         title, author = (
-            attachment_text(service, council, operation.id, operation.body.title),
+            title_text(service, council, operation.id, operation.body.title),
             names.person(operation.author),
         )
         if title is not None:  # The title is None if its author has erased it.

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import tzinfo
 from typing import Final, Literal, NamedTuple, cast
 
-from node.api.messages.attachments import attachment_text, proposal_title
+from node.api.messages.attachments import attachment_text, proposal_title, title_text
 from node.api.messages.motion_details import format_motion_question
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
@@ -280,7 +280,7 @@ def find_topic_title(service: CouncilService, council: Council, names: PeopleNam
         return find_ballot_title(service, council, council.box.ballots[id])
     operation = council.meetings.said.get(id)
     if operation is not None and isinstance(operation.body, Point):
-        return " ".join((attachment_text(service, council, id, operation.body.title) or "").split()) or None
+        return " ".join((title_text(service, council, id, operation.body.title) or "").split()) or None
     if id in council.motions:
         effect = getattr(council.motions[id].body, "effect", None)
         if effect is None:

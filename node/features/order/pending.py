@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.features.order.messages import TOO_LATE
 from node.features.order.queries import is_billed, list_active_orders, list_participants, list_unbilled_amounts
 from node.i18n.languages import gettext_noop
@@ -34,7 +34,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     for order in list_active_orders(council):
         title, participants = (
-            attachment_text(snapshot.service, council, order.id, order.terms.title),
+            title_text(snapshot.service, council, order.id, order.terms.title),
             list_participants(order),
         )
         item, organizer = PendingItem(format_operation_id(order.id), title=title), snapshot.members & {order.by}
@@ -94,7 +94,7 @@ def _get_sent_time(order: Order) -> int:
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     for order in list_active_orders(snapshot.council):
-        title = attachment_text(snapshot.service, snapshot.council, order.id, order.terms.title) or ""
+        title = title_text(snapshot.service, snapshot.council, order.id, order.terms.title) or ""
         page, participants = f"orders/{format_operation_id(order.id)}", list_participants(order)
         if order.sent is None:
             if participants:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import attachment_text, title_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_book
 from node.api.queries.returning_members import list_returned_members
@@ -157,7 +157,7 @@ def _build_order(service: CouncilService, council: Council, names: PeopleNames, 
     billed = _find_bill(council, order, shares.whole)
     return OrderAnswer(
         order=format_operation_id(order.id),
-        title=attachment_text(service, council, order.id, terms.title),
+        title=title_text(service, council, order.id, terms.title),
         text=attachment_text(service, council, order.id, terms.text),
         by=names.person(order.by),
         until=order.until,

@@ -6,7 +6,7 @@ A question is shown to those who have not answered it.
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.features.quick.queries import list_asked_members
 from node.i18n.languages import gettext_noop
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
@@ -25,7 +25,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         yield PendingItem(
             format_operation_id(question.id),
             (ActionRequest("quick", missing, question.time, question.by),),
-            title=attachment_text(snapshot.service, snapshot.council, question.id, question.asked.title),
+            title=title_text(snapshot.service, snapshot.council, question.id, question.asked.title),
             until=question.until,
             can={"quick.say": people, "quick.end": snapshot.members & {question.by} if missing else NO_MEMBERS},
             undoable=undoable,

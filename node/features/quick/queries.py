@@ -8,7 +8,7 @@ from bisect import bisect_right
 from itertools import islice
 from typing import Final
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_subject
 from node.api.queries.redundant_actions import list_absent_members
@@ -111,7 +111,7 @@ def _build_question(
                 mine=responses.get(me, {}).get(index),
             )
         )
-    title = None if question.back else attachment_text(service, council, question.id, question.asked.title)
+    title = None if question.back else title_text(service, council, question.id, question.asked.title)
     return QuickAnswer(
         ask=format_operation_id(question.id),
         title=title,

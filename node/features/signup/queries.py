@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta, tzinfo
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import attachment_text, title_text
 from node.councils.council_service import CouncilService
 from node.errors import Refused
 from node.features.signup.offer import LoadedSignupList
@@ -49,7 +49,7 @@ def build_offer(service: CouncilService, council: Council, source: SignupList) -
     return LoadedSignupList(
         format_operation_id(source.id),
         source,
-        attachment_text(service, council, source.id, source.offer.title),
+        title_text(service, council, source.id, source.offer.title),
         source.offer.day,
         "cancelled" if source.is_cancelled(members) else source.state,
         source.list_slots(members),

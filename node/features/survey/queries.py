@@ -6,7 +6,7 @@ Each council's totals are signed by its tellers, the computers that counted them
 from functools import lru_cache
 from typing import Final
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.attachments import attachment_text, title_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import build_result_line
 from node.councils.council_service import CouncilService
@@ -68,7 +68,7 @@ def read_statements(service: CouncilService, council: Council, survey: Survey) -
 
     Returns None if the title was erased or has not reached this node yet.
     """
-    title = attachment_text(service, council, survey.id, survey.asked.title)
+    title = title_text(service, council, survey.id, survey.asked.title)
     return None if title is None else SurveyStatements(survey.id, title, tuple(survey.asked.statements))
 
 
@@ -102,7 +102,7 @@ def build_survey(service: CouncilService, council: Council, survey: Survey) -> S
     The result also ranks the statements by agreement, and names the one on which the councils differ most.
     """
     names, sums = PeopleNames(service, council), {} if survey.back else _list_sums(service, council, survey)
-    title = attachment_text(service, council, survey.id, survey.asked.title)
+    title = title_text(service, council, survey.id, survey.asked.title)
     is_withdrawn = survey.back or survey.asked.title in council.erased(survey.id)
     agreement = compare_councils([result.sums for result in sums.values()]) if sums else None
     seat_names = {seat: names.person(seat).name for seat in council.head.seats}
