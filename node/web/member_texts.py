@@ -8,6 +8,7 @@ from weakref import WeakKeyDictionary
 from node import features
 from node.api.messages.attachments import attachment_text
 from node.api.messages.current_text import find_current_text, is_version_erased
+from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.comments import get_comment_subject, is_withdrawn_question
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.suggestions import is_base_erased
@@ -31,6 +32,7 @@ from protocol.council.operations.quick_questions import QuickAsk
 from protocol.council.operations.signup import SignupOffer
 from protocol.council.operations.surveys import SurveyAsk
 from protocol.council.operations.talks import OpenTalk
+from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
 TextKey = tuple[bytes, int]
@@ -101,6 +103,29 @@ def find_body(council: Council, id: bytes) -> Body | None:
     return None if record is None else record.body
 
 
+def find_reason_index(service: CouncilService, council: Council, id: bytes) -> int | None:
+    """Return which attachment of a vote has its reason. None for other operations.
+
+    This reads the disk, since the council's state does not record it, so `list_texts` leaves these texts out.
+    """
+    envelope = service.find_envelope(council.id, id)
+    is_vote = envelope is not None and envelope.operation.kind == "ballot.cast"
+    index = envelope.operation.body.get("reason") if envelope is not None and is_vote else None
+    return index if type(index) is int else None
+
+
+def find_subject(council: Council, id: bytes) -> bytes:
+    """Return the proposal, ballot, motion or question that a text belongs to."""
+    ballot = _find_ballot_of_vote(council, id)
+    return get_comment_subject(council, id) if ballot is None else ballot.id
+
+
+def _find_ballot_of_vote(council: Council, id: bytes) -> Ballot | None:
+    if id in council.talk.remarks or find_body(council, id) is not None:
+        return None
+    return next((ballot for ballot in council.box.ballots.values() if id in ballot.casts), None)
+
+
 def read_text(service: CouncilService, council: Council, key: TextKey, loaded: str | None = None) -> str | None:
     """Return a text from `list_texts`, or None if it was erased or has not arrived.
 
@@ -126,9 +151,12 @@ def is_shown(council: Council, id: bytes) -> bool:
     """Return whether the pages show the texts of an operation, which they do not if it is hidden or withdrawn.
 
     The same applies to a replaced note in the minutes, an item that was cleared from a list, and what is left of an
-    erased comment, version or suggestion.
+    erased comment, version or suggestion. The reason of a vote is shown once that vote was counted, unless it is secret.
     """
     body = find_body(council, id)
+    if body is None and id not in council.talk.remarks:
+        ballot = _find_ballot_of_vote(council, id)
+        return ballot is not None and not ballot.secret and id in (find_counted_votes(ballot) or ())
     if isinstance(body, EditComment):
         remark = council.talk.remarks.get(body.on)
         return remark is not None and remark.text not in council.erased(body.on) and is_shown(council, body.on)
@@ -163,6 +191,8 @@ def find_page(council: Council, id: bytes) -> str:
 
     Comments have their own pages, since a long discussion shows only the latest ones.
     """
+    if (ballot := _find_ballot_of_vote(council, id)) is not None:
+        id = ballot.id
     while isinstance(body := find_body(council, id), EditComment | NameFiles | Hide | TopicHide | AddToArchive):
         id = body.on
     talk, name = council.talk, format_operation_id(id)

@@ -13,9 +13,8 @@ from itertools import accumulate
 from typing import Final, NamedTuple
 
 from node.api.messages.current_text import find_current_text
-from node.api.queries.comments import get_comment_subject
 from node.councils.council_service import CouncilService
-from node.web.member_texts import TextKey, find_body, is_shown, list_texts, read_text
+from node.web.member_texts import TextKey, find_body, find_reason_index, find_subject, is_shown, list_texts, read_text
 from node.web.search_text import find_word, normalize_for_search, parse_query
 from protocol.council.council import Council
 from protocol.council.operations.annotations import EditComment
@@ -76,7 +75,7 @@ class SearchIndex:
             if text is None:
                 self._texts[council.id].remove_text((id, index))  # The text was erased after it was indexed.
                 continue
-            subject = get_comment_subject(council, id)
+            subject = find_subject(council, id)
             result = SearchResult(council, id, subject, index, -negated_time, *_build_excerpt(text, words[0]))
             if repetitions.add(result):
                 results.append(result)
@@ -134,6 +133,8 @@ class _CouncilTexts:
         self._indexed_rows = _find_step_end(council, start)
         self._missing.update(entry for id in dag.ids[start : self._indexed_rows] for entry in list_texts(council, id))
         for id, index, data in service.list_texts(council.id, start, self._indexed_rows):
+            if (id, index) not in self._missing and _is_text(data) and find_reason_index(service, council, id) == index:
+                self._missing[id, index] = council.time_of(id)
             if (id, index) in self._missing:
                 self._add_text(service, (id, index), data.decode("utf-8", "replace"))
         has_more = self._indexed_rows < len(dag.ids)
@@ -222,6 +223,11 @@ class _Block:
                 self.text = self.text[:start] + "\n" * (end - start) + self.text[end:]
 
 
+def _is_text(data: bytes) -> bool:
+    """Return whether an attachment may be a text. Those of tellers are not, and are too many to look up on the disk."""
+    return not b"\x80" <= data[:1] <= b"\xbf"  # CBOR lists and maps begin like this, and UTF-8 never does.
+
+
 def _find_step_end(council: Council, start: int) -> int:
     """Return the log position (exclusive) at which the indexing step that starts at `start` ends.
 
@@ -265,8 +271,13 @@ class _Repetitions:
         current = find_current_text(council, council.talk.proposals[proposal]).version.id
         for key, _ in list_texts(council, current) if is_shown(council, current) else ():
             text = read_text(self._service, council, key) or ""
-            if _has_terms(normalize_for_search(text), self._terms):
-                yield _build_excerpt(text, self._terms[0]), current
+            if excerpt := find_excerpt(text, self._terms):
+                yield excerpt, current
+
+
+def find_excerpt(text: str, terms: Sequence[str]) -> tuple[str, str, str] | None:
+    """Return an excerpt as in `SearchResult`, or None unless the text has all terms from `parse_query`."""
+    return _build_excerpt(text, terms[0]) if terms and _has_terms(normalize_for_search(text), terms) else None
 
 
 def _has_terms(text: str, terms: Sequence[str]) -> bool:

@@ -6,11 +6,10 @@ from typing import NamedTuple
 from node.api.messages.attachments import attachment_text, load_title
 from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
-from node.api.queries.comments import get_comment_subject
 from node.api.queries.operations import find_title
 from node.archives.entry import parse_page
 from node.i18n.languages import Language
-from node.web.member_texts import TextKey, find_body, find_page, is_folded
+from node.web.member_texts import TextKey, find_body, find_page, find_subject, is_folded
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -50,7 +49,7 @@ def describe_source(visit: Visit, council: Council, names: PeopleNames, key: Tex
 
 
 def _find_subject_title(visit: Visit, council: Council, id: bytes) -> str | None:
-    subject = get_comment_subject(council, id)
+    subject = find_subject(council, id)
     if is_folded(council, subject):
         return None
     title = getattr(find_body(council, subject), "title", None)

@@ -242,14 +242,14 @@ def _build_result_rows(ballot: Ballot, answer: BallotAnswer, language: Language)
     )
 
 
-def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str, PersonAnswer | None]]:
+def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str, PersonAnswer | None, str | None]]:
     """List the votes that count, or would count if the ballot ended now.
 
-    Each has the voter, the choice, and who helped with a vote on paper. Empty for secret ballots, and for hidden ones
-    before their end.
+    Each has the voter, the choice, who helped with a vote on paper, and the reason. Empty for secret ballots, and for
+    hidden ones before their end.
     """
     return [
-        (vote.voter.name, format_choice(ballot.question, vote.cast.choice, language), vote.cast.paper)
+        (vote.voter.name, format_choice(ballot.question, vote.cast.choice, language), vote.cast.paper, vote.cast.reason)
         for vote in ballot.votes
         if vote.cast is not None
         and vote.cast.choice is not None

@@ -55,6 +55,7 @@ class _Applicant(NamedTuple):
     old: bool
     motion: str | None
     mine: bool = False
+    letter: str | None = None
 
 
 @get("/c/{council:str}/communes", sync_to_thread=False)
@@ -170,6 +171,7 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
             bool(application.lacks),
             next(iter(application.motions), None),
             any(visit.me in council.count(motions[parse_operation_id(motion)]).yes for motion in application.motions),
+            application.letter,
         )
         for application in list_applications(service, council, visit.names, network)
         if application.belongs

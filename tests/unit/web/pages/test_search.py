@@ -6,9 +6,12 @@ from html import unescape
 import pytest
 
 from node.api.messages.people import PeopleNames
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.page_client import open_pages
+from tests.pages.halls import request_to_join
 from tests.small_councils import Person, World
+from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -108,3 +111,43 @@ async def test_talks_and_their_comments_are_found_until_they_are_hidden(tmp_path
             world.say(CLEO, "talk.hide", {"on": hidden, "hidden": True, "reason": 0}, (hidden,), texts=("Rude.",))
             assert await search(hall, word) == []
             assert all("oven" not in row for _, row in await search(hall, "flue"))
+
+
+async def test_members_and_applicants_are_found_by_name(tmp_path, world):
+    request = format_operation_id(request_to_join(world, Person("Zoë Quist")))
+    founder = format_operation_id(world.council.id)
+    async with open_pages(tmp_path, world) as hall:
+        assert await search(hall, "zoe") == [(f"m/{request}", "Zoë Quist")]
+        assert await search(hall, "ada") == [(f"us/{founder}", "Ada")]
+        assert await search(hall, "nobody") == []
+
+
+async def test_the_reason_of_a_vote_is_found_once_the_vote_was_counted(tmp_path, world):
+    teller, end = TellerTasks(world.council, world.teller.seed, PunctualWitness()), world.clock + 2 * 86_400_000
+    terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": end}
+    ballot = world.say(ADA, "ballot.open", {"title": 0, **terms}, texts=("A sauna?",))
+    run_tellers(world, [teller], 0, "teller.accept")
+    body = {"ballot": ballot, "revision": 0, "choice": "no", "reason": 0}
+    first = world.say(BEN, "ballot.cast", body, (ballot,), texts=("Too hot, I first thought.",))
+    body |= {"revision": 1, "replaces": first}
+    world.say(BEN, "ballot.cast", body, (ballot, first), texts=("Überall too hot.",))
+    async with open_pages(tmp_path, world) as hall:
+        assert await search(hall, "too+hot") == []
+        world.clock = end
+        run_tellers(world, [teller], 60)
+        ((address, row),) = await search(hall, "too+hot")
+        assert (address, row.partition(".")[0]) == (f"b/{format_operation_id(ballot)}", "A sauna? Überall too hot")
+        assert "Überall too hot." in await hall.page(CLEO, f"/{address}")
+
+
+async def test_a_title_of_invisible_characters_from_another_node_gives_no_empty_link(tmp_path, world):
+    blank = "\u3164\u200b"
+    world.proposal(BEN, blank, "A sauna.")
+    for kind in ("quick.ask", "topic.ask"):
+        assert world.say(BEN, kind, {"title": 0, "until": world.clock + 3_600_000}, texts=(blank,))
+    world.say(BEN, "talk.open", {"title": 0}, texts=(blank,))
+    async with open_pages(tmp_path, world) as hall:
+        for path in ("", "/proposals", "/search?q=sauna"):
+            page = await hall.page(ADA, path)
+            assert (blank in page, "[U+3164]" in page) == (False, True), path
+            assert re.findall(r"<(?:a|h\d)\b[^>]*>\s*</(?:a|h\d)>", page) == [], path
