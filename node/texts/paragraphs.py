@@ -10,7 +10,7 @@ MAX_QUOTE_LENGTH: Final = 200
 """The most characters of a paragraph that a comment on it quotes."""
 _PARAGRAPH_ENDS: Final = tuple(".!?:;。！？؟।")
 _SIGN: Final = re.compile(
-    r"(?:(?P<heading>#{1,3})|[ \t]*+(?P<item>[-*•]|\d{1,3}[.)]|\(?[a-z]\))|(?P<quote>>)) (?=\s*+(\S))"
+    r"(?:(?P<heading>#{1,3})|[ \t]*+(?P<item>[-*•]|\d{1,3}[.)]|\((?:\d{1,3}|[a-z])\)|[a-z]\))|(?P<quote>>))[ \t](?=\s*+(\S))"
 )
 _AMOUNT_CATEGORIES: Final = ("Nd", "No", "Sc", "Sm")
 """Digits, fractions, currency signs and mathematical signs."""
@@ -43,7 +43,7 @@ def normalize_line_breaks(text: str) -> str:
 
 
 def find_style(paragraph: str) -> tuple[Style, str]:
-    """Return a paragraph's style and the sign with which it begins, including indentation and one space.
+    """Return a paragraph's style and the sign with which it begins, including indentation and one space or tab.
 
     Before an amount, "-", "*" and ">" may be arithmetic, so such a paragraph is prose, which has no sign.
     """

@@ -62,7 +62,7 @@ class AssentRequest(msgspec.Struct, frozen=True):
     holds: the version of the text that the page showed as being in force; empty if there was none, null if this is not
         about a text.
     voter: the member who agrees, if the reader enters their answer from paper.
-    matter: the subject that the author of a text chose for it, empty for none; null keeps the subject that it has.
+    matter: the subject that a text's author chose or its page shows, empty for none; null keeps the one that it has.
     """
 
     holds: str | None = None

@@ -140,3 +140,23 @@ def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: Ru
     motions = hall.node.ask("GET", f"/v1/councils/{format_operation_id(hall.world.council.id)}/motions")
     copy = parse_operation_id(cleo.url.rpartition("/")[2]).hex()
     assert [one["kind"] for one in motions if one["effect"].get("operation") == copy] == ["erase"]
+
+
+def test_a_suggestion_survives_a_new_text_and_a_preview_is_what_is_signed(phones: Phones, hall: RunningHall) -> None:
+    address, cleo = hall.proposes(BEN, "Bees", "We keep two hives.\n\nThe honey is shared."), phones.of(CLEO)
+    cleo.goto(address)
+    wait_until_interactive(cleo)
+    cleo.get_by_role("link", name="Comment on paragraph 1").press("Enter")
+    cleo.get_by_role("button", name="Suggest a change").press("Enter")
+    cleo.get_by_label("Write it your way").fill("We keep three hives.")
+    amend(hall, BEN, address, "We keep two hives.\n\nThe honey is sold.")
+    expect(cleo.locator("#head")).to_contain_text("The text has changed since you opened this page.")
+    press(cleo, "Suggest it")
+    expect(cleo.locator("#paragraph")).to_be_hidden()
+    cleo.goto(address)
+    cleo.get_by_role("link", name="Ask everyone to agree to this").click()
+    # Browsers fill fields in again when someone goes back, and not all of them send an event.
+    cleo.locator("textarea#text").evaluate("(field) => { field.value = 'We keep no bees.'; }")
+    press(cleo, "Propose and agree")
+    expect(cleo.locator("#head")).to_contain_text("Cleo proposes a different text")
+    assert load_proposal(hall, address)["versions"][-1]["text"] == "We keep three hives.\n\nThe honey is sold."

@@ -59,7 +59,11 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
     cleo.get_by_role("button", name="Yes, confirm it").click()
     expect(second.get_by_role("heading", name="What you agreed to on your lost phone")).to_be_visible()
     assert find_barriers(second) == []
-    second.get_by_role("button", name="I still agree").click()
+    second.locator("#fallen").get_by_role("link", name="Read it and answer").click()
+    expect(second.get_by_text("Between the walnut and the wall.")).to_be_visible()
+    second.get_by_role("button", name="Yes, I agree").click()
+    expect(second.get_by_role("heading", name="You agree.")).to_be_visible()
+    second.goto(hall.path)
     expect(second.get_by_role("heading", name="What you agreed to")).to_have_count(0)
     first.reload()
     expect(first.get_by_role("heading", name="This page is for members.")).to_be_visible()

@@ -164,6 +164,8 @@ def _build_text_plan(
     # Any member can move the same version under another matter. That must not keep the others from agreeing.
     chosen = [motion for motion in matching if get_adoption(motion).matter == text_matter]
     if matter is not None and matching and not chosen:
+        if proposal.versions[version].author != me:
+            raise Refused("motion-version", "This text has another subject by now. Read it again.")
         raise Refused(
             "matter-other", "Someone has already agreed to this text under a different matter, or without naming one."
         )

@@ -17,11 +17,13 @@ class LostAssent(NamedTuple):
 
     title: the title of the proposal that the motion adopts; None for other motions.
     words: a description of the motion.
+    version: the id of the version that it adopts; None for other motions.
     """
 
     motion: bytes
     title: str | None
     words: str
+    version: bytes | None
 
 
 def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> list[LostAssent]:
@@ -46,5 +48,6 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
         title = (
             None if proposal is None else proposal_title(service, council, proposal, proposal.versions[effect.version])
         )
-        lost.append(LostAssent(motion.id, title, describe_motion(service, council, names, effect)))
+        version = None if proposal is None else effect.version
+        lost.append(LostAssent(motion.id, title, describe_motion(service, council, names, effect), version))
     return lost

@@ -63,7 +63,7 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
 
     A text with a subject binds only the member councils that delegated that subject, and one without binds all of them.
     Correcting a word must not change who is bound. So a version that no one has moved to adopt inherits the subject of
-    the adopted version, or else that of the latest earlier one.
+    the adopted version, or else that of the nearest one on which it is based, or else that of the latest earlier one.
     """
     versions, adopted = proposal.versions, council.adopted(proposal.id)
     motions = [
@@ -86,6 +86,9 @@ def map_proposed_matters(council: Council, proposal: Proposal) -> dict[bytes, st
         by_depth.setdefault(versions[motion.effect.version].depth, motion.effect.matter)
     if adopted is not None:
         return dict.fromkeys(versions, adopted.matter) | by_version | {adopted.version: adopted.matter}
+    for version in proposal.ordered() if by_version else ():
+        if version.replaces in by_version:
+            by_version.setdefault(version.id, by_version[version.replaces])
     depths = sorted(by_depth)
     inherited = ["", *(by_depth[depth] for depth in depths)]
     return {id: inherited[bisect_left(depths, version.depth)] for id, version in versions.items()} | by_version

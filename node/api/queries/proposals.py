@@ -269,13 +269,15 @@ def _build_version(
     )
     # Without a title, programs would look past the erased one, and show one to which no supporter has agreed.
     has_lost_title = body.title is None and base is not None and base.body.title in council.erased(base.id)
+    title = attachment_text(service, council, version.id, body.title)
+    is_title_late = title is None and base is not None and body.title not in (None, *council.erased(version.id))
     return VersionAnswer(
         version=format_operation_id(version.id),
         number=number,
         replaces=None if version.replaces is None else format_operation_id(version.replaces),
         author=names.person(version.author),
         time=version.time,
-        title="" if has_lost_title else attachment_text(service, council, version.id, body.title),
+        title="" if has_lost_title or is_title_late else title,
         text=attachment_text(service, council, version.id, body.text) if has_text else None,
         erased=body.text in council.erased(version.id),
         note=attachment_text(service, council, version.id, getattr(body, "note", None)),

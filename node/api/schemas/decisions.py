@@ -155,7 +155,7 @@ class VersionAnswer(Answer, frozen=True):
     author: PersonAnswer
     time: int
     title: str | None
-    """Null if it has the title of the version that it replaces. Empty if that title was erased."""
+    """Null if it has the title of the version that it replaces. Empty if that title was erased, or its own is not here."""
     text: str | None
     erased: bool
     note: str | None

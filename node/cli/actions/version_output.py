@@ -49,11 +49,13 @@ def format_title_change(before: str | None, after: str | None) -> list[str]:
 
 
 def format_version_changes(proposal: ProposalAnswer, before: VersionAnswer, after: VersionAnswer) -> list[str]:
-    """Return the differences in title and text, followed by the files if either version has any."""
+    """Return the differences in title, text and subject, followed by the files if either version has any."""
     lines = format_title_change(get_title(proposal, before), get_title(proposal, after))
     lines += format_text_changes(before.text, after.text)
     if not lines:
         lines.append(indent("(The title and the text are the same.)"))
+    if before.matter != after.matter:
+        lines.append(indent(f"Subject: [-{before.matter or '(none)'}-] {{+{after.matter or '(none)'}+}}"))
     if before.files and not after.files:
         lines.append(indent("(It has no attached files.)"))
     return [*lines, *format_files(after.files)]
@@ -69,11 +71,12 @@ def format_suggested_changes(proposal: ProposalAnswer, suggestion: SuggestionAns
 
 
 def format_for_signing(proposal: ProposalAnswer, version: VersionAnswer) -> list[str]:
-    """Return all that a signature on a version covers: its title, author, id, text and files."""
+    """Return all that a signature on a version covers: its title, author, id, text, files and subject."""
     title = reveal_text(get_title(proposal, version) or "(title missing)")
     return [
         f"{title}: {clean_text(version.author.name)}'s text, version {short_id(version.version)}",
         *format_text(version),
+        *([f"Subject: {reveal_text(version.matter)}"] if version.matter else []),
     ]
 
 

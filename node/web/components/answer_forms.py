@@ -13,6 +13,7 @@ from node.api.queries.proposal_status import find_proposed_matter
 from node.api.queries.proposals import build_proposal_answer
 from node.api.queries.seats import is_common_council
 from node.features import AnswerForm
+from node.texts.invisible import reveal_controls
 from node.web.components.pending_items import describe_silent_members
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -96,7 +97,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
     if details.touched or version.files or version.text is None or len(version.text) > _MAX_TEXT:
         return None
     title, standing = details.title, details.standing
-    if standing is None:
+    if standing is None or title is None or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None
     is_decisive = not standing.forming and len(standing.agree) + 1 >= standing.needed
     context = {

@@ -9,8 +9,10 @@ from weakref import WeakKeyDictionary
 import trio
 
 from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title
+from node.api.queries.proposal_status import map_proposed_matters
 from node.api.queries.suggestions import read_suggested_text
 from node.texts.changes import Change, list_changes
+from node.texts.invisible import reveal_invisible
 from node.texts.outcomes import OutcomeFinder
 from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
 from node.web.visits import Visit
@@ -19,6 +21,8 @@ from protocol.council.discussion.proposals import Proposal, Version
 
 _MAX_EXCERPT: Final = 2_000
 """The most characters of changed sentences that a card shows."""
+MAX_TITLE_LENGTH: Final = 2_000
+"""The most characters of a title that are compared."""
 _MAX_CACHED: Final = 1_000
 """The number of comparisons that are remembered for each council."""
 
@@ -52,20 +56,24 @@ class Differences(NamedTuple):
     """Everything in which two versions differ.
 
     title: the old and the new title, word by word. Empty if they are equal.
-    added, removed: the names of files. A file without a name has an empty one.
+    added, removed: the names of files. A file without a name has an empty one, and a renamed one is in both.
+    matters: the old and the new subject, each empty for none. None if they are equal.
     """
 
     text: Comparison
     title: Sequence[DiffPart] = ()
     added: Sequence[str] = ()
     removed: Sequence[str] = ()
+    matters: tuple[str, str] | None = None
 
     @property
     def total(self) -> int:
         """The number of differences."""
-        return len(self.text.changes) + self.text.more + bool(self.title) + len(self.added) + len(self.removed)
+        others = bool(self.title) + len(self.added) + len(self.removed) + bool(self.matters)
+        return len(self.text.changes) + self.text.more + others
 
 
+_File = tuple[object, str]
 _UNKNOWN: Final = Comparison(is_known=False)
 _COMPARISONS: "WeakKeyDictionary[Council, dict[Compared, Comparison]]" = WeakKeyDictionary()
 _FILE_DIGESTS: "WeakKeyDictionary[Council, dict[tuple[bytes, int], bytes]]" = WeakKeyDictionary()
@@ -130,28 +138,40 @@ def _compare_all(
 
 
 def build_differences(visit: Visit, proposal: Proposal, old: Version, new: Version, text: Comparison) -> Differences:
-    """Add the differences of two versions' titles and files to the comparison of their texts."""
+    """Add the differences of two versions' titles, files and subjects to the comparison of their texts."""
     titles = [proposal_title(visit.service, visit.council, proposal, version) or "" for version in (old, new)]
-    before, after = _map_files(visit, old), _map_files(visit, new)
+    before, after = _list_files(visit, old), _list_files(visit, new)
+    matters = map_proposed_matters(visit.council, proposal) if visit.council.head.seats else {}
     return Differences(
         text,
         compare_titles(*titles),
-        [name for digest, name in after.items() if digest not in before],
-        [name for digest, name in before.items() if digest not in after],
+        _list_missing(after, before),
+        _list_missing(before, after),
+        None if matters.get(old.id) == matters.get(new.id) else (matters[old.id], matters[new.id]),
     )
 
 
 def compare_titles(old: str, new: str) -> list[DiffPart]:
     """Return the differences between two titles, word by word. Empty if they are equal."""
-    return [] if old == new else diff_texts(old[:_MAX_EXCERPT], new[:_MAX_EXCERPT])
+    parts = [] if old == new else diff_texts(old[:MAX_TITLE_LENGTH], new[:MAX_TITLE_LENGTH])
+    return [(kind, words if kind == "same" else reveal_invisible(words)) for kind, words in parts]
 
 
-def _map_files(visit: Visit, version: Version) -> dict[object, str]:
-    """Map the digest of each file of a version to its name. A file that is not here is unlike every other."""
-    digests, files = _FILE_DIGESTS.setdefault(visit.council, {}), dict[object, str]()
+def _list_missing(files: Sequence[_File], others: Sequence[_File]) -> list[str]:
+    """Return the names of those `files` that `others` lack, or have under another name."""
+    return [
+        name
+        for digest, name in files
+        if not any(digest == other and (name == called or not (name and called)) for other, called in others)
+    ]
+
+
+def _list_files(visit: Visit, version: Version) -> list[_File]:
+    """Return the digest and the name of each file of a version. A file that is not here is unlike every other."""
+    digests, files = _FILE_DIGESTS.setdefault(visit.council, {}), list[_File]()
     for file in list_attached_files(visit.service, visit.council, version.id, version.body.files or ()):
         key = version.id, file.index
         if key not in digests and (content := visit.service.find_attachment(visit.council.id, *key)) is not None:
             digests[key] = sha256(content.data).digest()
-        files[digests.get(key, key)] = file.name or ""
+        files.append((digests.get(key, key), file.name or ""))
     return files

@@ -18,6 +18,7 @@ from node.api.queries.alternatives import Wording, carries_data
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.proposals import build_proposal_answer
 from node.api.schemas import ProposalAnswer, VersionAnswer
+from node.texts.invisible import reveal_controls
 from node.web.components.assignments import build_assignment_section, build_decision_kind
 from node.web.components.discussion import build_discussion
 from node.web.components.matters import describe_scope
@@ -155,7 +156,7 @@ def _describe_version(
     ]
     return {
         "role": view.role,
-        "title": title,
+        "title": title and reveal_controls(title),
         "is_here": shown.text is not None and not is_title_late,
         "is_erased": is_version_erased(council, version.id)
         and view.role != "adopted"
@@ -168,6 +169,7 @@ def _describe_version(
         if is_compared
         else None,
         "scope": describe_scope(visit, shown.matter or ""),
+        "has_matters": bool(council.head.seats),
         "opens": _find_file_pages(visit, shown),
         "whole": f"{visit.path}/operations/{shown.version}/contents/{version.body.text}",
         "notices": list_notices(visit, statuses, proposal, version),

@@ -21,7 +21,7 @@ from node.web.components.matters import build_matter_field
 from node.web.components.own_answer import format_ids
 from node.web.components.proposal_cards import MAX_CARDS, Cards, build_suggestion_cards
 from node.web.components.proposal_editing import build_editing, get_proposal, get_version
-from node.web.components.text_comparisons import compare_titles, read_text
+from node.web.components.text_comparisons import MAX_TITLE_LENGTH, compare_titles, read_text
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
@@ -146,9 +146,9 @@ def _list_sources(visit: Visit, proposal: Proposal, base: Version, ids: Sequence
         else:
             continue
         text = read_text(visit, id)
-        if text is not None and len(text) <= MAX_TEXT_LENGTH:
+        title = None if title == proposal_title(service, council, proposal, origin) else title
+        if text is not None and len(text) <= MAX_TEXT_LENGTH and len(title or "") <= MAX_TITLE_LENGTH:
             author = visit.names.person(council.membership_of(id))
-            title = None if title == proposal_title(service, council, proposal, origin) else title
             has_files = version is not None and bool(version.body.files)
             sources.append(
                 _Source(format_operation_id(id), author, read_text(visit, origin.id), text, title, has_files)
@@ -181,7 +181,10 @@ def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[
     service, council, record = visit.service, visit.council, get_proposal(visit, proposal)
     statuses, base = ProposalStatuses(service, council, visit.names), find_base_version(council, record)
     versions, matters = statuses.arrange(record), map_proposed_matters(council, record)
-    digest = data.title, sha256(b"".join(map(bytes.fromhex, data.parts))).digest()
+    parts, base_text = list(map(bytes.fromhex, data.parts)), read_text(visit, base.id) or ""
+    if parts[:1] == [sha256(normalize_line_breaks(base_text).encode()).digest()]:  # The editor normalizes line breaks.
+        parts[0] = sha256(base_text.encode()).digest()
+    digest = data.title, sha256(b"".join(parts)).digest()
     matter = matters[base.id] if data.matter is None else data.matter
 
     def is_equal(version: Version) -> bool:

@@ -8,7 +8,7 @@ const ID_FIELDS = ["proposal", "replaces", "request", "version"];
 // effect, or a new motion if there is none.
 // holds: the text that was in force when the page was loaded.
 // voter: the person who agrees, if not the owner of this phone.
-// matter: the subject that the text's author chose for it.
+// matter: the subject that the text's author chose for it, or that the page shows.
 async function planAgreement({ path }, { what, holds = null, voter = null, matter = null }) {
   const { assent, effect, needs, back } = await call(`${path}/agree/${what}`, { holds, voter, matter });
   const steps = [

@@ -1,9 +1,12 @@
 // Working on a text: pressing a paragraph opens its dialog, ticking a card shows the bar, and a draft can be edited.
 // Nothing here needs a connection.
 
-// Return a paragraph of the page's text, and a function that returns the whole text with another wording in its place.
+// The text for which the dialog was opened. The page drops it if the proposer changes the text while someone is writing.
+let pieces = null;
+
+// Return a paragraph of that text, and a function that returns the whole text with another wording in its place.
 export function readParagraph(index) {
-  const pieces = JSON.parse(document.getElementById("text").dataset.source), at = 2 * Number(index) + 1;
+  const at = 2 * Number(index) + 1;
   const replace = (wording) => {
     // A removed paragraph takes the shorter of the gaps around it along, so that the blank line before a heading stays.
     const [before, after] = [pieces[at - 1], pieces[at + 1]];
@@ -30,6 +33,7 @@ function showStep(dialog, name) {
 
 // What was typed stays if the dialog is closed by mistake, until it opens for another paragraph.
 function open(index, step = "choose") {
+  pieces = JSON.parse(document.getElementById("text").dataset.source);
   const dialog = document.getElementById("paragraph"), { paragraph } = readParagraph(index);
   for (const form of dialog.querySelectorAll("form")) {
     if (form.elements.index.value === index) continue;

@@ -41,7 +41,7 @@ async function publishVersion(context, data, { text, title, note, matter = null 
   }
   if (check.is_idle && !form.dataset.signed) throw new Error("idle");  // everyone who agreed would be asked again
   let what = check.same;
-  if (!what) {
+  if (!what || (form.dataset.signed && files.length)) {  // the files' names may still be missing
     const [fields, texts] = packTexts({ text, title, note });
     const body = { proposal: parseOperation(proposal), replaces: parseOperation(on), ...fields, ...attached(texts, files) };
     form.dataset.signed = "yes";  // if the connection breaks, the next press must not mistake this version for news
@@ -49,14 +49,16 @@ async function publishVersion(context, data, { text, title, note, matter = null 
     await publishFileNames(context, what, files);
   }
   const instead = check.instead.split(" ").filter((id) => id !== what).join(" ");
-  if (data.reserved === undefined) await agree(context, { what, holds, instead, matter: check.same ? null : matter });
+  if (data.reserved === undefined) await agree(context, { what, holds, instead, matter });
   return { go: data.proposer !== undefined ? address : `${address}?text=${what.split(" ")[0]}` };
 }
 
 // Propose the text in the editor, or suggest it. Unless it was edited, it is signed exactly as the page shows it.
 export async function amend(context, data, formData, form, button) {
+  // A browser may have put earlier edits back into the fields behind the preview.
+  for (const field of form.querySelectorAll(".fields[hidden] [name]")) field.value = field.defaultValue;
   const { value, defaultValue } = form.elements.text, text = value === defaultValue ? value : value.trim();
-  const draft = { text, title: chooseTitle(data, text, formData.get("title")), note: formData.get("note").trim(), matter: formData.get("matter") };
+  const draft = { text, title: chooseTitle(data, text, form.elements.title?.value), note: formData.get("note").trim(), matter: formData.get("matter") };
   if (button.value !== "suggest") return publishVersion(context, data, draft, form);
   const { matter } = form.elements, hasOtherFiles = [...form.querySelectorAll("[type=file], [name=keep]")].some((input) => (input.type === "file" ? input.files.length : !input.checked));
   if (hasOtherFiles || (matter && matter.value !== matter.dataset.before)) throw new Error("files");

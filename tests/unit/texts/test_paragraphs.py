@@ -25,6 +25,7 @@ def test_all_kinds_of_line_break_become_one() -> None:
     [
         ("Each plot pays\nfor water.\nDogs stay outside.", [(1, "Each plot pays\nfor water."), (3, "Dogs stay outside.")]),
         ("\n# Plots\nKeep them tidy\r\n \r\nAlways", [(2, "# Plots"), (3, "Keep them tidy"), (5, "Always")]),
+        ("§ 1 Ban\r\n(1) On\r\n•\tfire\r\n2.\tdogs", [(1, "§ 1 Ban"), (2, "(1) On"), (3, "•\tfire"), (4, "2.\tdogs")]),
         ("Banned\n- fires\n  at night\n  (a) all", [(1, "Banned"), (2, "- fires\n  at night"), (4, "  (a) all")]),
         ("100 euros\n- 50 euros", [(1, "100 euros\n- 50 euros")]),
         ("Note: \n三月支付。\nहै।\nEnd", [(1, "Note: "), (2, "三月支付。"), (3, "है।"), (4, "End")]),

@@ -10,11 +10,12 @@ import pytest
 
 from node.api.queries.matters import list_matter_periods
 from node.api.queries.proposals import build_proposal_answer
+from node.cli.actions.version_output import format_for_signing, format_version_changes
 from protocol.ids import format_operation_id
 from tests.delegate_federations import DelegateFederation, read_part
 from tests.federations import VALLEY
 from tests.page_client import PageClient, open_pages
-from tests.small_councils import wire
+from tests.small_councils import Person, wire
 from tests.step_counter import count_instructions
 
 pytestmark = pytest.mark.trio
@@ -171,7 +172,10 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
 
         assert (await agree(text, matter="roads"))["effect"]["matter"] == "roads"
         world.move(ADA, adopt, (text,))
-        assert (await agree(text, matter=""))["rule"] == "matter-other"
+        assert (await agree(text, matter=""))["rule"] == "motion-version"
+        assert (await hall.press(ADA, f"/agree/{format_operation_id(text)}", {"matter": ""}))[1][
+            "rule"
+        ] == "matter-other"
         assert 'data-act="agree"' not in await hall.page(BEN), "no one agrees without seeing the subject"
         version = world.say(
             BEN, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("Five.",)
@@ -192,6 +196,38 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
         await sync_logs(hall, valley)
         page = await hall.page(dock.people[1], f"/asked/{format_operation_id(ballot)}")
         assert "We decide on it ourselves, so this text does not apply to us." in page
+
+
+async def test_a_changed_subject_is_listed_and_a_rivals_subject_is_not_inherited(tmp_path: Path) -> None:
+    valley = DelegateFederation("Barn", "Dock", "Mill", "Well")
+    world = valley.world
+    text = world.proposal(ADA, "Gravel", "Ten tonnes.")
+    page = f"/p/{format_operation_id(text)}"
+
+    def amend(who: Person) -> bytes:
+        body = {"proposal": text, "replaces": text, "text": 0}
+        return world.say(who, "proposal.amend", body, (text,), texts=("Five tonnes.",))
+
+    def move(who: Person, version: bytes, matter: str) -> None:
+        world.move(who, {"kind": "adopt", "proposal": text, "version": version, "matter": matter}, (version,))
+
+    move(BEN, text, "roads")
+    move(BEN, amend(BEN), "schools")
+    second = amend(ADA)
+    async with valley.pages(tmp_path) as hall:
+        await hall.hears()
+        assert 'data-matter="roads"' in await hall.page(BEN, page)
+        move(ADA, second, "heat")
+        await hall.hears()
+        answer = (await hall.page(BEN, page)).partition('id="answer"')[2].partition('id="text"')[0]
+        assert "2 things changed since you agreed" in answer
+        assert '>roads</del><ins dir="auto">heat<' in answer
+        assert 'data-matter="heat"' in answer
+        council = hall.node.service.councils[valley.id]
+        proposal = build_proposal_answer(hall.node.service, council, council.talk.proposals[text])
+        first, changed = proposal.versions[0], proposal.get_text()
+        assert format_for_signing(proposal, changed)[-1] == "Subject: heat"
+        assert format_version_changes(proposal, first, changed)[-1].strip() == "Subject: [-roads-] {+heat+}"
 
 
 async def test_other_motions_cost_no_more_for_a_text_with_many_versions(tmp_path: Path) -> None:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import AsyncIterator
+from hashlib import sha256
 from html import unescape
 from pathlib import Path
 
@@ -10,10 +11,13 @@ import pytest
 from node.api.messages.people import PeopleNames
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.proposals import build_proposal_answer
+from node.cli.actions.version_output import format_for_signing
 from node.pending.inbox import list_inbox_items
 from protocol.council.charter import NEWEST_RULES
+from protocol.council.epoch.transition import revocation_message
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
+from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import membership
 from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
@@ -338,3 +342,75 @@ async def test_the_page_does_not_read_the_texts_of_its_history(garden: Garden, m
         assert "The fee is 30 euros." in await garden.html(who)
     assert (garden.first, 1) in read
     assert read.isdisjoint((version, 0) for version in history)
+
+
+async def test_files_that_swap_their_names_are_listed_as_changes(garden: Garden) -> None:
+    def attach(base: bytes, text: str, names: str) -> bytes:
+        body = {"proposal": garden.first, "replaces": base, "text": 0, "files": [1, 2]}
+        version = garden.world.say(CLEO, "proposal.amend", body, (base,), texts=(text, "20 euros", "2000 euros"))
+        garden.world.say(CLEO, "talk.names", {"on": version, "names": 0}, (version,), texts=(names,))
+        return version
+
+    second = attach(garden.first, FIRST, "budget.txt\nrejected.txt")
+    garden.agree(second, ANA)
+    third = attach(second, "See the budget.", "budget.txt\nrejected.txt")
+    assert "1 thing changed since you agreed" in await garden.read(ANA, "answer")
+    attach(third, "See the budget.", "rejected.txt\nbudget.txt")
+    assert "New file: budget.txt" in await garden.read(ANA, "answer")
+
+
+async def test_a_title_that_is_the_text_hides_no_character(garden: Garden) -> None:
+    words = "We pay \u206720 300 euros."
+    proposal = format_operation_id(garden.world.say(BEN, "proposal.open", {"title": 0, "text": 0}, texts=(words,)))
+    garden.path = f"/p/{proposal}"
+    assert "We pay [U+2067]20 300 euros." in await garden.read(JO, "head")
+    home = await garden.pages.page(JO)
+    assert f'data-what="{format_operation_id(garden.first)}"' in home
+    assert f'data-what="{proposal}"' not in home
+
+
+async def test_a_preview_never_stands_for_more_than_it_shows(garden: Garden) -> None:
+    rules = ("Dogs stay outside.", "The fee is due in May.", "We share the tools.", "No fires at night.")
+    text = "\n\n".join(rules)
+    base, padding = garden.amend(CLEO, text), " " * 55_000
+    changed = [text.replace(rule, f"{rule}{padding}Or not, {number}.") for number, rule in enumerate(rules)]
+    takes = [f"take={format_operation_id(garden.suggest(HUGO, one, base))}" for one in changed]
+    assert "card preview" in await garden.html(CLEO, f"/change?{takes[0]}")
+    padded = await garden.html(CLEO, f"/change?{'&'.join(takes)}")
+    assert "card preview" not in padded
+    assert 'data-act="amend"' in padded
+    assert padded.count("Or not,") == 4
+    rival = format_operation_id(garden.amend(HUGO, FIRST, title="Rules " * 400 + "for Hugo"))
+    assert "1 of your choices is left out" in await garden.html(CLEO, f"/change?take={rival}")
+
+
+async def test_other_line_breaks_alone_make_no_new_version(garden: Garden) -> None:
+    base = format_operation_id(garden.amend(CLEO, FIRST.replace("\n", "\r\n")))
+    await garden.pages.hears()
+    for text, is_idle in ((FIRST, True), (f"{FIRST} Cats too.", False)):
+        draft = {"base": base, "title": "Rules", "parts": [sha256(text.encode()).hexdigest()]}
+        assert (await garden.pages.press(CLEO, f"{garden.path}/draft", draft))[1]["is_idle"] is is_idle
+
+
+async def test_what_a_lost_phone_agreed_to_is_read_before_it_is_signed_again(garden: Garden) -> None:
+    world, ben = garden.world, membership(garden.world, BEN)
+    rival = garden.amend(HUGO, "The fee is 3000 euros.")
+    garden.agree(rival, HUGO, BEN)
+    proofs = {name: value for name, value in BEN.enrolment(ben, 1).items() if name != "person"}
+    world.say(BEN, "device.enrol", {"membership": ben, **proofs})
+    world.epoch(world.clock)
+    grant = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, ben, BEN.device()))
+    world.say(ANA, "device.revoke", {"membership": ben, "device": BEN.device(), "grant": grant})
+    world.epoch(world.clock)
+    await garden.pages.hears()
+    notice = (await garden.pages.page(BEN, device=1)).partition('id="fallen"')[2].partition("</details>")[0]
+    assert f'{garden.path}{of(rival)}">Read it and answer' in notice
+    assert 'data-motions=""' in notice
+    assert "<button" not in notice
+
+
+async def test_a_title_that_has_not_arrived_is_not_replaced_by_the_earlier_one(garden: Garden) -> None:
+    garden.amend(CLEO, FIRST, title="Rules " * 12_000)  # Too large to travel with its operation.
+    answer = await garden.answer()
+    assert format_for_signing(answer, answer.get_text())[0].startswith("(title missing)")
+    assert await garden.signs(JO) == []
