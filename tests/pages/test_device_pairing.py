@@ -49,7 +49,8 @@ def test_a_phone_is_added_from_a_terminal(phones: Phones, hall: RunningHall) -> 
             new.get_by_role("button", name="Yes, it’s me").click()
         expect(new.get_by_text("Are you Ben?")).to_be_visible()
         new.get_by_role("button", name="Yes, it’s me").click()
+        # Playwright passes intercepted requests on only while the test waits for the page, so wait for that first.
+        expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
         stdout, stderr = command.communicate()
     assert command.returncode == 0, stderr
     assert "Mill Lane" in json.loads(stdout)["councils"]
-    expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
