@@ -275,7 +275,7 @@ class MillStreet:
             effect=Elect("treasurer", [*(memberships[name] for name in names[:4]), None]).data(),
         )
         orders = [[[0], [1]], [[3]], [[1], [2], [0]], [[0], [2]], [[0], [3], [1]]]
-        # Nina has voted, so that the house rules are the first thing that waits for the visitor.
+        # Nina has voted, so that the house rules are among the few things that wait for the visitor.
         voters = ["Nina", *[name for name in _FOUNDERS if name != "Nina"][:17]]
         for index, name in enumerate(voters):
             order = orders[index % 5]

@@ -44,7 +44,7 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall)
     wait_until_done(ben, "It is still right")
 
     open_tab(ben, "Decided")
-    expect(ben.locator("#parts")).to_contain_text("Cleo, by")
+    expect(ben.locator("#tasks ~ ul li", has_text="A shelf for the hall")).to_contain_text("Cleo, by")
     assert find_barriers(ben) == []
     # A review date in the past is allowed.
     on = shelf.rpartition("/")[2]
@@ -56,4 +56,4 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall)
     cleo.get_by_role("button", name="Give an update").click()
     expect(cleo.locator("#doing")).to_contain_text("Done by Cleo.")
     expect(cleo.locator("#doing .said")).to_contain_text("It holds a hundred books. <script>")
-    expect(ben.locator("#parts")).not_to_contain_text("A shelf for the hall")
+    expect(ben.locator("#tasks ~ ul li", has_text="A shelf for the hall")).to_have_count(0)

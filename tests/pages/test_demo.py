@@ -43,9 +43,9 @@ def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, brows
                 phone.goto(url)
                 expect(phone.get_by_role("heading", level=1)).to_have_text("Welcome.")
                 phone.get_by_role("button", name="Yes, it’s me").click()
-                expect(phone.locator("#turns .turn[open]")).to_contain_text("House rules")
+                expect(phone.locator("#turns .turn[open]")).to_contain_text("Hana wants to join.")
                 expect(phone.locator("#turns .turn[data-item]")).to_have_count(4)
-            open_pending_item(phone)
+            open_pending_item(phone, "House rules")
             expect(phone.get_by_role("heading", name="4 suggestions")).to_be_visible()
         demonstration.send_signal(signal.SIGTERM)
         assert demonstration.wait() == 0

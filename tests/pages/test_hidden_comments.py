@@ -86,7 +86,7 @@ def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Run
     write_comment(ada, "It eats the grass.")
     for phone, words in ((ada, "For it: no mower."), (ben, "For it: no mower. Against it: the smell.")):
         phone.goto(ada.url)
-        phone.locator("#reasons summary").first.click()
+        phone.locator("#rarely > summary").click()
         phone.get_by_label("What are the reasons for and against?").fill(words)
         phone.get_by_role("button", name="Save the summary").click()
         expect(phone.locator("#reasons .sheet")).to_contain_text(words)

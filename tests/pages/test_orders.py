@@ -13,7 +13,7 @@ def press_button(phone: Page, name: str) -> None:
 
 @pytest.mark.long
 def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, hall: RunningHall) -> None:
-    # No other test uses this council: prices without a currency are in the one that a council uses most.
+    # No other test uses money in this council: prices without a currency are in the one that a council uses most.
     bea = phones.of(BEA, council="Birch Lane")
     bea.goto(f"{hall.place(hall.others['Birch Lane'])}/orders")
     assert find_barriers(bea) == []
@@ -43,7 +43,7 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     for who, amount, maximum in ((TIM, "10", "15"), (YAN, "8", "12")):
         phone = phones.of(who, council="Birch Lane")
         phone.goto(bea.url)
-        phone.get_by_label("Search").fill("flour")
+        phone.get_by_role("textbox", name="Search").fill("flour")
         expect(phone.locator("fieldset:visible")).to_have_count(1)
         amount_field = phone.get_by_label("I want").first
         amount_field.fill("2,5")
