@@ -38,7 +38,7 @@ def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]
         if (excerpt := find_excerpt(f"{name}: {letter}" if letter else name, terms))
     ][:MAX_RESULTS]
     return render_page(
-        visit, "search.html", "proposals", people=people, rows=rows, q=q, several=len(councils) > 1, most=MAX_RESULTS
+        visit, "search.html", "proposals", matches=people, rows=rows, q=q, several=len(councils) > 1, most=MAX_RESULTS
     )
 
 

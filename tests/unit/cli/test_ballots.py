@@ -158,7 +158,7 @@ def test_a_ballot_shows_the_votes_and_the_result(hall: Hall, stove: str) -> None
     for line in (
         "Heat the hall?",
         "    Winter is near.",
-        "  on 'Heat the hall'",
+        "  on “Heat the hall” by ben, version bafy",
         "Approved, 2 to 0. This is final.",
         "  2 of 3 voted.",
         "  'Heat the hall' was adopted.",
