@@ -181,7 +181,7 @@ def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str
     street.alike()
     open_page(noor)
     open_pending_item(noor, "A bench")
-    noor.get_by_label(arabic("Your comment")).fill("أنام خلف هذه النافذة.")
+    noor.get_by_label(arabic("Your comment"), exact=True).fill("أنام خلف هذه النافذة.")
     noor.get_by_label(arabic("Strongly affects me")).check()
     press_button(noor, arabic("Send"))
     expect_text(noor, arabic("This strongly affects you."))

@@ -185,7 +185,7 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
     long = "Donaudampfschifffahrtsgesellschaftskapitän"
     proposal = hall.proposes(ADA, f"{long}{long}", f"هل نزرع شجرة؟\n\n{long}, yes\n\nAnd a tree.")
     phone.goto(proposal)
-    sides = "(all) => all.map((one) => { const range = document.createRange(); range.selectNodeContents(one); return range.getBoundingClientRect().left - one.getBoundingClientRect().left; })"
+    sides = "(all) => all.map((one) => { const range = document.createRange(); range.selectNodeContents(one.firstChild); return range.getBoundingClientRect().left - one.getBoundingClientRect().left; })"
     arabic, *latin = phone.locator("#text .said p").evaluate_all(sides)
     assert arabic > 10 > max(latin), "each paragraph begins where its letters do"
     for path in (
