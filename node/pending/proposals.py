@@ -51,13 +51,6 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         if wordings := statuses.list_open(proposal):
             yield _build_item(snapshot, statuses, proposal, wordings)
-        elif adopted is None:
-            # An erased text is in no list, so only its author can still get to it.
-            own = snapshot.members & {proposal.author}
-            can = dict.fromkeys(("comment.write", "proposal.amend"), own)
-            yield PendingItem(
-                format_operation_id(proposal.id), can=can, undoable={"proposal.open": own}, is_optional=True
-            )
 
 
 _QUIET_ITEM_CACHE: "WeakKeyDictionary[Council, CachedValue[dict[bytes, PendingItem]]]" = WeakKeyDictionary()
