@@ -191,14 +191,19 @@ def _build_item(
     )
 
 
+def _list_agreed(wording: Wording) -> MemberSet:
+    """Return the members who agree to a wording. Empty if it needs one more agreement, which anyone can give again."""
+    return NO_MEMBERS if wording.best is None or wording.best.idle else wording.yes
+
+
 def _list_done(wording: Wording) -> MemberSet:
-    """Return the members who have nothing left to sign for a wording. If one more agreement is needed, no one is done."""
-    return NO_MEMBERS if wording.best is None or wording.best.idle else wording.yes - wording.split
+    """Return the members who have nothing left to sign for a wording."""
+    return _list_agreed(wording) - wording.split
 
 
 def _list_answered(snapshot: CouncilSnapshot, wording: Wording) -> MemberSet:
     """Return the members who agree to a wording, objected to it, or voted on it."""
-    box, yes = snapshot.council.box, NO_MEMBERS if wording.best is None or wording.best.idle else wording.yes
+    box, yes = snapshot.council.box, _list_agreed(wording)
     ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
     return yes | _list_objectors(snapshot, wording) | {cast.voter for one in ballots for cast in one.casts.values()}
 
