@@ -43,7 +43,7 @@ def edit_text(text: str) -> Iterator[str]:
             raise Refused("text", "The text is empty, so nothing was done.")
         # Most editors end the last line, which is not a change that anyone meant.
         yield edited.rstrip("\n") + text[len(text.rstrip("\n")) :]
-    except BaseException:
+    except BaseException:  # also after Ctrl+C, so that what was typed is not lost
         if path.exists() and path.read_bytes().strip() not in (b"", original.strip()):
             click.echo(f"What you wrote is saved in {name}. To use it, add: --file {name}", err=True)
         else:
