@@ -100,7 +100,7 @@ def _build_item(
     answered = prior_votes.voters_since(motion.id, motion.effect) | set(
         list_objections(snapshot.service, council, group)
     )
-    answered |= NO_MEMBERS if count.idle else count.yes
+    answered |= count.done
     if (first := find_prior_join_motion(council, motion)) is not None:
         answered |= council.count(first).yes  # They have answered both, and this motion waits for the first.
     eligible = snapshot.members - ({concerned} if concerned else set())
@@ -119,10 +119,7 @@ def _build_item(
             if too_few
             else ActionRequest(kind, awaited, motion.time, by, description),
         ),
-        can={
-            "motion.assent": NO_MEMBERS if has_passed else eligible if count.idle else eligible - count.yes,
-            "comment.write": snapshot.members,
-        },
+        can={"motion.assent": NO_MEMBERS if has_passed else eligible - count.done, "comment.write": snapshot.members},
         undoable={"motion.assent": NO_MEMBERS if has_passed else count.yes},
         answered=frozenset(answered) & snapshot.members,
         participants=count.yes,

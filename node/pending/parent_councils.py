@@ -267,7 +267,7 @@ def _build_instruction_item(
     """
     proposed = list_proposed_instructions(snapshot.council, ballot)
     best = proposed[0] if proposed else None
-    yes = frozenset[bytes]().union(*(option.yes for option in proposed if not option.idle))
+    yes = frozenset[bytes]().union(*(option.yes - option.unaware for option in proposed if not option.idle))
     apart = frozenset[bytes]().union(*(option.apart for option in proposed))
     answered = (yes - apart) | delegates
     is_met = any(len(option.yes) >= option.needed and not option.idle for option in proposed)

@@ -279,6 +279,10 @@ def describe_repeated_assent(answer: MotionAnswer, reader: Reader) -> str | None
     language = reader.language
     if answer.idle and not answer.forming:
         return language.gettext(ONE_MORE_YES)
+    if reader.me in answer.unaware:
+        return language.gettext(
+            "You agreed without knowing that we had decided otherwise. If you still want this, agree again."
+        )
     own_assents = [
         assent for assent in answer.assents if reader.me is not None and assent.member.membership == reader.me
     ]

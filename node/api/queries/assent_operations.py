@@ -233,8 +233,8 @@ def _build_plan(
         motions=[format_operation_id(motion.id) for motion in ranked],
         assent=[
             format_operation_id(id)
-            for id, assents in own_assents.items()
-            if (not assents or counts[id].idle) and find_prior_join_motion(council, pending[id]) is None
+            for id, count in counts.items()
+            if me not in count.done and find_prior_join_motion(council, pending[id]) is None
         ],
         effect=effect_data(effect.data()) if effect is not None and not counts else None,
         needs=[format_operation_id(need) for need in needs] if not counts else [],

@@ -55,6 +55,7 @@ class ProposedInstruction(NamedTuple):
     apart: the members who agree only to other motions for the same choice.
     idle: whether `motion` reached its threshold only because someone left or the rules changed. It then needs one more
         assent, from any member.
+    unaware: the supporters who did not know of another decision on this vote, and can help by agreeing again.
     """
 
     motion: Motion
@@ -63,6 +64,7 @@ class ProposedInstruction(NamedTuple):
     needed: int
     apart: frozenset[bytes]
     idle: bool = False
+    unaware: frozenset[bytes] = frozenset()
 
 
 def list_instruction_motions(council: Council, ballot: bytes) -> list[Motion]:
@@ -94,7 +96,9 @@ def list_proposed_instructions(council: Council, ballot: bytes) -> list[Proposed
             (index for index, choice in enumerate(choices) if _is_same_instruction(choice.effect, effect)), None
         )
         if index is None:
-            choices.append(ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle))
+            choices.append(
+                ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle, count.unaware)
+            )
         else:
             choices[index] = choices[index]._replace(apart=(choices[index].apart | yes) - choices[index].yes)
     return [choice for choice in choices if choice.yes]
@@ -123,11 +127,7 @@ def build_instruction_plan(
     return TellingAnswer(
         assent=[]
         if is_decided
-        else [
-            format_operation_id(motion.id)
-            for motion in matching
-            if not own_assents[motion.id] or council.count(motion).idle
-        ],
+        else [format_operation_id(motion.id) for motion in matching if me not in council.count(motion).done],
         effect=None if matching or is_decided else effect_data(effect.data()),
         back=[format_operation_id(id) for motion in motions if motion not in matching for id in own_assents[motion.id]],
     )

@@ -50,10 +50,10 @@ def build_motion_answer(
     settled = council.settled.get(fact.id)
     kind = str(effect.data()["kind"])
     counts_all = is_idle = lacks_shares = False
-    shares, twin_ids = None, group[1:]
+    shares, twin_ids, unaware = None, group[1:], frozenset[bytes]()
     if pending is not None:
         count = council.count(pending)
-        counts_all, is_idle = count.whole, count.idle
+        counts_all, is_idle, unaware = count.whole, count.idle, count.unaware
         counted, yes, total, needed, met = set(count.assents), len(count.yes), count.of, count.needed, count.met
         shares, lacks_shares, twins = count.shares, count.lacks_shares, council.twins(pending)
         twin_ids = [twin.id for twin in twins if twin.id != fact.id]
@@ -77,7 +77,9 @@ def build_motion_answer(
     charter = council.charter if prior_epoch is None else council.charters[prior_epoch]
     threshold = charter.thresholds[get_matter(effect)]
     threshold_text = threshold.words()
-    if counts_all:
+    if unaware:
+        threshold_text = "more than usual, since some agreed without knowing of a competing decision"
+    elif counts_all:
         threshold_text = f"{threshold_text if needed == threshold.needed(total) else 'more than 1/2'} of all members, including those who are away"
     return MotionAnswer(
         motion=format_operation_id(fact.id),
@@ -112,6 +114,7 @@ def build_motion_answer(
         shares=None if shares is None else shares[0],
         all_shares=None if shares is None else shares[1],
         lacks_shares=lacks_shares,
+        unaware=sorted(map(format_operation_id, unaware)),
     )
 
 

@@ -81,6 +81,8 @@ def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:
         return None  # While the council is forming, future members may still supply the missing support.
     concerned = effect.membership if isinstance(effect, Remove | Rekey) else effect.seat
     others, count = filter_voters(council.head.members, None).keys() - {concerned}, council.count(motion)
+    if count.unaware:
+        return None  # Its supporters can agree again.
     if count.lacks_shares:
         return None  # Its page says so, and new keys can still be put to a vote.
     return "all others together are too few" if count.needed > len(others) else None

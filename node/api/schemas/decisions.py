@@ -128,6 +128,10 @@ class MotionAnswer(Answer, frozen=True):
     """The shares of all members, if `shares` is not null."""
     lacks_shares: bool = False
     """True if enough members agree, but they hold too few shares. `needed` is then `yes` plus one, which is a minimum."""
+    unaware: list[str] = msgspec.field(default_factory=list)
+    """The memberships of those who agreed without knowing of a competing decision, if more have to agree for that
+    reason. Each of them can help by agreeing again.
+    """
 
 
 class AgreeingAnswer(Answer, frozen=True):

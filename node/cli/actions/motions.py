@@ -86,7 +86,8 @@ def assent_to_motions(
         return list({answer.motion: answer for answer in answers}.values())  # Twins have the same answer.
 
     for answer in fetch_motions():
-        if answer.state == "open" and (repeat or answer.idle or not list_own_assents(signer, answer)):
+        helps_again = answer.idle or signer.me.membership in answer.unaware
+        if answer.state == "open" and (repeat or helps_again or not list_own_assents(signer, answer)):
             if not answer.yes:
                 check_not_alone(signer, answer.effect)
             confirm_removal(signer, answer.effect)

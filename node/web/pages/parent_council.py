@@ -90,6 +90,8 @@ class _InstructionRow(NamedTuple):
 
     Any member can give it by agreeing again.
     """
+    again: bool
+    """Whether the reader agreed without knowing that the council had decided on another answer."""
 
 
 @get("/c/{council:str}/above/{parent:str}", sync_to_thread=False)
@@ -294,6 +296,7 @@ def _build_instruction_row(
         me in instruction.apart,
         instruction.effect.why,
         instruction.idle,
+        me in instruction.unaware,
     )
 
 

@@ -143,6 +143,8 @@ class MotionCount:
     whole: whether `of` includes absent members, because the minimum out of all members is the stricter requirement.
     shares: `(those of the members in favour, all)` if the motion also needs more than half of all shares.
     lacks_shares: whether only shares are missing. `needed` is then one more than are in favour, which may not suffice.
+    unaware: those in favour who did not know of a competing decision, if `needed` is higher for that reason. It can
+        fall when they sign again.
     """
 
     yes: frozenset[Membership]
@@ -153,6 +155,7 @@ class MotionCount:
     whole: bool = False
     shares: tuple[int, int] | None = None
     lacks_shares: bool = False
+    unaware: frozenset[Membership] = frozenset()
 
     @property
     def idle(self) -> bool:
@@ -162,6 +165,11 @@ class MotionCount:
         `folkmoot/3` of the rules on, one more signature is then needed to trigger it.
         """
         return not self.met and len(self.yes) >= self.needed
+
+    @property
+    def done(self) -> frozenset[Membership]:
+        """The members in favour who cannot help the motion by signing again."""
+        return frozenset() if self.idle else self.yes - self.unaware
 
 
 def count_assents(state: EpochState, motion: Motion, fresh: Set[Membership] = frozenset()) -> MotionCount:

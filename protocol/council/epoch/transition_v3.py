@@ -1,13 +1,12 @@
 """Compute the next epoch (a numbered, signed state of the council) under the rules `folkmoot/3` and newer.
 
 Decisions take effect one after the other, as if an epoch had followed each, so the result does not depend on how often
-the tellers sign an epoch. Of two decisions about the same subject, the later one wins if its authors knew of the other.
-If neither knew of the other, the one with more supporters wins.
+the tellers sign an epoch.
 """
 
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Literal
 
@@ -67,6 +66,7 @@ from .record import (
 )
 from .reserved_subjects import reserve_for_assemblies
 from .retractions import Retractions
+from .rival_decisions import RivalDecisions, count_against_rivals
 from .transition import apply_effect, apply_own_act, conclude_epoch
 from .twins import Twins, compute_twin_key, select_most_signed
 
@@ -125,7 +125,7 @@ class DecisionSequence:
         history = previous.history
         # Postponed operations are processed one by one. Left in the state, all would be absorbed with the first.
         self._state = replace(previous, acts=(), motions={}, history=replace(history, waiting=()))
-        self._settled = dict(history.settled)
+        self._rivals = RivalDecisions(history.settled, notice)
         self._refused = dict(history.refused)
         self._retractions = Retractions(history.taken_back, notice)
         self._erasures = [
@@ -193,14 +193,25 @@ class DecisionSequence:
         """
         if self._twins is not None and self._passed.get(motion.id) == motion:
             return self._counted[motion.id]
-        if self._twins is None or self._open.get(motion.id) != motion or self._is_stale(motion):
+        if self._open.get(motion.id) != motion or self._is_stale(motion):
             return [motion], count_assents(self._previous, motion)
+        if self._twins is None:
+            return [motion], self._count_for_display(motion, motion)
         if motion.twin_key not in self._counted:
             candidates = self._twins.list_candidates(motion, self._previous.members)
-            counts = (count_assents(self._previous, self._twins.join(twin)) for twin in (*candidates, motion))
+            counts = (self._count_for_display(twin, self._twins.join(twin)) for twin in (*candidates, motion))
             twins = sorted(self._twins.list_twins(motion), key=lambda twin: -twin.after)
-            self._counted[motion.twin_key] = twins, max(counts, key=lambda count: len(count.yes))
+            self._counted[motion.twin_key] = twins, max(counts, key=lambda count: len(count.yes | count.unaware))
         return self._counted[motion.twin_key]
+
+    def _count_for_display(self, motion: Motion, joined: Motion) -> MotionCount:
+        """Count an open motion by the roll of the latest epoch. `joined` also has the assents of its earlier twins."""
+        count = count_assents(self._previous, joined)
+        rivals = (
+            (supporters, count_assents(self._previous, self._select_informed(motion, by)))
+            for by, supporters in self._list_unbeaten(motion, count)
+        )
+        return count_against_rivals(count, rivals)
 
     def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
         """Return why an assent to a motion no longer counts although it was not withdrawn, and what ended it.
@@ -213,7 +224,7 @@ class DecisionSequence:
         against = self._refused.get((motion.assents[assent][0], self._encode_effect(motion.effect)))
         if against is not None:
             return "voted", against
-        settled = [self._settled[subject].by for subject in list_subjects(motion.effect) if subject in self._settled]
+        settled = (decision.by for decision in self._rivals.list_decisions(motion.effect))
         return next((("decided", operation) for operation in settled if self._notice.known(operation, [assent])), None)
 
     def state(self) -> EpochState:
@@ -228,7 +239,7 @@ class DecisionSequence:
         self._absorb_passive()
         turns, count = tuple(self._turns[-MAX_TURNS:]), self._forgotten_count + len(self._turns)
         history = DecisionHistory(
-            self._settled,
+            self._rivals.settled,
             self._refused,
             self._retractions.known,
             turns,
@@ -424,10 +435,8 @@ class DecisionSequence:
 
     def _add_assent(self, fact: GoverningOperation, motion: bytes, member: Membership) -> None:
         if motion not in self._open:
-            # A member who assents after the decision supports it, too.
-            for subject, settled in self._settled.items() if self._is_author_on_roll(fact) else ():
-                if settled.motion == motion:
-                    self._settled[subject] = replace(settled, people=settled.people | {member})
+            if self._is_author_on_roll(fact):
+                self._rivals.support_motion(motion, member)
             return
         wish = self._encode_effect(self._open[motion].effect)
         opposing = self._refused.get((member, wish))
@@ -445,10 +454,7 @@ class DecisionSequence:
         assents[fact.id] = member, fact.author
         if self._twins is not None and not self._is_stale(self._open[motion]):
             self._twins.add_assent(self._open[motion], fact.id)
-            for subject in list_settled_subjects(self._open[motion].effect):
-                last = self._settled.get(subject)
-                if last is not None and last.wish == wish:
-                    self._settled[subject] = replace(last, people=last.people | {member})
+            self._rivals.support_effect(self._open[motion].effect, wish, member)
         self._apply_if_due(motion, fact.id)
 
     def _withdraw_assent(self, assent: bytes, member: Membership) -> None:
@@ -511,22 +517,11 @@ class DecisionSequence:
             return
         candidates = [motion] if self._twins is None else self._twins.list_candidates(motion, self._state.members)
         for candidate in candidates:
-            count = self._count_assents(candidate)
+            sample = candidate if self._twins is None else self._twins.sample(candidate)
+            count = count_assents(self._state, sample, self._fresh)
             if count.met and self._is_stronger(candidate, count):
                 self._decide_motion(candidate, count, cause)
                 return
-
-    def _count_assents(self, motion: Motion, knowing: bytes | None = None) -> MotionCount:
-        """Count a motion with its earlier twins. Only the numbers and `yes` are exact: `assents` is a sample.
-
-        knowing: the id of an operation that the assents must have in their past.
-        """
-        if self._twins is not None:
-            motion = self._twins.sample(motion, knowing)
-        elif knowing is not None:
-            informed = {id: signer for id, signer in motion.assents.items() if self._notice.follows(id, knowing)}
-            motion = replace(motion, assents=informed)
-        return count_assents(self._state, motion, self._fresh)
 
     def _decide_motion(self, motion: Motion, count: MotionCount, cause: bytes) -> None:
         twins = list[Motion]()
@@ -584,33 +579,24 @@ class DecisionSequence:
         }
 
     def _is_stronger(self, motion: Motion, count: MotionCount) -> bool:
-        """Return whether a motion overrides every competing decision that was made after the motion was proposed.
+        """Return whether a motion has more supporters than each competing decision, or enough who knew of it."""
+        return all(
+            count_assents(self._state, self._select_informed(motion, by), self._fresh).met
+            for by, _ in self._list_unbeaten(motion, count)
+        )
 
-        Decisions compete if they are about the same thing, such as who holds an office. The motion overrides one if it
-        has more supporters, or if enough members to pass it signed it although they knew of that decision.
+    def _list_unbeaten(self, motion: Motion, count: MotionCount) -> Iterator[tuple[bytes, int]]:
+        """Yield the competing decisions that a motion can only override with assents that knew of them."""
+        for by, supporters in self._rivals.list_unbeaten(self._state, motion.effect, len(count.yes)):
+            if self._twins is not None or not self._notice.knows(motion.id, by):
+                yield by, supporters
 
-        count: the motion's present supporters.
-        """
-        for subject in list_subjects(motion.effect):
-            settled = self._settled.get(subject)
-            if (
-                settled is None
-                or len(count.yes) > self._count_supporters(settled)
-                or (self._twins is None and self._notice.knows(motion.id, settled.by))
-            ):
-                continue
-            if not self._count_assents(motion, settled.by).met:
-                return False
-        return True
-
-    def _count_supporters(self, settled: SettledSubject) -> int:
-        """Return how many people support a decision.
-
-        Under the rules `folkmoot/4`, people who have left do not count.
-        """
-        if self._state.charter.behaviour.supporters_must_be_members:
-            return len(settled.people & self._state.members.keys())
-        return len(settled.people)
+    def _select_informed(self, motion: Motion, decision: bytes) -> Motion:
+        """Return a motion with the assents, also to its earlier twins, that have the operation `decision` in their past."""
+        if self._twins is not None:
+            return self._twins.sample(motion, decision)
+        informed = {id: signer for id, signer in motion.assents.items() if self._notice.follows(id, decision)}
+        return replace(motion, assents=informed)
 
     def _end_rival_assents(self, subjects: frozenset[EffectSubject], decision: SettledSubject) -> None:
         """Record a decision, and cancel the members' signatures (assents) under open motions that compete with it.
@@ -619,7 +605,7 @@ class DecisionSequence:
 
         subjects: what the decision settled, such as who holds an office. Motions about any of these compete with it.
         """
-        self._settled.update(dict.fromkeys(subjects, decision))
+        self._rivals.settled.update(dict.fromkeys(subjects, decision))
         rivals = [id for id, motion in self._open.items() if subjects & list_subjects(motion.effect)]
         known = self._notice.known(decision.by, [assent for id in rivals for assent in self._open[id].assents])
         for id in rivals:
@@ -696,25 +682,12 @@ class DecisionSequence:
         return effect
 
     def _is_outvoted(self, decision: Decision, outcome: BallotOutcome, effect: Any) -> bool:
-        """Return whether a conflicting decision, made after a ballot opened, overrides the ballot's result.
-
-        It does if it has at least as many supporters as the ballot has voters. If two ballots have the same number of
-        votes, the one that was opened with knowledge of the other wins, whichever ended first.
-
-        outcome: who voted in the ballot.
-        effect: the change that the ballot would make, such as filling an office.
-        """
+        """Return whether a conflicting decision overrides the effect that a ballot would have."""
         if decision.round is not None:
             return False  # Such an election adds to the holders of the office, whoever they are by now.
-        ballot, knows, encoded = decision.ballot, self._notice.knows, self._encode_effect(effect)
-        for subject in list_subjects(effect):
-            settled = self._settled.get(subject)
-            if settled is None or settled.wish == encoded or knows(ballot, settled.by):
-                continue
-            is_later = settled.motion in self._state.decided and knows(ballot, settled.motion)
-            if len(outcome.voters) + is_later <= self._count_supporters(settled):
-                return True
-        return False
+        return self._rivals.is_ballot_outvoted(
+            self._state, decision.ballot, len(outcome.voters), effect, self._encode_effect(effect)
+        )
 
     def _apply_committee_decision(self, decision: Decision, committee: str, outcome: BallotOutcome) -> dict[str, Any]:
         state, effect = apply_committee_decision(self._state, decision.ballot, committee, decision.opened)

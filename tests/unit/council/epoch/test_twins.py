@@ -95,6 +95,39 @@ def test_older_rules_judge_each_motion_against_a_rival_decision_alone() -> None:
     cases.expect("she agrees again", "office")
 
 
+@pytest.mark.parametrize("rules", ["folkmoot/5", "folkmoot/6"])
+@pytest.mark.parametrize(
+    ("late_supporters", "shown"),
+    [((), [(2, 4), (3, 4)]), ((DAN,), [(2, 5), (3, 5), (4, 5)]), ((DAN, EVA), [(2, 5), (3, 5), (4, 5)])],
+)
+def test_the_count_says_how_many_override_a_decision_that_supporters_missed(rules, late_supporters, shown) -> None:
+    cases = found_five(rules)
+    before = cases.base
+    cases.decide(office_effect("Cook", cases.membership(ADA)), ADA, BEN, CYD, *late_supporters)
+    cases.epoch()
+    (motion,) = move_apart(cases, office_effect("Cook", cases.membership(EVA)), EVA, base=before)
+    cases.say(DAN, "motion.assent", {"motion": motion}, deps=(motion,))
+    for who, figures in zip((ADA, BEN, CYD), shown, strict=False):
+        count = cases.council.count(cases.council.pending().motions[motion])
+        assert (len(count.yes), count.needed, count.idle) == (*figures, False)
+        assert count.unaware == count.yes - count.done == {cases.membership(DAN), cases.membership(EVA)}
+        cases.assent(who, motion)
+    assert cases.council.passed(motion)
+
+
+def test_a_count_leaves_out_unaware_supporters_if_even_all_members_are_too_few() -> None:
+    cases = found_five()
+    before = cases.base
+    cases.decide(office_effect("Cook", cases.membership(ADA)), ADA, BEN, CYD, DAN, EVA)
+    cases.epoch()
+    motion, *_ = move_apart(cases, office_effect("Cook", cases.membership(EVA)), CYD, DAN, EVA, base=before)
+    for agreed, who in enumerate((ADA, BEN, CYD)):
+        count = cases.council.count(cases.council.pending().motions[motion])
+        assert (len(count.yes), count.needed, len(count.unaware)) == (agreed, 3, 3)
+        cases.assent(who, motion)
+    cases.expect("three knew of the decision", "office")
+
+
 def test_twins_keep_their_assents_while_their_rules_are_unknown() -> None:
     cases = found_five()
     move_apart(cases, cases.amend(rules=["folkmoot/99"]), ADA, BEN, CYD, DAN)
