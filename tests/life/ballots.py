@@ -221,6 +221,9 @@ class BallotsFeature(Feature):
             members = c.council.coming().members  # they may leave while the teller is off
             return effect["membership"] not in members or len(members) == 1
         adopted = c.council.adopted(effect["proposal"]) if effect.get("kind") == "adopt" else None
+        if adopted is not None and isinstance(ballot, ItemBallot) and ballot.earlier is not None:
+            # Such an assembly replaces whatever was adopted outside assemblies.
+            return effect["proposal"] in c.council.coming().reserved and adopted.version != effect.get("replaces")
         return adopted is not None and adopted.version != effect.get("replaces")
 
     def _list_rotas(self, c: Commune) -> list[tuple[object, object]]:

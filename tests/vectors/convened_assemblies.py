@@ -26,6 +26,11 @@ _TWO_CHAIRS: Final = (
     "0 20:55 Ana opens auditor 5 secret Dov/Eve/nobody after=party", "0 20:56 Ana votes auditor Eve", "0 20:56 Ben,Cleo vote auditor Dov>Eve>nobody",
     "4 10:00 council adopts rules",
 )  # fmt: skip
+_OVERTAKEN: Final = (
+    "-30 10:00 Eve writes rules", "-22 20:07 Dov asks rules 31680", "-21 10:00 Eve changes rules",
+    "-21 18:00 Ana calls house=statutes:rules yard=statutes:rules", "-20 10:00 Dov,Eve,Finn,Gil vote rules? yes",
+    "0 20:05 Ana opens house 5", "0 20:05 Ana opens yard 6", "0 20:06 Ana,Ben,Cleo,Dov vote house yes", "0 20:06 Ana,Ben,Cleo,Dov vote yard yes",
+)  # fmt: skip
 
 
 def _refuse_operations() -> ConvenedEvening:
@@ -40,6 +45,7 @@ def build_convened_vectors() -> dict[str, dict[str, Any]]:
     stories: dict[str, tuple[str, Callable[[], AssemblyEvening]]] = {
         "rounds": ("An election in three rounds, a text that is rejected and then changed, a vote that too few attend, and barred people.", lambda: rounds),
         "chairs": ("Two chairs open one election, a winner leaves, a further round lacks shares, a second call follows another item, a secret election has rankings, and members agree to held and rejected texts.", lambda: chairs),
+        "overtaken": ("An ordinary ballot adopts a version during the assembly's vote on another, which replaces it. A second item on that text then lapses.", lambda: ConvenedEvening(_OVERTAKEN)),
         "invalid": ("Calls, openings and votes that have no effect, each because of one rule, and others that have one.", _refuse_operations),
         "older": ("An `assembly.call` goes on after its council has moved to `folkmoot/6`.", test_convened_refusals.hold_older_call),
         "back": ("A council returns to `folkmoot/5` during an assembly.", test_convened_refusals.return_to_older_rules),

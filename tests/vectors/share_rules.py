@@ -114,8 +114,14 @@ def _add_ballot_cases(cases: RuleCases) -> None:
     cases.expect("7.10: a ballot on `believe` counts shares like one on new keys", "no such council sits here")
     vote(build_rekey(cases, ADA), **others, Ada="no")
     cases.expect("7.10: an owner can object to new keys", "decision")
+    thresholds = {**cases.council.charter.data()["thresholds"], "rekey": ["at_least", 1, 1]}
+    cases.decide(cases.amend(thresholds=thresholds), ADA, *_OTHERS)
+    cases.epoch()
+    ballot = cases.ask(build_rekey(cases, ADA))
+    cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (BEN, CYD, DAN)])
+    cases.expect("7.10: in a ballot, new keys still need the threshold of the others", "decision")
     vote(build_rekey(cases, ADA), **others)
-    cases.expect("7.10: a ballot on new keys needs the shares of those who voted", "rekey")
+    cases.expect("7.10: all others can give new keys in a ballot, with the shares of those who voted", "rekey")
 
 
 def _add_sale(cases: RuleCases) -> None:

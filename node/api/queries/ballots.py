@@ -50,8 +50,9 @@ from protocol.council import lapse_reasons
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import is_about_people
+from protocol.council.epoch.agenda_effects import complete_adoption
 from protocol.council.operations.committees import find_committee_lapse_reason
-from protocol.council.operations.kinds import CharterChange
+from protocol.council.operations.kinds import Adopt, CharterChange
 from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end, has_conflicting_values
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.council.voting.ballot import Ballot
@@ -137,6 +138,8 @@ def _find_void_reason(service: CouncilService, council: Council, ballot: Ballot)
     if committee is not None:
         return find_committee_lapse_reason(council.head.committees, committee, ballot.epoch)
     effect = read_effect(ballot.body.effect)
+    if isinstance(ballot, ItemBallot) and ballot.earlier is not None and isinstance(effect, Adopt):
+        effect = complete_adoption(council.coming(), effect)
     reason = find_obsolete_reason(council, effect, service.earliest_clock(), by_vote=True)
     if reason is not None and isinstance(effect, CharterChange) and effect.replaces == ballot.charter.digest():
         is_included = _includes_changes(council.coming().charter.data(), ballot.charter.data(), effect.charter)

@@ -4,14 +4,24 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from msgspec import structs
+
 from ...ids import Membership
 from .. import lapse_reasons
 from ..charter import TELLER_PROFILES
-from ..operations.kinds import Office
+from ..operations.kinds import Adopt, Office
 from .agenda_state import AgendaNotice, ItemRound, TextHold
 from .record import EpochState, GoverningOperation
 
-__all__ = ["add_winners", "apply_notice", "find_round_lapse", "has_teller_quorum", "is_inherited", "record_result"]
+__all__ = [
+    "apply_notice",
+    "complete_adoption",
+    "complete_effect",
+    "find_round_lapse",
+    "has_teller_quorum",
+    "is_inherited",
+    "record_result",
+]
 
 
 def find_round_lapse(state: EpochState, round: ItemRound) -> str:
@@ -21,7 +31,20 @@ def find_round_lapse(state: EpochState, round: ItemRound) -> str:
     return "" if round.has_turnout else lapse_reasons.TOO_FEW_TOOK_PART
 
 
-def add_winners(state: EpochState, round: ItemRound, elected: Office) -> Office | None:
+def complete_effect(state: EpochState, round: ItemRound, effect: Office | Adopt) -> Office | Adopt | None:
+    """Return the change that a result on an agenda item makes in `state`, or None if all its winners have left."""
+    return _add_winners(state, round, effect) if isinstance(effect, Office) else complete_adoption(state, effect)
+
+
+def complete_adoption(state: EpochState, effect: Adopt) -> Adopt:
+    """Return an assembly's adoption so that it also replaces a version that others adopted during its vote."""
+    current = state.adopted.get(effect.proposal)
+    if current is None or effect.proposal in state.reserved:
+        return effect
+    return structs.replace(effect, replaces=current.version)
+
+
+def _add_winners(state: EpochState, round: ItemRound, elected: Office) -> Office | None:
     """Return the effect that names all holders of an office after an election, or None if all winners have left.
 
     elected: the office, with only the winners of this vote.

@@ -29,14 +29,13 @@ from ..operations.kinds import (
     Erasure,
     Leave,
     Move,
-    Office,
     Return,
     RevokeDevice,
     Uninvite,
     Withdraw,
     WithdrawProposal,
 )
-from .agenda_effects import add_winners, apply_notice, find_round_lapse, record_result
+from .agenda_effects import apply_notice, complete_effect, find_round_lapse, record_result
 from .agenda_state import AgendaNotice
 from .committees import apply_committee_decision
 from .decision_history import DecisionHistory, SettledSubject
@@ -668,8 +667,8 @@ class DecisionSequence:
         state, change = self._state, decision.effect
         if self._is_outvoted(decision, outcome, change):
             raise LapsedEffect(lapse_reasons.DECIDED_OTHERWISE)
-        if decision.round is not None and isinstance(change, Office):
-            change = add_winners(state, decision.round, change)
+        if decision.round is not None:
+            change = complete_effect(state, decision.round, change)
         if change is None:
             return {"kind": "decision"}
         is_assembly = decision.item is not None or decision.round is not None

@@ -22,12 +22,18 @@ from ...tellers.ballot_question import is_result_adopted, tally_votes
 from ...tellers.secret_votes import MIN_VOTES, decode_secret_choice
 from ..assembly.charter_rules import Counted
 from ..charter import MAJORITY_MATTERS
-from ..epoch.motions import REKEYING_EFFECTS, compute_removal_threshold, get_matter, needs_share_majority
+from ..epoch.motions import (
+    REKEYING_EFFECTS,
+    compute_removal_threshold,
+    compute_threshold,
+    get_matter,
+    needs_share_majority,
+)
 from ..federation.seat_votes import list_weighted_votes
 from ..membership.roll import Member, compute_roll_digest
 from ..operations.base import Bytes32, Time
 from ..operations.committees import CommitteeName, Remit
-from ..operations.kinds import Effect, Elect, Office, Remove
+from ..operations.kinds import Effect, Elect, Office, Rekey, Remove
 from ..operations.seats import ElectDelegates, Mandated
 from .ballot_terms import BallotTerms, compute_keys_digest, read_effect
 
@@ -330,12 +336,21 @@ def find_due_effect(
     matter = get_matter(effect)
     if matter in MAJORITY_MATTERS or (matter == "admission" and terms.profile.f == 0):
         in_favour = sum(1 for cast in casts if cast.choice in _IN_FAVOUR)
-        people, needed = len(terms.roll), terms.charter.thresholds[matter].needed(len(terms.roll))
-        if terms.charter.behaviour.removals_count_the_member and isinstance(effect, Remove):
-            needed = max(compute_removal_threshold(terms.charter, people), people // 2 + 1)
-        if in_favour < needed:
+        if in_favour < _count_needed_people(terms, effect, matter):
             return None
     return None if lacks_shares(terms, effect, casts, voters) else effect
+
+
+def _count_needed_people(terms: BallotTerms, effect: object, matter: str) -> int:
+    """Return how many of the people whom a ballot asks have to be in favour to meet the charter's threshold."""
+    charter, people = terms.charter, len(terms.roll)
+    if charter.behaviour.removals_count_the_member and isinstance(effect, Remove):
+        return max(compute_removal_threshold(charter, people), people // 2 + 1)
+    if isinstance(effect, REKEYING_EFFECTS) and needs_share_majority(charter, effect):
+        # A ballot is the only way for a large owner to get new keys, so it must not need her own vote.
+        others = people - ((effect.membership if isinstance(effect, Rekey) else effect.seat) in terms.roll)
+        return compute_threshold(charter, matter, others, terms.roll.values(), removes=False)[1]
+    return charter.thresholds[matter].needed(people)
 
 
 def lacks_shares(terms: BallotTerms, effect: object, casts: list[CastVote], voters: Collection[bytes] | None) -> bool:

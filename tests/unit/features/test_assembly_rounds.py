@@ -8,6 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from node.api.queries.assent_operations import build_assent_plan
+from node.api.queries.ballots import is_open
 from node.api.queries.proposals import build_proposal_answer
 from node.cli.actions.proposals import check_not_reserved
 from node.errors import Refused
@@ -239,6 +240,24 @@ async def test_no_one_is_asked_to_agree_to_a_text_that_is_held_or_was_rejected(t
         cast_in_ballot(us.world, us.open(call, 0), ADA, "no")
         us.wait(3 * MINUTE)
         await check("An assembly has voted on this text")
+
+
+@pytest.mark.trio
+async def test_vote_on_a_text_stays_open_if_members_agree_to_another_version(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    text = us.world.proposal(BEN, "Dues", "Everyone pays 50 euros.")
+    call = us.call(("Dues", "special", text, None, False), after=100 * DAY)  # This is too early to hold the text.
+    us.reach(call)
+    vote = us.open(call, 0)
+    other = us.world.say(
+        BEN, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("5 euros.",)
+    )
+    decide(us.world, EVERYONE, {"kind": "adopt", "proposal": text, "version": other}, other)
+    async with open_pages(tmp_path, us.world) as hall:
+        service = hall.node.service
+        council = service.councils[us.world.council.id]
+        assert council.head.adopted[text].version == other
+        assert is_open(service, council, council.box.ballots[vote])
 
 
 @pytest.mark.trio
