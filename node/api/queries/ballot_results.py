@@ -430,7 +430,13 @@ def _find_lapse_reason(
     if epoch_effect is None:
         # No epoch has processed the result yet, so predict what the next one will do.
         effect = None if ballot.endorsing else ballot.effect(certified)
-        return None if effect is None else predict_lapse_reason(council, effect, by_vote=True)
+        if effect is None:
+            return None
+        # If the latest state includes the result already, the effect would conflict with itself there.
+        coming = next((one for one in council.coming_effects() if one.get("reason") in ballot.certificates), None)
+        if coming is None:
+            return predict_lapse_reason(council, effect, by_vote=True)
+        return str(coming["why"]) if coming["kind"] == "lapse" else None
     if epoch_effect[1]["kind"] == "lapse":
         return str(epoch_effect[1]["why"])
     is_overruled = ballot.body.committee is not None and ballot.id not in council.head.resolved
