@@ -1,9 +1,12 @@
 """Tests: a sole teller learns which peers are steady, and extends a ballot if they do not answer at its deadline."""
 
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
 import pytest
 import trio
+import trio.testing
 
 from node.api.queries.ballots import was_cut_off
 from node.p2p import steady_peers
@@ -12,6 +15,7 @@ from node.run import read_clock
 from node.testing import connected, settled
 from node.transport import Stream
 from node.transport.identify import IDENTIFY
+from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 
@@ -28,7 +32,7 @@ def test_peer_is_steady_by_its_last_thirty_days_since_its_first_connection() -> 
     def run(days: range, connected: set[bytes]) -> bool:
         for day in days:
             times.add(day * DAY, DAY, {PEER}, connected)
-        return ConnectionTimes(times.encode()).is_steady(PEER)
+        return ConnectionTimes(times.encode()).is_steady(PEER, days.stop * DAY)
 
     assert not run(range(10), set())
     assert run(range(10, 13), {PEER})
@@ -38,52 +42,161 @@ def test_peer_is_steady_by_its_last_thirty_days_since_its_first_connection() -> 
     assert run(range(122, 123), {PEER})
 
 
+def test_outage_during_a_ballot_does_not_make_a_peer_unsteady() -> None:
+    times = ConnectionTimes(None)
+    for day in range(5):
+        times.add(day * DAY, DAY, {PEER}, {PEER} if day < 2 else set())
+    assert times.is_steady(PEER, DAY)
+    assert not times.is_steady(PEER, 3 * DAY)
+
+
+def test_wrong_date_erases_no_times() -> None:
+    times = ConnectionTimes(None)
+    times.add(100 * DAY, DAY, {PEER}, {PEER})
+    times.add(900 * DAY, MINUTE, {PEER}, set())
+    times.add(101 * DAY, MINUTE, {PEER}, set())
+    assert times.is_steady(PEER, 101 * DAY)
+
+
 async def ignore_request(stream: Stream) -> None:
     await trio.sleep_forever()
 
 
+class Village:
+    """A council's only teller and Ben's laptop, on real nodes with a clock that the test sets."""
+
+    def __init__(self, folder: Path, stack: AsyncExitStack) -> None:
+        durations = {"discussion": 0, "notice": 0, "extension": 600}
+        self.world, (_, self.ben) = found_with_members("Ben", durations=durations)
+        self.id, self.now, self._folder, self._stack = self.world.council.id, read_clock(), folder, stack
+        self._hall_stack = AsyncExitStack()
+
+    async def start(self) -> None:
+        self.laptop = await self._stack.enter_async_context(run_node_of(self._folder, self.ben, clock=lambda: self.now))
+        await submit(self.laptop, all_envelopes(self.world))
+        await self._stack.enter_async_context(self._hall_stack)
+        await self.restart_hall(0)
+
+    async def restart_hall(self, pause: int) -> None:
+        """Start the teller's node after `pause` ms without it, and let it sync with the laptop."""
+        await self._hall_stack.aclose()
+        self.now += pause
+        self.hall = await self._hall_stack.enter_async_context(
+            run_node_of(self._folder, self.world.teller, clock=lambda: self.now)
+        )
+        await submit(self.hall, all_envelopes(self.world))
+        await self.connect()
+
+    async def connect(self) -> None:
+        await connect_pairs((self.hall, self.laptop))
+        await self.hall.syncer.sync_now(self.laptop.host.peer, self.id)
+
+    async def cut_line(self) -> None:
+        self.hall.peer_connections.block_peer(self.laptop.host.peer, None, "The line is broken.")
+        await connected(self.hall)
+        self.hall.steady_peers.save()
+
+    async def open_ballot(self, length: int) -> None:
+        self.deadline = self.now + length
+        await self.hall.teller.sign_due_operations(self.id)
+        epoch = council_at(self.hall, self.id).head.digest
+        terms = {"epoch": epoch, "question": {"rule": "majority-simple/1"}, "title": 0}
+        self.opened = await write_operation(
+            self.hall, self.ben, self.id, "ballot.open", {**terms, "deadline": self.deadline}, texts=("Tea?",)
+        )
+        await settled(self.hall, self.ballot.accepted)
+
+    @property
+    def ballot(self) -> Ballot:
+        return council_at(self.hall, self.id).box.ballots[self.opened]
+
+    async def close_at(self, now: int) -> bool:
+        """Set the clock, let the teller close the ballot, and return whether that extended it."""
+        self.now, attempts = now, len(self.ballot.instances)
+        self.hall.teller.wake()
+        await settled(self.hall, lambda: self.ballot.final is not None or len(self.ballot.instances) > attempts)
+        return self.ballot.final is None
+
+
+@asynccontextmanager
+async def run_village(folder: Path) -> AsyncIterator[Village]:
+    with trio.fail_after(GUARD):
+        async with AsyncExitStack() as stack:
+            village = Village(folder, stack)
+            await village.start()
+            yield village
+
+
 @pytest.mark.trio
 @pytest.mark.parametrize(
-    ("laptop_is", "is_extended"), [("answering", False), ("rarely on", False), ("gone", True), ("silent", True)]
+    ("laptop_is", "is_extended"),
+    [("answering", False), ("rarely on", False), ("gone", True), ("silent", True), ("back too late", True)],
 )
 async def test_ballot_is_extended_only_if_a_steady_peer_is_lost(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, laptop_is: str, is_extended: bool
 ) -> None:
-    world, (_, ben) = found_with_members("Ben", durations={"discussion": 0, "notice": 0, "extension": 600})
-    id, now = world.council.id, [read_clock()]
-    with trio.fail_after(GUARD):
-        async with (
-            run_node_of(tmp_path, world.teller, clock=lambda: now[0]) as hall,
-            run_node_of(tmp_path, ben, clock=lambda: now[0]) as laptop,
-        ):
-            for node in (hall, laptop):
-                await submit(node, all_envelopes(world))
-            await connect_pairs((hall, laptop))
-            await hall.syncer.sync_now(laptop.host.peer, id)
-            deadline = now[0] + 10 * MINUTE
-            terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
-            opened = await write_operation(
-                hall, ben, id, "ballot.open", {**terms, "deadline": deadline}, texts=("Tea?",)
-            )
-            ballot = council_at(hall, id).box.ballots[opened]
-            await settled(hall, ballot.accepted)
-            now[0] += (2 if laptop_is == "rarely on" else 9) * MINUTE
-            if laptop_is == "silent":
-                monkeypatch.setattr(steady_peers, "ANSWER_SECONDS", 0.1)
-                laptop.host.handle(IDENTIFY, ignore_request)
-            elif laptop_is != "answering":
-                hall.peer_connections.block_peer(laptop.host.peer, None, "The line is broken.")
-                await connected(hall)
-                hall.steady_peers.save()
-            now[0] = deadline
-            hall.teller.wake()
-            await settled(hall, lambda: bool(ballot.certified) or len(ballot.instances) > 1)
-            assert was_cut_off(ballot) is is_extended
-            if is_extended:
-                vote = {"ballot": opened, "revision": 0, "choice": "yes"}
-                await write_operation(hall, ben, id, "ballot.cast", vote, (opened,))
-                now[0] = ballot.current.deadline
-                hall.teller.wake()
-                await settled(hall, lambda: ballot.final is not None)
-                assert ballot.final is not None
-                assert read_decision(ballot.final.record)["voted"] == 1
+    async with run_village(tmp_path) as village:
+        await village.open_ballot(10 * MINUTE)
+        village.now += (2 if laptop_is == "rarely on" else 9) * MINUTE
+        if laptop_is == "silent":
+            monkeypatch.setattr(steady_peers, "ANSWER_SECONDS", 0.1)
+            village.laptop.host.handle(IDENTIFY, ignore_request)
+        elif laptop_is != "answering":
+            await village.cut_line()
+        if laptop_is == "back too late":
+            village.hall.teller.recovery.begin(village.id, restored=True)  # It does nothing until the next sync.
+            village.now = village.deadline
+            village.hall.peer_connections.unblock_peer(village.laptop.host.peer)
+            await village.connect()
+            await settled(village.hall, lambda: len(village.ballot.instances) > 1 or bool(village.ballot.final))
+        else:
+            await village.close_at(village.deadline)
+        assert was_cut_off(village.ballot) is is_extended
+        if is_extended:
+            vote = {"ballot": village.opened, "revision": 0, "choice": "yes"}
+            await write_operation(village.hall, village.ben, village.id, "ballot.cast", vote, (village.opened,))
+            await village.close_at(village.ballot.current.deadline)
+            assert village.ballot.final is not None
+            assert read_decision(village.ballot.final.record)["voted"] == 1
+
+
+@pytest.mark.trio
+async def test_only_a_long_ballot_waits_for_a_peer_that_was_away_throughout(tmp_path: Path) -> None:
+    async with run_village(tmp_path) as village:
+        village.now += DAY
+        await village.cut_line()
+        village.now += MINUTE
+        await village.open_ballot(3 * MINUTE)
+        assert not await village.close_at(village.deadline)
+        await village.open_ballot(120 * MINUTE)
+        assert await village.close_at(village.deadline)
+
+
+@pytest.mark.trio
+async def test_teller_that_starts_or_wakes_counts_only_if_it_has_synced_by_the_deadline(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def assert_reported_as_off() -> None:
+        await village.hall.teller.sign_due_operations(village.id)
+        await trio.testing.wait_all_tasks_blocked()
+        assert (
+            village.hall.steady_peers.check_connection(council_at(village.hall, village.id), village.deadline) is None
+        )
+        assert await village.close_at(village.deadline + MINUTE)
+        assert not was_cut_off(village.ballot)
+
+    async with run_village(tmp_path) as village:
+        village.now += DAY
+        await village.open_ballot(10 * MINUTE)
+        await village.restart_hall(10 * MINUTE - 3_000)
+        assert not await village.close_at(village.deadline)
+
+        await village.open_ballot(10 * MINUTE)
+        await village.restart_hall(10 * MINUTE + 20_000)
+        await assert_reported_as_off()
+
+        await village.open_ballot(10 * MINUTE)
+        asleep = 10 * MINUTE + 20_000
+        village.now += asleep
+        monkeypatch.setattr(village.hall.steady_peers, "_run_clock", lambda: village.now - asleep)
+        await assert_reported_as_off()

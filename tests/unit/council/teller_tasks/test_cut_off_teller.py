@@ -4,12 +4,15 @@ from typing import Any
 
 import pytest
 
+from protocol.council.charter import NEWEST_RULES, SECRET_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers
+from tests.secret_ballots import SecretCouncil
 from tests.unit.council.voting.test_ballot import ADA, HOUR, BallotCouncil
 from tests.unit.council.voting.test_ballot_refusals import open_ballot
+from tests.vectors.council_histories import PunctualWitness
 
 
 @pytest.mark.parametrize(("seconds_cut_off", "voted"), [(700, 3), (9_000, 2)])
@@ -67,3 +70,27 @@ def test_withdrawn_ballot_is_not_extended() -> None:
     hall.until(hall.now + 60_000)
     ballot = hall.world.council.box.ballots[id]
     assert (len(ballot.instances), bool(ballot.certified)) == (1, True)
+
+
+def test_secret_ballot_is_extended_and_then_opened() -> None:
+    hall = SecretCouncil("Ben", "Cyd", "Dov", profile="1", rules=[NEWEST_RULES, SECRET_RULES])
+    world = hall.world
+    hall.tellers = [
+        TellerTasks(
+            world.council,
+            world.teller.seed,
+            PunctualWitness(),
+            keys=hall.keys[0],
+            check_connection=lambda deadline: False,
+        )
+    ]
+    ballot = hall.open({"rule": "majority-simple/1"})
+    for who in hall.people[:2]:
+        hall.vote(ballot, who, "yes")
+    hall.run((ballot.body.deadline - world.clock) // 1000 + 60)
+    assert (len(ballot.instances), ballot.final) == (2, None)
+    hall.vote(ballot, hall.people[2], "no")
+    hall.run((ballot.current.deadline - world.clock) // 1000 + 60)
+    assert ballot.final is not None
+    record = read_decision(ballot.final.record)
+    assert (record["outcome"], record["voted"]) == ("decided", 3)
