@@ -183,7 +183,7 @@ def _describe_open(ballot: BallotAnswer | BallotLine, reader: Reader) -> StatusT
     """
     language = reader.language
     if not isinstance(ballot, BallotAnswer) or ballot.endorsement is not None:
-        extended = _describe_extension(ballot, reader)
+        extended = describe_extension(ballot, reader)
         return StatusText("extended", extended) if extended else StatusText("open", _describe_turnout(ballot, reader))
     own_vote = _find_own_vote(ballot, reader)
     if own_vote is None and reader.me is not None:
@@ -209,7 +209,7 @@ def _describe_voting(ballot: BallotAnswer, own_vote: CastAnswer | None, reader: 
     language = reader.language
     until = language.until(ballot.deadline, reader.now)
     action = "vote" if own_vote is None else "change-vote"
-    if extended := _describe_extension(ballot, reader):
+    if extended := describe_extension(ballot, reader):
         return StatusText("extended", extended, (action,))
     if own_vote is not None and own_vote.lost:
         text = language.gettext("You voted from a phone or computer that has been lost, so that vote does not count.")
@@ -233,13 +233,13 @@ def _describe_voting(ballot: BallotAnswer, own_vote: CastAnswer | None, reader: 
     return StatusText("open", _describe_turnout(ballot, reader), ("vote",))
 
 
-def _describe_extension(ballot: BallotAnswer | BallotLine, reader: Reader) -> str:
+def describe_extension(ballot: BallotAnswer | BallotLine, reader: Reader) -> str:
     """Say why a vote was extended, and until when. Empty if it was not."""
     if ballot.missed is None:
         return ""
     if ballot.cut_off:
         return reader.language.gettext(
-            "The counting computer was cut off from the other computers at %(hour)s %(day)s, so voting continues %(until)s.",
+            "The counting computer was cut off from other computers at %(hour)s %(day)s, so voting continues %(until)s.",
             hour=reader.language.hour(ballot.missed),
             day=reader.language.day(ballot.missed, reader.now),
             until=reader.language.until(ballot.deadline, reader.now),

@@ -228,7 +228,8 @@ const since = performance.now();
 const clock = () => Number(document.getElementById("hours")?.dataset.now ?? document.body.dataset.now) + performance.now() - since;
 function countDown() {
   for (const element of document.querySelectorAll("time[data-ends]")) {
-    const left = Math.ceil((element.dataset.ends - clock()) / 1000), { over, left: template } = element.dataset;
+    const ends = element.nextElementSibling?.dataset.until ?? element.dataset.ends;  // an extension updates only that part
+    const left = Math.ceil((ends - clock()) / 1000), { over, left: template } = element.dataset;
     const text = left <= 0 ? over : left < 3600 ? template.replace("{time}", `${Math.floor(left / 60)}:${String(left % 60).padStart(2, "0")}`) : element.textContent;
     if (element.textContent !== text) element.textContent = text;
   }

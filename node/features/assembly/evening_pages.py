@@ -8,10 +8,11 @@ from litestar.params import FromPath, JSONBody
 from msgspec import Struct
 
 from node import hooks
+from node.api.messages.ballot_status import describe_extension
 from node.api.messages.elections import build_shown_question
 from node.api.queries import proxies
 from node.api.queries.ballot_texts import build_pinned_text
-from node.api.queries.ballots import build_vote_draft
+from node.api.queries.ballots import build_ballot_line, build_vote_draft
 from node.api.queries.redundant_actions import list_absent_members
 from node.api.schemas.ballots import PinnedText
 from node.api.schemas.people import PersonAnswer
@@ -70,6 +71,7 @@ class OpenVote(NamedTuple):
     is_simple: whether the page includes the form; otherwise members vote on the ballot's own page.
     missing: the names of those who have not voted.
     text: the version that the vote adopts, if any.
+    extension: why the vote was extended, or empty.
     """
 
     status: ItemStatus
@@ -86,6 +88,7 @@ class OpenVote(NamedTuple):
     is_secret: bool
     missing: list[str]
     text: PinnedText | None
+    extension: str
 
     @property
     def key(self) -> str:
@@ -137,6 +140,9 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         ballot.secret,
         _list_non_voters(visit, ballot),
         None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
+        describe_extension(build_ballot_line(visit.service, council, visit.names, ballot), get_reader(visit))
+        if ballot.current.number
+        else "",
     )
 
 

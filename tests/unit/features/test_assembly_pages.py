@@ -86,6 +86,19 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         assert "/assembly/new" in await hall.page(DOV, "/meet")
 
 
+async def test_phones_and_the_wall_say_why_a_vote_was_extended(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    us.reach(call)
+    us.open(call, 0)
+    us.world.clock += 4 * MINUTE
+    us.wait(1000)
+    async with open_pages(tmp_path, us.world) as hall:
+        for part in ("", "/wall"):
+            page = await hall.page(BEN, build_assembly_path(call) + part)
+            assert "The counting computer was off at" in plain_page_text(page)
+
+
 async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: Path) -> None:
     us = AssemblyCouncil()
     call = us.call(ROOF)
