@@ -314,20 +314,8 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
             ]
         )
         with _open_folder_beside(config.home / "restore") as folder:
-            try:
-                size, manifest = unpack_archive(
-                    file, folder, partial(_check_backup, config, file, existing_files, has_lost_database), passphrase
-                )
-            except OSError as error:
-                if error.errno in (errno.ENOSPC, errno.EDQUOT):
-                    message = f"There is not enough space in {config.home} for what is in {file}, so nothing was changed. Free some space, and try again."
-                    raise Refused("restore-room", message) from error
-                if isinstance(error, FileNotFoundError):
-                    message = f"There is no file {file}. Check its name, and whether the USB stick is plugged in."
-                    raise Refused("file", message) from error
-                raise Refused("file", f"{file} cannot be read ({error.strerror}).") from error
-            except tarfile.TarError as error:
-                raise make_damaged_refusal(file) from error
+            check = partial(_check_backup, config, file, existing_files, has_lost_database)
+            size, manifest = _unpack_backup(config, file, folder, check, passphrase)
             if existing_files and not has_lost_database:
                 merged = merge_databases(folder / DATABASE_FILE, config.database_path, folder)
                 move_bundles(folder, config.home)
@@ -359,6 +347,35 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
     receipts = sum(map(is_receipt, manifest.files))
     people = _list_people(manifest.files)
     return Backup(manifest.made, size, NODE_KEY_FILE in manifest.files, people, councils, operations, receipts=receipts)
+
+
+def verify_backup(config: Config, file: Path, passphrase: bytes | None = None) -> None:
+    """Raise `Refused` if the backup `file` could not be restored into an unused data folder. The node may be running.
+
+    passphrase: needed if the file is encrypted.
+    """
+    with _open_folder_beside(config.home / "restore") as folder:
+        _, manifest = _unpack_backup(config, file, folder, lambda folder, manifest: None, passphrase)
+        if DATABASE_FILE in manifest.files:
+            Store(folder / DATABASE_FILE).close()  # This refuses the database of a newer version.
+
+
+def _unpack_backup(
+    config: Config, file: Path, folder: Path, check: Callable[[Path, Manifest], None], passphrase: bytes | None
+) -> tuple[int, Manifest]:
+    """Call `unpack_archive`, and raise `Refused` with the cause if a file cannot be read or written."""
+    try:
+        return unpack_archive(file, folder, check, passphrase)
+    except OSError as error:
+        if error.errno in (errno.ENOSPC, errno.EDQUOT):
+            message = f"There is not enough space in {config.home} for what is in {file}, so nothing was changed. Free some space, and try again."
+            raise Refused("restore-room", message) from error
+        if isinstance(error, FileNotFoundError):
+            message = f"There is no file {file}. Check its name, and whether the USB stick is plugged in."
+            raise Refused("file", message) from error
+        raise Refused("file", f"{file} cannot be read ({error.strerror}).") from error
+    except tarfile.TarError as error:
+        raise make_damaged_refusal(file) from error
 
 
 def is_unused_home(config: Config) -> bool:

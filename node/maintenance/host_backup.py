@@ -77,16 +77,19 @@ def restore_host(config: Config, folder: Path) -> int:
     Raise `Refused` as `restore_backup` does. Councils that were restored before the error stay, so this can be
     repeated.
     """
-    restore_backup(config, folder / f"{_HOST}{_SUFFIX}")
+    restore_backup(config, find_server_backup(folder))
     files = [file for file in sorted(folder.glob(f"*{_SUFFIX}")) if is_room_label(file.stem)]
     for file in files:
         restore_backup(Config(config.home / "rooms" / file.stem), file)
     return len(files)
 
 
-def is_host_backup(folder: Path) -> bool:
-    """Return whether `back_up_host` wrote this folder."""
-    return (folder / f"{_HOST}{_SUFFIX}").is_file()
+def find_server_backup(folder: Path) -> Path:
+    """Return the backup of the server's own node in a folder. Raise `Refused` unless `back_up_host` wrote the folder."""
+    file = folder / f"{_HOST}{_SUFFIX}"
+    if not file.is_file():
+        raise Refused("file", f"{folder} is a folder, but not one that 'moot gate backup' wrote. Name the backup file.")
+    return file
 
 
 def _list_rooms(config: Config) -> Iterator[Path]:

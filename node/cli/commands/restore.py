@@ -56,8 +56,7 @@ def command(caller: CommandContext, file: str) -> None:
     from pathlib import Path
 
     from node.cli.terminal.passphrase import ask_passphrase
-    from node.client import process_of, stop
-    from node.maintenance.backup import is_unused_home, restore_backup
+    from node.maintenance.backup import restore_backup
     from node.maintenance.backup_encryption import is_encrypted
     from node.maintenance.restore_log import is_log_file
     from node.maintenance.shared_home import use_shared_home
@@ -71,11 +70,9 @@ def command(caller: CommandContext, file: str) -> None:
     passphrase = (
         ask_passphrase("Passphrase of this backup: ", caller.passphrase_fd) if is_encrypted(Path(file)) else None
     )
-    if process_of(config) is not None and is_unused_home(config):
-        stop(config)
-        click.echo("Stopped the node that was running here. It had no council yet.", err=True)
     if Path(file).is_dir():
         return _restore_host(caller, config, Path(file))
+    _stop_unused_node(config, Path(file), passphrase)
     result = restore_backup(config, Path(file), passphrase)
     if caller.as_json:
         return print_json(
@@ -132,6 +129,18 @@ def command(caller: CommandContext, file: str) -> None:
     return None
 
 
+def _stop_unused_node(config: "Config", backup: "Path", passphrase: bytes | None) -> None:
+    """Stop a running node that no one has used. Raise `Refused` instead if the file `backup` cannot be restored."""
+    from node.client import process_of, stop
+    from node.maintenance.backup import is_unused_home, verify_backup
+
+    if process_of(config) is not None and is_unused_home(config):
+        verify_backup(config, backup, passphrase)
+        if is_unused_home(config):  # Someone may have started a council during that check.
+            stop(config)
+            click.echo("Stopped the node that was running here. It had no council yet.", err=True)
+
+
 def _restore_log(caller: CommandContext, config: "Config", file: "Path") -> None:
     """Restore a council from its exported log into this node's data folder, and print the next steps."""
     from node.client import process_of
@@ -158,12 +167,10 @@ def _restore_host(caller: CommandContext, config: "Config", folder: "Path") -> N
 
     folder: the backup. `Refused` is raised unless `moot gate backup` wrote it.
     """
-    from node.errors import Refused
-    from node.maintenance.host_backup import is_host_backup, restore_host
+    from node.maintenance.host_backup import find_server_backup, restore_host
     from node.maintenance.systemd import format_start_command
 
-    if not is_host_backup(folder):
-        raise Refused("file", f"{folder} is a folder, but not one that 'moot gate backup' wrote. Name the backup file.")
+    _stop_unused_node(config, find_server_backup(folder), None)
     councils = restore_host(config, folder)
     caller.print_answer(
         {"home": str(config.home), "councils": councils},

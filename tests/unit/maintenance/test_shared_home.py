@@ -120,6 +120,10 @@ def test_a_backup_is_restored_although_the_node_was_already_started(tmp_path: Pa
         old.home.moot("backup", str(tmp_path / "hall.backup"))
     new = Home(tmp_path / "new")
     start(load_config(new.path))
+    (tmp_path / "half.backup").write_bytes((tmp_path / "hall.backup").read_bytes()[:20_000])
+    for wrong in ("half.backup", "missing.backup", "old"):
+        assert new.moot("restore", str(tmp_path / wrong)).code == 1
+        assert process_of(load_config(new.path)) is not None
     done = new.moot("restore", str(tmp_path / "hall.backup"))
     assert done.code == 0, done.err
     assert "It had no council yet" in done.err
