@@ -43,6 +43,14 @@ def test_the_nearest_choice_of_a_council_wins(home: Home, monkeypatch: pytest.Mo
     assert home.moot("key", "list").code == 0
 
 
+@pytest.mark.parametrize("command", ["", "council list", "node peers", "node stop", "federation list"])
+def test_council_before_a_command_that_would_ignore_it_is_refused(home: Home, command: str) -> None:
+    refused = home.moot("-c", "Mill", *command.split())
+    assert (refused.code, refused.out) == (2, "")
+    assert "does not take -c" in refused.err
+    assert home.moot("-c", "Mill", *command.split(), "--help").code == 0
+
+
 def test_errors_are_json_only_on_request(home: Home, monkeypatch: pytest.MonkeyPatch) -> None:
     words = ("show", "nosuch", "-c", "Mill", "--json")
     prose, as_json = home.moot(*words), home.moot(*words, "--json-errors")
