@@ -48,10 +48,7 @@ class HostedSpace:
         Negative if it has too many. Votes and the other kinds in `_ALWAYS_ACCEPTED` are stored even then.
         """
         disk = shutil.disk_usage(self._home)
-        return min(
-            int(_MAX_DISK_USE * disk.total) - (disk.total - disk.free),
-            max(_MAX_COUNCIL_BYTES, self._rescued_bytes) - self._measure(),
-        )
+        return min(int(_MAX_DISK_USE * disk.total) - (disk.total - disk.free), self._measure_unused_quota())
 
     def check_operation(self, kind: str) -> None:
         """Raise `Refused` if there is no space for another operation of this kind, such as `comment.write`.
@@ -64,6 +61,9 @@ class HostedSpace:
             raise Refused("host-disk", "The server's disk is full, so it accepts only votes.")
         self._check_council_size()
 
+    def _measure_unused_quota(self) -> int:
+        return max(_MAX_COUNCIL_BYTES, self._rescued_bytes) - self._measure()
+
     def _check_council_size(self) -> None:
-        if self._measure() > max(_MAX_COUNCIL_BYTES, self._rescued_bytes):
+        if self._measure_unused_quota() < 0:
             raise Refused("host-space", "This council has used all of its space on the server.")
