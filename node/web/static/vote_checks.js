@@ -145,7 +145,9 @@ class BallotRecords {
     const casts = counted ?? (close && result.record.outcome !== "lapsed" ? await orNull(() => this.listCasts(close)) : null);
     if (casts?.length === 0) {
       const withdrawers = await this.listWithdrawers();
-      if (withdrawers.has(hex(this.row[0])) || 2 * withdrawers.size > result.record.people || (withdrawers.size && !confirmed)) return null;
+      // Only the teller vouches for the number of people in a result.
+      const isMajority = [result.record.people, this.state.roll.length].every((people) => 2 * withdrawers.size > people);
+      if (withdrawers.has(hex(this.row[0])) || isMajority || (withdrawers.size && !confirmed)) return null;
     }
     if (confirmed && casts && !(await this.includes(casts, confirmed.cast))) return "omitted";
     if (own === "uncounted") return "uncounted";

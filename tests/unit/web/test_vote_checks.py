@@ -184,6 +184,16 @@ def test_empty_list_needs_a_withdrawal_by_enough_members(new_phone, monkeypatch,
     assert vote.list_alarms() == findings
 
 
+def test_teller_cannot_make_one_withdrawal_a_majority(new_phone, monkeypatch):
+    vote = Vote(new_phone)
+    vote.world.say(vote.people[2], "ballot.withdraw", {"ballot": vote.id}, (vote.id,))
+    leave_out(monkeypatch, *vote.casts)
+    vote.finish(until="teller.precommit")
+    vote.hall.run(2000)
+    forged = vote.forge(lambda file, record: record.update(people=1))
+    assert vote.check(certificate=forged).notice == "omitted"
+
+
 def test_empty_list_is_reported_although_the_copy_is_kept_incomplete(new_phone, monkeypatch):
     vote, stranger = Vote(new_phone), Person("Stranger")
     stray = Draft(vote.world.council.id, stranger.device(), 9, (bytes(32),), 1, "merge", {}, ())
