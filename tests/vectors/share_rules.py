@@ -3,15 +3,16 @@
 from random import Random
 from typing import Any, Final
 
-from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES, Charter
+from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES, TELLER_PROFILES, Charter
 from tests.attacks.councils import membership
 from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person, World, small_charter
+from tests.small_councils import Person, Teller, World, small_charter
 from tests.vectors.council_histories import decide
 from tests.vectors.council_vectors import build_council_vector
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, MAJORITY, RuleCases, office_effect
 
 __all__ = [
+    "STORIES",
     "build_owners_charter",
     "build_rekey",
     "build_shares",
@@ -48,15 +49,17 @@ def build_rekey(world: World, who: Person, generation: int = 1) -> dict[str, Any
     return {"kind": "rekey", "membership": member, "replaces": who.key, **fresh.enrolment(member)}
 
 
-def build_owners_charter(name: str, rules: str = "folkmoot/6") -> Charter:
+def build_owners_charter(name: str, rules: str = "folkmoot/6", profile: str = "1") -> Charter:
     """Return the charter of a council with shares, in which newcomers get one."""
     names, durations = [rules, ASSEMBLY_RULES, SHARES_RULES], {"notice": 0, "discussion": 0}
-    return small_charter(name, rules=names, assembly=_ASSEMBLY, shares=1, durations=durations)
+    return small_charter(name, rules=names, assembly=_ASSEMBLY, shares=1, durations=durations, tellers=profile)
 
 
-def found_owners(rules: str = "folkmoot/6") -> RuleCases:
+def found_owners(rules: str = "folkmoot/6", profile: str = "1") -> RuleCases:
     """Return a council in which Ada has 600 shares, and Ben, Cyd, Dan and Eva 100 each."""
-    cases = RuleCases(charter=build_owners_charter("Mill Lane", rules), named=True)
+    others = (Teller(f"hall {number}") for number in range(1, TELLER_PROFILES[profile].n))
+    tellers = tuple(sorted([Teller("hall"), *others], key=lambda teller: teller.key))
+    cases = RuleCases(charter=build_owners_charter("Mill Lane", rules, profile), named=True, tellers=tellers)
     cases.gather(*_OTHERS)
     cases.decide(_build_shares(cases, Ada=600, Ben=100, Cyd=100, Dan=100, Eva=100), ADA, BEN, CYD, DAN)
     cases.epoch()
@@ -135,14 +138,17 @@ def _add_sale(cases: RuleCases) -> None:
     cases.epoch()
 
 
+STORIES: Final = (_add_motion_cases, _add_sale, _add_ballot_cases)
+"""The steps of the vector, in order, for a council that `found_owners` returns."""
+
+
 def share_rules_vector() -> dict[str, Any]:
     """Return the test vector of a council in which one of five members holds most of the shares."""
     cases = found_owners("folkmoot/5")
     cases.decide(cases.amend(rules=["folkmoot/6", ASSEMBLY_RULES, SHARES_RULES]), *_OTHERS)
     cases.expect("7.10: older rules need no shares", "charter")
-    _add_motion_cases(cases)
-    _add_sale(cases)
-    _add_ballot_cases(cases)
+    for story in STORIES:
+        story(cases)
     return cases.vector("A council with shares (7.10). `shows` names the rule on which a step depends.")
 
 

@@ -5,9 +5,10 @@ from collections.abc import Callable
 import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
+from tests.attacks.councils import copy_council
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA
-from tests.vectors.share_rules import build_rekey, found_owners, secret_shares_vector, share_rules_vector
+from tests.vectors.share_rules import STORIES, build_rekey, found_owners, secret_shares_vector, share_rules_vector
 
 DAY = 86_400_000
 
@@ -15,6 +16,14 @@ DAY = 86_400_000
 @pytest.mark.parametrize("build", [share_rules_vector, secret_shares_vector])
 def test_each_rule_about_shares_has_the_expected_epoch(build: Callable[[], object]) -> None:
     assert build()  # Each step asserts its effects.
+
+
+@pytest.mark.parametrize("profile", ["3-absence", "4"])
+def test_shares_count_alike_with_several_tellers(profile: str) -> None:
+    cases = found_owners(profile=profile)
+    for story in STORIES:
+        story(cases)  # Each step asserts its effects.
+    assert copy_council(cases).digest() == cases.council.digest()
 
 
 def test_a_count_says_when_only_shares_are_missing() -> None:
