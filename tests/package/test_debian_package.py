@@ -60,7 +60,7 @@ def package(trixie: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         subprocess.run(["git", "apply"], cwd=source, input=changes, check=True)
     # Leave out variables that this Python and this `make` would pass on.
     env = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "MAKE", "MFLAGS"))}
-    fast_build = {"PACKED": "none", "PIP_NO_COMPILE": "1"}
+    fast_build = {"PACKED": "none"}
     with create_computer(folder, trixie) as machine:
         machine.run(
             "make", f"--directory={source}", "deb", "DRAFT=1", line=True, env={**env, **fast_build, "HOME": "/root"}
