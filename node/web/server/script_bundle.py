@@ -36,8 +36,11 @@ def bundle_script(name: str, scripts: Mapping[str, str]) -> str:
     for module in order[:-1]:
         if _VENDOR_IMPORT.search(scripts[module]):
             raise ValueError(f'{module} imports from vendor/, so {name} has to load it with import("./{module}").')
-    parts = [_wrap_script(module, _bind_imports(scripts[module], order)) for module in order[:-1]]
-    return "\n".join([*parts, _bind_imports(scripts[name], order)])
+    *parts, own = (
+        _bind_imports(scripts[module], frozenset(_list_imports(scripts[module])[1]).intersection(order))
+        for module in order
+    )
+    return "\n".join([*map(_wrap_script, order, parts), own])
 
 
 def _add_with_imports(chain: Sequence[str], scripts: Mapping[str, str], order: list[str]) -> None:
@@ -49,8 +52,8 @@ def _add_with_imports(chain: Sequence[str], scripts: Mapping[str, str], order: l
     source = scripts[name]
     if (unknown := _find_unknown_form(source)) is not None:
         raise ValueError(f"{name} has a form of import or export that cannot be bundled: {unknown}")
-    imports = [imported for _, imported in _IMPORT.findall(source)] + _EXPORT_ALL.findall(source)
-    if missing := sorted({*imports, *_DYNAMIC_IMPORT.findall(source)} - scripts.keys()):
+    imports, dynamic = _list_imports(source)
+    if missing := sorted(imported for imported in (*imports, *dynamic) if imported not in scripts):
         raise ValueError(f"{name} imports {missing[0]}, which does not exist.")
     for imported in imports:
         if imported in chain:
@@ -58,6 +61,13 @@ def _add_with_imports(chain: Sequence[str], scripts: Mapping[str, str], order: l
         if imported not in order:
             _add_with_imports((*chain, imported), scripts, order)
     order.append(name)
+
+
+@cache
+def _list_imports(source: str) -> tuple[Sequence[str], Sequence[str]]:
+    """Return the scripts that a script imports at its start, and those that it loads later with `import()`."""
+    imports = [imported for _, imported in _IMPORT.findall(source)] + _EXPORT_ALL.findall(source)
+    return imports, _DYNAMIC_IMPORT.findall(source)
 
 
 @cache
@@ -69,14 +79,19 @@ def _find_unknown_form(source: str) -> str | None:
     return found[0].lstrip("; ") if found else None
 
 
-def _bind_imports(source: str, order: Sequence[str]) -> str:
-    """Return a script in which imports are replaced by references to the bundled modules (`order`) before it."""
+@cache
+def _bind_imports(source: str, bundled: frozenset[str]) -> str:
+    """Return a script in which imports are replaced by references to the bundled modules before it.
+
+    bundled: those of the scripts that it loads with `import()` that the bundle contains anyway.
+    """
     source = _IMPORT.sub(
         lambda match: f"const {_get_pattern(match[1])} = {_get_variable_name(match[2])};" if match[1] else "", source
     )
-    return _DYNAMIC_IMPORT.sub(lambda match: _get_variable_name(match[1]) if match[1] in order else match[0], source)
+    return _DYNAMIC_IMPORT.sub(lambda match: _get_variable_name(match[1]) if match[1] in bundled else match[0], source)
 
 
+@cache
 def _wrap_script(name: str, source: str) -> str:
     exports = [f"...{_get_variable_name(other)}" for other in _EXPORT_ALL.findall(source)] + _EXPORT.findall(source)
     body = _EXPORT.sub("", _EXPORT_ALL.sub("", source))
