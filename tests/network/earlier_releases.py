@@ -1,10 +1,8 @@
 """Install earlier versions of the program from this repository's history, and run their commands in tests."""
 
-import io
 import os
 import subprocess
 import sys
-import tarfile
 from pathlib import Path
 from threading import Event
 from typing import Any
@@ -48,8 +46,8 @@ def extract_release(commit: str, folder: Path) -> Path:
     )
     if packed.returncode:
         pytest.skip(f"the history of this checkout does not reach back to {commit}")
-    with tarfile.open(fileobj=io.BytesIO(packed.stdout)) as files:
-        files.extractall(folder, filter="data")
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=packed.stdout, check=True)
     return folder
 
 
