@@ -20,6 +20,7 @@ pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is 
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_program_can_follow_events_comment_propose_and_vote(tmp_path: Path) -> None:
     package = tmp_path / "node_modules" / "folkmoot"
     package.parent.mkdir()

@@ -79,6 +79,7 @@ Program.prototype.events = async function* () {
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the programs are for it")
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_bots_of_the_guide_comment_on_a_new_vote_and_greet_a_new_member(tmp_path: Path) -> None:
     text = PAGE.read_text()
     python = re.search(r"```python\n(.*?)```", text, re.DOTALL)
@@ -122,6 +123,7 @@ def test_bots_of_the_guide_comment_on_a_new_vote_and_greet_a_new_member(tmp_path
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_embedded_node_of_the_guide_serves_a_program(tmp_path: Path) -> None:
     (tmp_path / "embedded.py").write_text(PAGE.read_text().split("```python\n# embedded.py\n")[1].split("```")[0])
     with hall_at(tmp_path / "hall", "ana") as hall:

@@ -30,8 +30,11 @@ import cli
 import node.cli.commands
 from node.api.app import build_litestar_application
 from node.home.keystore import Keystore
+from node.support.gc_pause import paused_gc
 from node.support.hook_registry import feature_modules
 from node.transport.libp2p_import import import_libp2p
+from node.web.app import build_litestar_app
+from node.web.static_files import get_static_path
 from tests.clocks import Clock, use_clock
 from tests.homes import CHEAP
 
@@ -56,6 +59,9 @@ def warm_up(folder: Path, clock: Clock) -> None:
     for name in LAZY_MODULES:
         import_module(name)
     build_litestar_application()
+    for is_secure in (False, True):
+        build_litestar_app(is_secure)
+    get_static_path()
     sys.executable = str(folder / "python")  # the program with which commands start nodes
     trio.run = functools.partial(trio.run, clock=clock)
     # The real cost of hashing a passphrase matters only in the tests of keys.
@@ -198,7 +204,8 @@ def run_request(request: CommandRequest) -> int:
 if __name__ == "__main__":
     place = Path(sys.argv[1])
     with use_clock(Clock(place / "clock")) as clock:
-        warm_up(place, clock)
+        with paused_gc():
+            warm_up(place, clock)
         asked = serve(place)
         # Exit directly, to skip the interpreter's cleanup of every module.
         if asked is not None:

@@ -1,8 +1,10 @@
 """Tests of `moot device program`, which gives a program a key, and of the Python client that uses this key."""
 
+import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -10,11 +12,13 @@ import cli
 from node.errors import Refused
 from node.program import Program
 from node.testing import Hall, hall_at
+from tests.warm_moot import PreloadedMoot
 
 
 @pytest.fixture(scope="module")
-def hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hall]:
-    with hall_at(tmp_path_factory.mktemp("program") / "hall", "ana", "ben") as hall:
+def hall(tmp_path_factory: pytest.TempPathFactory, real_time_moot: PreloadedMoot) -> Iterator[Hall]:
+    folder = tmp_path_factory.mktemp("program") / "hall"
+    with mock.patch.object(sys, "executable", real_time_moot.python), hall_at(folder, "ana", "ben") as hall:
         yield hall
 
 
