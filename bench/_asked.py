@@ -39,7 +39,7 @@ _UNUSED_ROUTES: Final = re.compile(
 )
 """Routes that are left out because this commune or this member does not use the pages."""
 _UNLIMITED_ROUTES: Final = re.compile(
-    r"/book/\{file\}|/export$|/bundle$|/hours/all$|/entries$|/open$|/waits$|/apps/\{proposal\}|/v1/councils/\{council\}/(application|epochs|meetings|motions)$|/c/\{council\}/application$"
+    r"/book/\{file\}|/export$|/bundle$|/hours/all$|/entries$|/open$|/waits$|/apps/\{proposal\}|/v1/councils/\{council\}/(application|assemblies|epochs|meetings|motions)$|/c/\{council\}/application$"
 )
 """Routes that return all of their data, as a file or a list without a limit."""
 _LIMIT_QUERIES: Final = {

@@ -12,12 +12,15 @@ from protocol.council.operations.assemblies import OpenItem
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import WHOSE_TELLERS, Certificate, CertificateFindings
+from protocol.council.voting.decision_record import is_decision_adopted
 from protocol.council.voting.seal import SEAL_ALPHABET, SEAL_LENGTH, compute_seal, format_seal
 from protocol.errors import Refusal
 from protocol.ids import format_operation_id
 from protocol.log.operation import decode_envelope
 
 _LOOKALIKES: Final = str.maketrans("oil", "011")
+_WEIGHTY_EFFECTS: Final = ("admit", "charter", "rekey", "remove", "shares", "tellers")
+"""Changes for which a majority of those who voted may not be enough."""
 _WRONG_SEAL: Final = Refusal(
     "certificate-seal",
     "it does not have the seal that you typed. Check your typing. If the council had other counting computers at the time, ask it for its earlier seal.",
@@ -36,11 +39,14 @@ def parse_seals(text: str) -> frozenset[str]:
 
 
 def list_unseated_winners(certificate: Certificate, seated: Collection[bytes]) -> list[str]:
-    """List the names of the winners in a valid certificate of an election who are not among those who took office."""
+    """List the names of the winners in a valid certificate who are not among those who took office."""
     body = parse_body(decode_envelope(certificate.opening).operation)
     assert isinstance(body, OpenBallot)
-    candidates, elected = (body.effect or {})["candidates"], certificate.fields()["result"]["elected"]
-    return [body.question.options[one] for one in elected if candidates[one] not in (None, *seated)]
+    candidates, elected = (
+        (body.effect or {}).get("candidates"),
+        certificate.fields().get("result", {}).get("elected", ()),
+    )
+    return [body.question.options[one] for one in elected if candidates and candidates[one] not in (None, *seated)]
 
 
 def _describe_item(item: AgendaItem) -> list[str]:
@@ -79,11 +85,19 @@ def complete_findings(
     has_text = body.pins or body.endorses or (body.effect or {}).get("kind") == "adopt"
     if item is None and isinstance(body, OpenItem) and certificate.assembly and ONLY_VOTE in findings.unproved:
         item = read_announced_item(certificate.assembly, body)
+    call = None if certificate.assembly is None else decode_envelope(certificate.assembly.call).operation
+    is_convened = call is not None and call.kind == "assembly.convene"
     limits = {
         _NO_SEAL: not seals,
         "That the lots were drawn fairly: the council's log shows that.": has_lots,
         "That the candidates' names are those of the members who would get the role.": (body.effect or {}).get("kind")
         == "elect",
+        "That enough of all members, and of all shares if they have any, were in favour for this change to take effect.": (
+            (body.effect or {}).get("kind") in _WEIGHTY_EFFECTS and is_decision_adopted(record)
+        ),
+        "That no earlier round had a higher turnout. A further round needs at least three quarters of it.": (
+            not in_assembly_file and is_convened and item is not None and bool(item.seats or item.changeable)
+        ),
         "That everyone read the invitation.": isinstance(body, OpenItem),
         "The wording of the proposal that was voted on, because it is not in the file.": has_text,
         "That there were no other votes that are not in the file. Ask a member to show you the minutes.": in_assembly_file,

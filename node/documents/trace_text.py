@@ -12,6 +12,7 @@ import msgspec
 
 from node.documents.result_explanation import describe_outcome, format_result
 from node.parsing.choice import format_choice
+from node.parsing.elections import TickedElection, opens_election
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
@@ -77,7 +78,7 @@ def summarize_trace(trace: VerifiedTrace) -> TraceSummary:
     try:
         for step in trace.steps:
             summary = _summarize_step(step, question)
-            question = None if step.opening is None else _read_opening(step).question
+            question = None if step.opening is None else _read_question(_read_opening(step))
             steps.append(summary)
         own_vote = trace.own
         choice = None if own_vote is None else _format_choices(question, [(Fraction(1), own_vote.body.get("choice"))])
@@ -94,6 +95,15 @@ def _read_opening(step: TraceStep) -> OpenBallot:
     return body
 
 
+def _read_question(body: OpenBallot) -> BallotQuestion:
+    question = body.question
+    return (
+        TickedElection(question.rule, question.options, question.seats, question.settings)
+        if opens_election(body)
+        else question
+    )
+
+
 def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> TraceSummaryStep:
     vote, link = step.word, step.line.links[-1]
     title = words = figure = None
@@ -103,12 +113,10 @@ def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> 
         content = step.opening.contents[body.title]
         title = None if content is None else " ".join(content.data.decode("utf-8", "replace").split())
         if record["outcome"] == "decided":
-            result = record["result"]
+            result, question = record["result"], _read_question(body)
             words, figure = (
-                describe_outcome(
-                    body.question, result, record.get("classes", ()), get_required_result_by_heads(record)
-                ),
-                format_result(body.question, result),
+                describe_outcome(question, result, record.get("classes", ()), get_required_result_by_heads(record)),
+                format_result(question, result),
             )
             first = (result.get("rounds") or [{}])[0]
             answers = [(str(answer), str(weight)) for answer, weight in first.get("answers", [])]
@@ -139,8 +147,10 @@ def _format_choices(question: BallotQuestion | None, parts: Sequence[tuple[Fract
     question: the ballot's question; None if members decided by signing a proposal, which counts as a yes.
     parts: (share, choice) pairs; there are several if the council split its vote.
     """
-    if question is None or not parts or parts[0][1] is None:
+    if question is None or not parts:
         return "yes"
+    if parts[0][1] is None:  # The signed vote of a secret or hidden ballot does not have its choice.
+        return "in secret"
     if len(parts) == 1 and parts[0][0] == 1:
         return format_choice(question, parts[0][1])
     return ", ".join(f"{share} {format_choice(question, choice)}" for share, choice in parts)
@@ -174,7 +184,8 @@ def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> s
         figures = "" if step.figures is None else f"{step.figures}, "
         count = f"{figures}{step.voted} of {step.people} voted"
     if step.said is None:
-        return f"{step.name} decided {title}: {step.words} {count[0].upper()}{count[1:]}."
+        verb = "voted on" if (step.words or "").startswith("Without effect") else "decided"
+        return f"{step.name} {verb} {title}: {step.words} {count[0].upper()}{count[1:]}."
     if step.delegate is None:
         suffix = "" if step.people is None else f" (asked {title})"
         return f"{step.name} voted {step.said} there, because its members had decided that: {count}{suffix}."

@@ -240,5 +240,7 @@ def _find_own_operation(service: CouncilService, council: Council, step: TraceSt
     """
     for id in sorted(step.voices):
         if id in council and council.membership_of(id) == member:
-            return build_operation_loader(service, council)(id).bare().encode()
+            envelope = build_operation_loader(service, council)(id)
+            if envelope.operation.kind != "proxy.cast":  # That is someone else's vote.
+                return envelope.bare().encode()
     return None

@@ -399,6 +399,8 @@ def _describe_departures(result: ResultLine, language: Language) -> str:
 def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
     if result.withdrawn is not None:
         return _describe_withdrawn(language)
+    if result.outcome == "no quorum" and result.voted >= result.needed:
+        return StatusText("no-quorum", describe_other_minimum(result, language), ("vote-anew",))
     if result.outcome == "no quorum":
         text = language.ngettext(
             "Only %(voted)s of %(people)s voted, but at least %(needed)s had to. Nothing was decided.",
@@ -425,9 +427,12 @@ def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
     no_change = language.gettext("Nothing changes.")
     if result.candidates and not result.elected:
         return StatusText("nobody", language.gettext("No one is elected."), ("see-count",), (no_change, *final))
-    if result.idle and result.elected:
+    if result.idle and result.elected and not result.departed:
         text = language.gettext("This vote has no effect: no one was chosen who could do this.")
         return StatusText("nobody", text, ("see-count",), final)
+    if result.idle and result.departed:
+        text = f"{language.gettext('No one is elected.')} {describe_departed_winners(result.departed, language)}"
+        return StatusText("nobody", text, ("see-count",), (no_change, *final))
     if result.idle and result.lacks_shares:
         text = language.gettext("Most of those who voted want this, but it needs more shares.")
         return StatusText("too-few", text, ("see-count",), (no_change, *final))
@@ -455,12 +460,26 @@ def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
         return StatusText("elected", describe_medians(result.marks, language), ("see-count",), final)
     if result.elected:
         return StatusText(
-            "elected", _describe_elected(result, language), ("see-count",), (*_describe_lot(result, language), *final)
+            "elected", _describe_elected(result, language), ("see-count",), (*describe_lot(result, language), *final)
         )
     if result.adopted:
         return StatusText("adopted", _describe_figures(result, language, adopted=True), ("see-count",), final)
     return StatusText(
         "rejected", _describe_figures(result, language, adopted=False), ("see-count",), (no_change, *final)
+    )
+
+
+def describe_other_minimum(result: ResultLine, language: Language) -> str:
+    """Say why a ballot has no result although there were enough votes."""
+    if result.shares and result.shares.voted < result.shares.needed:
+        return language.gettext(
+            "Those who voted hold %(voted)s of %(all)s shares, but at least %(needed)s were needed. Nothing was decided.",
+            voted=language.number(result.shares.voted),
+            all=language.number(result.shares.all),
+            needed=language.number(result.shares.needed),
+        )
+    return language.gettext(
+        "Fewer than three people cast these votes, so they would not have stayed secret. Nothing was decided."
     )
 
 
@@ -477,7 +496,7 @@ def _describe_elected(result: ResultLine, language: Language) -> str:
     return f"{text} {describe_departed_winners(result.departed, language)}" if result.departed else text
 
 
-def _describe_lot(result: ResultLine, language: Language) -> tuple[str, ...]:
+def describe_lot(result: ResultLine, language: Language) -> tuple[str, ...]:
     """Return a sentence saying that a tie was decided by lot, or an empty tuple if there was no tie."""
     if not result.tied:
         return ()
@@ -502,6 +521,8 @@ def _describe_figures(result: ResultLine, language: Language, adopted: bool) -> 
         return language.gettext("Nothing was chosen.")
     if adopted:
         return language.gettext("Approved, %(yes)s to %(no)s.", yes=yes, no=no)
+    if result.lacks_heads:
+        return language.gettext("Not approved: there is a majority of the shares, but not of the members.")
     blocks = answers.get("block", "0")
     if blocks != "0":
         return language.gettext(

@@ -1,6 +1,6 @@
 """Build a ballot's result for the API: the outcome, the winners, the turnout, and whether the decision is in force."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from typing import Any, Literal
@@ -19,6 +19,7 @@ from node.api.queries.decision_status import (
     has_failed_endorsement,
 )
 from node.api.queries.obsolete_motions import predict_lapse_reason
+from node.api.queries.turnout import count_needed_voters, count_share_turnout, format_needed_turnout
 from node.api.schemas.ballots import CandidateLine, ClassResult, GivenLine, HereLine, ResultAnswer, ResultLine
 from node.api.schemas.people import PersonAnswer
 from node.councils.council_service import CouncilService
@@ -124,12 +125,9 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
             f"Without effect: only {fields['voted']} of {fields['people']} voted, which is too few.",
             "no quorum",
         )
-        needed = _get_quorum(ballot, fields["people"])
-        explanation = [f"The charter requires {quorum.words()}, so {needed} have to vote."]
-        if needed > quorum.needed(fields["people"]):
-            explanation = [
-                f"If there are fewer than {needed} secret votes, they are never opened: one voter would know how the other voted."
-            ]
+        if (shares := count_share_turnout(ballot, _list_voters(ballot))) and shares.voted < shares.needed:
+            headline = f"Without effect: those who voted hold {shares.voted} of {shares.all} shares, which is too few."
+        explanation = [_explain_missed_turnout(ballot, fields)]
     else:
         winners, figure = [] if "refused" in data else list_winners(question, data), format_result(question, data)
         caveat = (
@@ -139,7 +137,9 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
         )
         summary = describe_outcome(question, data, classes, get_required_result_by_heads(fields))
         headline = format_result_headline(summary, winners, drawn=ballot.drawn, but=caveat)
-        if left_out := _list_departed_winners(ballot, question, data, epoch_effect):
+        if caveat is None and (lapsed := _find_lapse_reason(council, ballot, certified, epoch_effect)):
+            headline = f"Without effect: {lapsed}."
+        elif left_out := _list_departed_winners(ballot, question, data, epoch_effect):
             headline = f"{headline} {describe_departed_winners(left_out, TERMINAL_LANGUAGE)}"
         explanation = explain_rounds(question, data)
     if departed := ballot.gone():
@@ -193,12 +193,38 @@ def build_ballot_result(service: CouncilService, council: Council, ballot: Ballo
     )
 
 
+def _explain_missed_turnout(ballot: Ballot, fields: dict[str, Any]) -> str:
+    """Say which turnout a ballot without a quorum would have needed. fields: those of its signed result."""
+    needed = ballot.quorum.needed(fields["people"])
+    if ballot.secret and (
+        needed < MIN_VOTES if ballot.quorum_rules is None else ballot.quorate([*_list_voters(ballot)])
+    ):
+        return f"If there are fewer than {MIN_VOTES} secret votes, they are never opened: one voter would know how the other voted."
+    if ballot.quorum_rules is not None:
+        return f"At least {format_needed_turnout(ballot, fields['people'])} had to vote."
+    return f"The charter requires {ballot.quorum.words()}, so {needed} have to vote."
+
+
+def _list_voters(ballot: Ballot) -> Iterator[Membership]:
+    """Yield the members whose votes count, by the memberships under which the ballot asked them."""
+    for cast in (find_counted_votes(ballot) or {}).values():
+        yield ballot.place(Membership(cast.voter))
+
+
 def is_decision_in_force(council: Council, ballot: Ballot) -> bool:
     """Return whether a ballot approved something, and the decision has neither been withdrawn nor lapsed."""
     certified = find_certificate(ballot)
     if certified is None or ballot.withdrawn() or not is_decision_adopted(_get_record_fields(certified)):
         return False
-    return _find_lapse_reason(council, ballot, certified, find_epoch_effect(council, ballot)) is None
+    processed = find_epoch_effect(council, ballot)
+    is_idle = ballot.body.effect is not None and processed is not None and processed[1]["kind"] == "decision"
+    return not is_idle and _find_lapse_reason(council, ballot, certified, processed) is None
+
+
+def has_lapsed(council: Council, ballot: Ballot) -> bool:
+    """Return whether an epoch has processed a ballot's result, and left it without effect."""
+    processed = find_epoch_effect(council, ballot)
+    return processed is not None and processed[1]["kind"] == "lapse"
 
 
 def is_voted_down(ballot: Ballot) -> bool:
@@ -224,6 +250,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     epoch_effect = find_epoch_effect(council, ballot)
     elected = list_winners(question, data) if data else []
     is_final, totals = ballot.id in council.head.decided, sum_pledges(question, data)
+    heads = get_required_result_by_heads(fields)
     return ResultLine(
         outcome=fields["outcome"],
         adopted=is_decision_adopted(fields),
@@ -235,7 +262,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         voted=fields["voted"],
         people=fields["people"],
         left=ballot.gone(),
-        needed=_get_quorum(ballot, fields["people"]),
+        needed=count_needed_voters(ballot, fields["people"]),
         final=is_final,
         lapsed=_find_lapse_reason(council, ballot, certified, epoch_effect),
         ended=None if epoch_effect is None else find_end_reason(council, names, *epoch_effect),
@@ -256,19 +283,26 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         if is_election(question)
         else UNSET,
         departed=_list_departed_winners(ballot, question, data, epoch_effect) or UNSET,
+        shares=count_share_turnout(ballot, _list_voters(ballot)) or UNSET,
+        lacks_heads=bool(data.get("elected") and heads is not None and not heads["elected"]),
     )
 
 
 def _list_departed_winners(
     ballot: Ballot, question: BallotQuestion, result: dict[str, Any], epoch_effect: tuple[int, dict[str, Any]] | None
 ) -> list[str]:
-    """List the winning options of an election whose members the epoch left out when it gave the others the office."""
-    if epoch_effect is None or epoch_effect[1]["kind"] != "office":
+    """List the winning options of an election whose members the epoch did not give the office."""
+    if epoch_effect is None or not result:
+        return []
+    # At an assembly, a round whose winners have all left is still a result.
+    if epoch_effect[1]["kind"] != "office" and not (
+        epoch_effect[1]["kind"] == "decision" and "step" in epoch_effect[1]
+    ):
         return []
     effect = read_effect(ballot.body.effect)
     if not isinstance(effect, Elect):
         return []
-    holders = (None, *epoch_effect[1]["members"])
+    holders = (None, *epoch_effect[1].get("members", ()))
     return [question.options[one] for one in result["elected"] if effect.candidates[one] not in holders]
 
 
@@ -345,14 +379,6 @@ def _build_lines(question: BallotQuestion, totals: list[PledgeTotal], votes: Seq
         GivenLine(total.name, total.need, list(total.sums), total.enough, total.short, missing)
         for total, missing in zip(totals, gaps, strict=True)
     ]
-
-
-def _get_quorum(ballot: Ballot, people: int) -> int:
-    """Return how many of `people` voters have to vote for the ballot to have a result.
-
-    A secret ballot needs at least three, since fewer votes are never decrypted.
-    """
-    return max(ballot.quorum.needed(people), MIN_VOTES if ballot.secret else 0)
 
 
 def _elects_people(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bool:

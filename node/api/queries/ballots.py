@@ -26,6 +26,7 @@ from node.api.queries.seals import compute_ballot_seal
 from node.api.queries.seat_votes import is_against_instruction
 from node.api.queries.secret_ballots import build_sealing, list_openers
 from node.api.queries.strongly_affected import list_affected_by_ballot
+from node.api.queries.turnout import count_needed_voters, format_needed_turnout
 from node.api.queries.votes import count_voters, list_equivocations, list_teller_equivocations, list_votes
 from node.api.schemas.ballots import (
     BallotAnswer,
@@ -296,7 +297,7 @@ def build_ballot_answer(
     body, charter, people = ballot.body, ballot.charter, len(ballot.roll)
     head = _build_head(service, council, names, ballot)
     effect = None if body.effect is None else read_effect(body.effect)
-    quorum = ballot.quorum
+    quorum, is_item = ballot.quorum, ballot.quorum_rules is not None
     return BallotAnswer(
         **msgspec.structs.asdict(head),
         council=format_operation_id(council.id),
@@ -306,7 +307,8 @@ def build_ballot_answer(
         opening_deadline=body.deadline,
         remit=ballot.remit or None,
         quorum=quorum.words(),
-        quorum_needed=quorum.needed(people),
+        quorum_needed=count_needed_voters(ballot, people) if is_item else quorum.needed(people),
+        needed_turnout=format_needed_turnout(ballot, people) if is_item else msgspec.UNSET,
         profile=charter.tellers,
         needed=ballot.profile.q,
         liars=ballot.profile.f,

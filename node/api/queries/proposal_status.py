@@ -10,7 +10,7 @@ from node.api.messages.attachments import signed_at
 from node.api.messages.current_text import list_latest_versions
 from node.api.messages.people import PeopleNames
 from node.api.queries.alternatives import ProposalVersions, Wording, arrange_versions
-from node.api.queries.ballot_results import is_voted_down
+from node.api.queries.ballot_results import has_lapsed, is_voted_down
 from node.api.queries.ballot_texts import list_ballot_versions
 from node.api.schemas import StandingAnswer
 from node.api.schemas.decisions import Reservation
@@ -267,7 +267,8 @@ class ProposalStatuses:
     def find_rejecting_vote(self, wording: Wording) -> str | None:
         """Return the id of a ballot that voted down a wording, or None if there is none."""
         box = self._council.box
-        ids = [id for version in wording.ids for id in box.adopting.get(version, ()) if is_voted_down(box.ballots[id])]
+        ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
+        ids = [ballot.id for ballot in ballots if is_voted_down(ballot) and not has_lapsed(self._council, ballot)]
         return format_operation_id(ids[-1]) if ids else None
 
     def _get_settled_time(self, proposal: Proposal) -> int | None:

@@ -5,7 +5,7 @@ from typing import Any, Final, Literal
 
 import msgspec
 
-from node.api.queries.ballot_results import find_certificate
+from node.api.queries.ballot_results import find_certificate, is_decision_in_force
 from node.api.queries.twins import TwinGroups
 from node.api.schemas.mandates import WordAnswer
 from node.councils.council_service import CouncilService
@@ -17,7 +17,7 @@ from protocol.council.operations.kinds import Move
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_terms import read_effect
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.instruction import apply_instruction
 from protocol.tellers.ballot_close import choose_casts
@@ -107,7 +107,7 @@ def _list_from_ballots(
             words=_describe_effect(service, effect),
             yes=int(answers.get("yes") or answers.get("agree") or 0),
             needed=own_ballot.charter.ballots.quorum.needed(len(own_ballot.roll)),
-            decided=record is not None and is_decision_adopted(record),
+            decided=is_decision_in_force(council, own_ballot),
             own=_get_own_answer(own_ballot, me),
         )
 

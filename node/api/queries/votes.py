@@ -15,7 +15,7 @@ from node.api.schemas.ballots import State, VoterAnswer
 from node.api.schemas.votes import CastAnswer, EquivocationAnswer
 from node.councils.council_service import CouncilService
 from node.parsing.choice import format_choice
-from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
 from protocol.council.council import Council
 from protocol.council.epoch.transition import is_revocation_signed
 from protocol.council.operations.ballots import CastBody
@@ -39,16 +39,17 @@ def list_votes(
 
     only: a membership, to list just this voter.
     """
-    counted = find_counted_votes(ballot)
+    counted, proxy_votes = find_counted_votes(ballot), ballot.proxy_votes if isinstance(ballot, ItemBallot) else {}
     result = build_ballot_result(service, council, ballot)
     class_of = {} if ballot.drawn else {id: name for name, members in ballot.division.items() for id in members}
     revoked = list_revoked_devices(council, ballot)
-    answers = []
+    answers, by_voter = [], {cast.voter: cast for cast in (counted or {}).values() if cast.id in proxy_votes}
     for membership in (id for id in ballot.roll if only in (None, id)):
         casts = ballot.own(membership)
         valid = [cast for cast in casts if (cast.voter, cast.device) not in revoked]
         seat = ballot.roll[membership].seat
         shown = next((counted[cast.id] for cast in casts if counted is not None and cast.id in counted), None)
+        shown = shown or by_voter.get(ballot.now(membership))  # At an assembly, a proxy may have cast it.
         if shown is None:
             delegate_key = None if seat is None else find_delegate_key(council, ballot, membership)
             shown = next(
@@ -107,6 +108,7 @@ def _build_vote(
         lost=is_revoked and state in ("waiting", "open"),
         left=is_revoked and cast.voter not in council.head.members,
         paper=None if helper is None else names.person(helper),
+        proxy=names.person(ballot.now(Membership(ballot.cast(cast.id).voter))) if isinstance(cast, ProxyVote) else None,
     )
 
 

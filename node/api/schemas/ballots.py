@@ -289,6 +289,16 @@ class CandidateLine(Answer, frozen=True):
     no: str
 
 
+class ShareTurnout(Answer, frozen=True):
+    """The turnout of a vote at an assembly, in shares."""
+
+    voted: int
+    """The shares of the members who voted or abstained."""
+    all: int
+    """The shares of all members who could vote."""
+    needed: int
+
+
 class ResultLine(Answer, frozen=True):
     """A ballot's result in short: the votes for each answer, the winners, the turnout, and whether it is in force."""
 
@@ -307,7 +317,7 @@ class ResultLine(Answer, frozen=True):
     voted: int
     people: int
     needed: int
-    """The number of votes that were needed."""
+    """The number of votes that were needed, also because the vote was secret or followed an earlier round."""
     final: bool
     """True if the council's next signed state includes the result, so that the result is final."""
     lapsed: str | None
@@ -344,9 +354,16 @@ class ResultLine(Answer, frozen=True):
     lacks_shares: bool = False
     """True if the change needs more than half of the shares, and those in favour do not hold them."""
     departed: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """Those in `elected` who did not get the office because they had left the council, if others got it. Otherwise left
-    out.
-    """
+    """Those in `elected` who did not get the office because they had left the council. Otherwise left out."""
+    shares: ShareTurnout | msgspec.UnsetType = msgspec.UNSET
+    """The turnout in shares, if the vote needed a number of them. Otherwise left out."""
+    lacks_heads: bool = False
+    """True if the question needed a majority of both shares and members, and only had that of the shares."""
+
+    @property
+    def is_decision(self) -> bool:
+        """Whether the ballot approved or chose something, and this was not left without effect."""
+        return (self.adopted or bool(self.elected)) and not (self.withdrawn or self.lapsed or self.idle)
 
 
 class BallotHead(Answer, frozen=True):
@@ -508,6 +525,8 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     """The version that the ballot adopts or asks to endorse, else those of `pins`, else the text of `proposal`."""
     seal: str = ""
     """The seal of the ballot's certificate, by which strangers know that it is from this council."""
+    needed_turnout: str | msgspec.UnsetType = msgspec.UNSET
+    """The least turnout of a vote at an assembly, such as `6 of the members`. Left out for other ballots."""
 
 
 class SettledAnswer(Answer, frozen=True):

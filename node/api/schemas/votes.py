@@ -34,6 +34,10 @@ class CastAnswer(Answer, frozen=True):
     """The key of the device that signed the vote."""
     paper: PersonAnswer | None = None
     """The person who typed in the vote from paper, with the voter present; null for other votes."""
+    proxy: PersonAnswer | None = None
+    """The member who cast the vote for the voter at an assembly; null for other votes. Such a vote is only listed once
+    it was counted.
+    """
 
 
 class EquivocationAnswer(Answer, frozen=True):

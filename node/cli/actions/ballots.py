@@ -3,7 +3,7 @@
 from node.api.messages import status
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
-from node.api.schemas import CommentAnswer
+from node.api.schemas import CommentAnswer, Resolved
 from node.api.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
 from node.api.schemas.hall import HallAnswer
 from node.cli.actions.comment_output import show_comments
@@ -70,21 +70,27 @@ def list_running_ballots(client: Client, council: str) -> list[BallotLine]:
     return [line for line in lines if line.state in ("waiting", "open", "closed")]
 
 
+def pick_vote(client: Client, council: str | None, query: str, *, prefer_open: bool = False) -> Resolved:
+    """Return the ballot that `query` names by title or id. A vote at an assembly is only chosen if no other matches.
+
+    council: the id of the council to search, or None for all.
+    """
+    try:
+        return pick_operation(client, query, council, ("ballot.open",), prefer_open=prefer_open)
+    except Refused as refused:
+        if refused.rule != "id-kind":
+            raise
+    return pick_operation(client, query, council, BALLOT_KINDS, prefer_open=prefer_open)
+
+
 def pick_ballot(client: Client, council: str, query: str | None, *, prefer_open: bool = False) -> str:
     """Return the id of the ballot that `query` names by title or id, or of the only running one if it is None.
-
-    A vote at an assembly is only chosen if no other ballot matches.
 
     prefer_open: if several ballots have the same title, choose the only open one.
     """
 
     if query is not None:
-        try:
-            return pick_operation(client, query, council, ("ballot.open",), prefer_open=prefer_open).id
-        except Refused as refused:
-            if refused.rule != "id-kind":
-                raise
-        return pick_operation(client, query, council, BALLOT_KINDS, prefer_open=prefer_open).id
+        return pick_vote(client, council, query, prefer_open=prefer_open).id
     running = [line for line in list_running_ballots(client, council) if line.void is None]
     if len(running) != 1:
         titles = ", ".join(f"{quoted_title(line.title)} ({short_id(line.ballot)})" for line in running)
@@ -307,6 +313,8 @@ def _describe_voters(answer: BallotAnswer) -> str:
     if answer.drawn:
         return "no one votes, lots are drawn"
     weights = ", with different weights" if answer.weighted else ""
+    if answer.needed_turnout:
+        return f"{pluralize(answer.people, 'member')} can vote{weights}; needed: at least {answer.needed_turnout}"
     needed = pluralize(answer.quorum_needed, "has to", "have to")
     return f"{pluralize(answer.people, 'member')} can vote{weights}; at least {needed} ({answer.quorum})"
 
@@ -359,7 +367,8 @@ def _format_vote(vote: VoterAnswer, answer: BallotAnswer, details: bool) -> list
     reason = f': "{one_line(cast.reason, 60)}"' if cast.reason else ""
     vote_status = clean_text(cast.stands if details else status.describe_vote_status(answer, cast, terminal_language()))
     paper = "" if cast.paper is None else f", on paper with {clean_text(cast.paper.name)}"
-    return [clean_text(vote.voter.name), weight, choice + revised + paper, vote_status + reason]
+    proxy = "" if cast.proxy is None else f", through {clean_text(cast.proxy.name)}"
+    return [clean_text(vote.voter.name), weight, choice + revised + paper + proxy, vote_status + reason]
 
 
 def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:

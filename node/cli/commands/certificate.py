@@ -16,6 +16,7 @@ from node.cli.terminal.text_options import read_file
 from node.errors import Refused
 
 if TYPE_CHECKING:
+    from protocol.council.assembly.assembly_file import AssemblyVote
     from protocol.council.voting.certificate import Certificate, CertificateFindings
 
 _NO_TITLE: Final = "(the title is not in the file)"
@@ -129,10 +130,11 @@ def verify(caller: CommandContext, file: str, seal_texts: tuple[str, ...], telle
         ok: Whether the file has no problems.
         problems: The problems that were found.
         votes: One object for each vote, with the same fields as the output for a single certificate. Each object also
-            has the fields `item` (the vote's place on the agenda) and `lapsed` (the reason why the vote had no effect,
-            or null).
+            has the fields `item` (the vote's place on the agenda), `lapsed` (the reason why the vote had no effect,
+            or null) and `needed` (the `people` and the `shares` that had to take part, or null).
         unvoted: The places of the agenda items on which the file has no vote.
     """
+    from node.documents.assembly_proof import describe_conditions
     from node.documents.certificate_file import describe_certificate, read_certificate_file
     from node.documents.proof_limits import complete_findings, parse_seals
     from protocol.council.assembly.assembly_file import is_assembly_file
@@ -173,6 +175,8 @@ def verify(caller: CommandContext, file: str, seal_texts: tuple[str, ...], telle
         return
     _print_council(certificate, summary, is_sealed=bool(seals))
     _print_result(summary)
+    if certificate.assembly is not None:
+        print_lines([f"  {line}" for line in describe_conditions(certificate)])
     _print_findings(findings)
     print_lines(f"Record {summary['record']}")
     _print_tellers(summary, known=bool(known_keys))
@@ -204,8 +208,9 @@ def _verify_assembly(
     """
     from dataclasses import replace
 
+    from node.documents.assembly_proof import count_needed_turnout
     from node.documents.certificate_file import describe_certificate, list_agenda_titles
-    from node.documents.proof_limits import complete_findings, list_unseated_winners
+    from node.documents.proof_limits import complete_findings
     from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 
     findings = verify_assembly(read_assembly_file(data), known_keys)
@@ -225,7 +230,14 @@ def _verify_assembly(
     unvoted = sorted(set(range(len(titles))) - {vote.item for vote, _ in votes})
     if caller.as_json:
         rows = [
-            {"item": vote.item, "lapsed": vote.lapsed, **_findings_to_json(vote.findings, summary)}
+            {
+                "item": vote.item,
+                "lapsed": vote.lapsed,
+                "needed": None
+                if vote.findings.refusal
+                else count_needed_turnout(vote.certificate, findings.votes)._asdict(),
+                **_findings_to_json(vote.findings, summary),
+            }
             for vote, summary in votes
         ]
         print_json({"ok": not problems, "problems": problems, "votes": rows, "unvoted": unvoted})
@@ -233,17 +245,7 @@ def _verify_assembly(
         if valid:
             _print_council(valid[0][0].certificate, valid[0][1], is_sealed=bool(seals))
         for vote, summary in votes:
-            has_rounds = vote.step is not None and (vote.step or sum(other.item == vote.item for other, _ in votes) > 1)
-            print_lines(f"Item {vote.item + 1}" + (f", round {(vote.step or 0) + 1}" if has_rounds else ""))
-            if vote.findings.refusal is not None:
-                print_lines("  The certificate of this vote proves nothing.")
-                continue
-            _print_result(summary)
-            if vote.lapsed:
-                print_lines(f"  This has no effect: {clean_text(vote.lapsed)}.")
-            if vote.winners and (unseated := list_unseated_winners(vote.certificate, vote.winners)):
-                print_lines(f"  The council's log does not give the role to: {one_line(', '.join(unseated), 200)}.")
-            _print_findings(vote.findings)
+            _print_vote(vote, summary, [other for other, _ in valid])
         for item in unvoted:
             print_lines([f"Item {item + 1}", one_line(titles[item] or _NO_TITLE, 200)])
             print_lines("  The file has no vote on this item.")
@@ -255,17 +257,59 @@ def _verify_assembly(
 
 def _print_council(certificate: "Certificate", summary: dict[str, Any], *, is_sealed: bool) -> None:
     """Print whose proof this is. Its name is only a claim, unless the file has a seal that the user typed."""
+    from node.documents.assembly_proof import describe_invitation
+
     name = one_line(certificate.charter["name"], 200)
     if is_sealed:
         print_lines(name)
     else:
         print_lines(f"A council that calls itself {name}")
         print_lines([f"  Its id: {summary['council']}", f"  Members who could vote: {summary['people']}"])
+    if certificate.assembly is not None:
+        print_lines([*describe_invitation(certificate)])
+
+
+def _print_vote(vote: "AssemblyVote", summary: dict[str, Any], votes: list["AssemblyVote"]) -> None:
+    """Print one vote of an assembly. votes: all in its file that have a valid certificate."""
+    from node.documents.assembly_proof import describe_conditions, is_withdrawn
+    from node.documents.proof_limits import list_unseated_winners
+
+    item, heading = vote.agenda_item, f"Item {vote.item + 1}"
+    if vote.findings.refusal is not None:
+        return print_lines([heading, "  The certificate of this vote proves nothing."])
+    has_others = sum(other.item == vote.item for other in votes) > 1
+    if has_others and (summary["outcome"] != "decided" or (vote.lapsed and vote.step is None)):
+        heading = f"{heading}, a vote that did not count"
+    elif vote.step is not None and (vote.step or has_others) and item is not None and (item.seats or item.changeable):
+        heading = f"{heading}, round {vote.step + 1}"
+    print_lines(heading)
+    is_seating = not vote.lapsed and (vote.step is not None or bool(vote.winners))
+    unseated = list_unseated_winners(vote.certificate, vote.winners) if is_seating else []
+    if vote.lapsed:
+        # The count is still shown, but nothing that reads like a decision.
+        counts = [line for line in summary["explanation"] if not line.startswith("Needed:")]
+        summary = {
+            **summary,
+            "words": f"This has no effect: {vote.lapsed}.",
+            "figures": "",
+            "explanation": counts,
+            "ties": [],
+        }
+    elif unseated and not vote.winners:
+        summary = {**summary, "words": "No one is elected.", "figures": ""}
+    elif is_withdrawn(vote.certificate):
+        summary = {**summary, "words": "This vote was withdrawn."}
+    _print_result(summary)
+    if unseated:
+        print_lines(f"  The council's log does not give the role to: {one_line(', '.join(unseated), 200)}.")
+    print_lines([f"  {line}" for line in describe_conditions(vote.certificate, votes)])
+    return _print_findings(vote.findings)
 
 
 def _print_result(summary: dict[str, Any]) -> None:
     print_lines(one_line(summary["title"] or _NO_TITLE, 200))
-    figures = "" if summary["figures"] in summary["words"] else f" {summary['figures']};"
+    is_redundant = summary["outcome"] != "decided" or summary["figures"].casefold() in summary["words"].casefold()
+    figures = "" if is_redundant else f" {summary['figures']};"
     voted = (
         ""
         if summary["drawn"] or summary["outcome"] == "lapsed"

@@ -9,7 +9,7 @@ from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import indent, print_notes, short_id
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
+from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 from node.support.name_matching import LATEST_WORDS, is_copied_id, normalized_name
@@ -103,7 +103,7 @@ def _quote_line(version: VersionAnswer, line: int) -> str:
 
 def _hides_votes(signer: Signer, kind: str, id: str) -> bool:
     """Return whether an operation is a ballot with secret or hidden votes."""
-    ballot = signer.client.get(f"{signer.path}/ballots/{id}", BallotAnswer) if kind == "ballot.open" else None
+    ballot = signer.client.get(f"{signer.path}/ballots/{id}", BallotAnswer) if kind in BALLOT_KINDS else None
     return ballot is not None and (ballot.secret or ballot.hidden)
 
 

@@ -15,7 +15,7 @@ from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_json, print_lines, short_id
 from node.cli.terminal.reader_language import terminal_reader
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
+from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
 from node.parsing.dates import parse_future_day
@@ -94,7 +94,7 @@ def command(
         raise click.UsageError("Use --rule or --to-do without other options.")
     days = {name: _parse_day(raw_day) for name, raw_day in (("by", by), ("again", again))}
     signer = unlock_signer(caller, about=decision)
-    picked = pick_operation(signer.client, decision, signer.council.council, (*PROPOSAL_KINDS, "ballot.open"))
+    picked = pick_operation(signer.client, decision, signer.council.council, (*PROPOSAL_KINDS, *BALLOT_KINDS))
     on, answer = _find_decision(signer.client, signer.path, picked.id, picked.kind)
     if rule is not None:
         subject = answer.proposal if isinstance(answer, ProposalAnswer) else answer.proposal or answer.ballot
@@ -145,9 +145,14 @@ def _find_decision(client: Client, path: str, id_text: str, kind: str) -> tuple[
     path: the council's path in the API.
     id_text, kind: the id and the kind of the operation that the user named.
     """
-    if kind == "ballot.open":
+    if kind in BALLOT_KINDS:
         ballot = client.get(f"{path}/ballots/{id_text}", BallotAnswer)
-        if ballot.result is None or not (ballot.result.adopted or ballot.result.elected):
+        if ballot.result is not None and (reason := ballot.result.lapsed or ballot.result.vain):
+            raise Refused(
+                "deed-undecided",
+                f"{quoted_title(ballot.title)} has no effect ({reason}), so there is nothing to carry out.",
+            )
+        if ballot.brief is None or not ballot.brief.is_decision:
             raise Refused(
                 "deed-undecided",
                 f"{quoted_title(ballot.title)} has not been decided yet, so there is nothing to carry out.",

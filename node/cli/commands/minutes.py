@@ -29,7 +29,7 @@ from node.cli.terminal.context import CommandContext, details_option
 from node.cli.terminal.formatting import clean_lines, clean_text, now_ms, one_line, print_json, print_lines, short_id
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
 from node.cli.terminal.reader_language import terminal_reader
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
+from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
 from node.i18n.languages import Language
@@ -80,7 +80,8 @@ def command(
 
     Arguments:
         DECISION: The title or id of a vote, a motion or a proposal. For a meeting, enter the date, such as 2027-01-12.
-            Without DECISION, the command lists all decisions.
+            For a general assembly, enter its date, or the word `assembly` for the latest one. Without DECISION, the
+            command lists all decisions.
 
     JSON:
         title: The title of the record.
@@ -97,6 +98,8 @@ def command(
         assents: How many members agreed.
     A meeting also has this field:
         meeting: One MeetingAnswer object.
+    An assembly also has this field:
+        assembly: One AssemblyMinutesAnswer object.
     Without DECISION, the only field is:
         decisions: A list of DecidedAnswer objects.
     """
@@ -116,9 +119,9 @@ def command(
         )
     if rules:
         raise click.UsageError("--rules lists all rules, so leave out DECISION.")
-    feature_sheet = next(
-        (built for build_sheet in hooks.build_sheet.functions if (built := build_sheet(client, line, decision))), None
-    )
+    # In this order, a day with both a meeting and an assembly means the meeting.
+    builders = reversed([*hooks.build_sheet.functions])
+    feature_sheet = next((built for build_sheet in builders if (built := build_sheet(client, line, decision))), None)
     if feature_sheet is not None:
         html, text, data = feature_sheet
     elif _is_ballot(client, line.council, decision):
@@ -169,7 +172,7 @@ def _print_decisions(decisions: list[DecidedAnswer], as_json: bool) -> None:
 def _is_ballot(client: Client, council: str, decision: str) -> bool:
 
     matches = client.get("/v1/resolve", list[Resolved], what=decision, council=council)
-    if not matches or any(match.kind == "ballot.open" for match in matches):
+    if not matches or any(match.kind in BALLOT_KINDS for match in matches):
         return bool(matches)
     # A proposal has minutes of its own only if it was adopted by assents. Otherwise, look for a ballot with that title.
     proposals = [match.id for match in matches if match.kind in PROPOSAL_KINDS]
@@ -178,7 +181,7 @@ def _is_ballot(client: Client, council: str, decision: str) -> bool:
     ):
         return False
     ballots = client.get("/v1/resolve", list[Resolved], what=decision, council=council, kind="ballot")
-    return any(ballot.kind == "ballot.open" for ballot in ballots)
+    return any(ballot.kind in BALLOT_KINDS for ballot in ballots)
 
 
 def _is_adopted_by_assent(proposal: ProposalAnswer) -> bool:
@@ -381,6 +384,9 @@ def _build_minutes(
     question = get_question(certificate)
     bars = [] if result.result is None else list_bars(question, result.result)
     signed = dict(certificate.signatures)
+    notes = [describe_affected_votes(answer, Reader(now_ms())), _format_assignment(answer.deed)]
+    if certificate.assembly is not None:
+        notes.append("This was one vote at a general assembly. The minutes of that assembly have all of its votes.")
     return Minutes(
         council=council.name,
         council_id=council.council,
@@ -405,10 +411,12 @@ def _build_minutes(
         people=result.people,
         councils=_describe_endorsers(answer.endorsement),
         voted=None if result.outcome == "lapsed" else result.voted,
-        quorum=f"{result.quorum} of them, which is {answer.quorum_needed}",
+        quorum=f"at least {answer.needed_turnout}"
+        if answer.needed_turnout
+        else f"{result.quorum} of them, which is {answer.quorum_needed}",
         outcome=result.words if answer.brief is None else status.describe_result(answer.brief, Language()).words,
         figures=result.figures,
-        adopted=result.adopted,
+        adopted=answer.brief is not None and answer.brief.is_decision,
         bars=tuple(bars),
         # The bars already show how the options rank, so the rounds would add nothing.
         rounds=() if bars and answer.question.options else _format_rounds(result, bool(bars)),
@@ -428,7 +436,7 @@ def _build_minutes(
         seal=answer.seal,
         checked=checked,
         warnings=tuple(f"Warning: {proof.words}." for proof in answer.equivocations),
-        said=tuple(filter(None, [describe_affected_votes(answer, Reader(now_ms())), _format_assignment(answer.deed)])),
+        said=tuple(filter(None, notes)),
     )
 
 

@@ -36,7 +36,7 @@ from node.cli.terminal.formatting import (
 )
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
 from node.cli.terminal.reader_language import terminal_reader
-from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_council, pick_operation
+from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, command_argument, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
 from protocol.ids import format_operation_id
@@ -155,7 +155,7 @@ def command(
         if caller.as_json:
             return print_json(talk)
         show_talk(talk, command_argument(client, line.council, talk.talk, talk.title))
-    elif picked.kind == "ballot.open" and not raw:
+    elif picked.kind in BALLOT_KINDS and not raw:
         ballot = wait_for_ballot(client, path, picked.id, None, seconds)
         if caller.as_json:
             print_json(ballot)

@@ -10,7 +10,7 @@ from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_json, print_lines, short_id
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
+from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 
@@ -41,10 +41,10 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None,
     explanation = None if text is None and file is None else read_text_option(text, file)
     signer = unlock_signer(caller, about=on)
     picked = pick_operation(
-        signer.client, on, signer.council.council, (*PROPOSAL_KINDS, "ballot.open"), prefer_open=True
+        signer.client, on, signer.council.council, (*PROPOSAL_KINDS, *BALLOT_KINDS), prefer_open=True
     )
     subject = picked.id
-    if picked.kind == "ballot.open":
+    if picked.kind in BALLOT_KINDS:
         ballot = signer.client.get(f"{signer.path}/ballots/{subject}", BallotAnswer)
         if ballot.state not in ("waiting", "open"):
             raise Refused(

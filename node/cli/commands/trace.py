@@ -8,10 +8,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
+from msgspec.structs import replace
 
 from node.api.schemas import MemberAnswer
+from node.api.schemas.ballots import BallotAnswer, ResultAnswer, ResultLine
 from node.api.schemas.mandates import WordAnswer
 from node.api.schemas.traces import AboveLine
+from node.cli.actions.ballots import pick_vote
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
@@ -25,7 +28,7 @@ from node.cli.terminal.formatting import (
     short_id,
 )
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
-from node.cli.terminal.selection import pick_council, pick_operation
+from node.cli.terminal.selection import pick_council
 from node.cli.terminal.text_options import read_file
 from node.errors import Refused
 from node.support.name_matching import find_by_name
@@ -91,6 +94,12 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
     if isinstance(verified, Refusal):
         raise Refused(verified.rule, f"This trace is not valid, so it proves nothing: {verified.message}")
     summary = summarize_trace(verified)
+    claims, opening = list_unproven_claims(summary), verified.steps[0].opening
+    if opening is not None and opening.operation.kind == "assembly.open":
+        claims.append("That this vote counts. The proof of the whole assembly shows that, and its other votes.")
+    ballot = _load_ballot(caller, summary)
+    if ballot is not None and ballot.result is not None and ballot.brief is not None:
+        summary = _apply_outcome(summary, ballot.result, ballot.brief)
     is_mine = summary.device is not None and (was_searched or summary.device in devices)
     if decision is not None and file is not None:
         write_file(file, data)
@@ -99,14 +108,17 @@ def command(caller: CommandContext, decision: str | None, file: Path | None, svg
 
         write_file(svg, str(draw_trace(summary)).encode())
     if caller.as_json:
-        return print_json(_trace_to_json(summary, is_mine, list_unproven_claims(summary), len(data)))
+        return print_json(_trace_to_json(summary, is_mine, claims, len(data)))
     names, notes = _load_local_details(caller, summary, person)
-    for depth, sentence in enumerate(describe_trace(summary, is_mine, names)):
+    sentences = describe_trace(summary, is_mine, names)
+    if summary.choice is None and (by_proxy := _describe_proxy_vote(ballot, person)):
+        sentences[-1] = by_proxy
+    for depth, sentence in enumerate(sentences):
         print_lines(f"{'  ' * depth}{clean_text(sentence)}")
     for sentence in notes:
         print_lines(f"{'  ' * len(summary.steps)}{clean_text(sentence)}")
     print_lines("This computer has checked every signature since each council was founded.")
-    for sentence in list_unproven_claims(summary):
+    for sentence in claims:
         print_lines(f"Not proven: {clean_text(sentence)}")
     if decision is not None and file is not None:
         print_lines(
@@ -141,7 +153,7 @@ def _ask(caller: CommandContext, decision: str, council: str | None, person: str
     candidates = [line for line in matches if council_id in (None, line.council)]
     if len(candidates) != 1:
         try:
-            picked = pick_operation(client, decision, council_id, ("ballot.open",))
+            picked = pick_vote(client, council_id, decision)
         except Refused:
             if len(matches) != 1:
                 raise
@@ -150,6 +162,31 @@ def _ask(caller: CommandContext, decision: str, council: str | None, person: str
             return b"".join(client.read(f"/v1/councils/{picked.council}/ballots/{picked.id}/trace", person=person))
     # Member councils often reuse the title of a parent's ballot for their own, so prefer the parent's.
     return b"".join(client.read(f"/v1/traces/{candidates[0].ballot}", person=person))
+
+
+def _load_ballot(caller: CommandContext, summary: "TraceSummary") -> BallotAnswer | None:
+    """Fetch the ballot with which a trace begins. None if no node is running, or if it does not have that council."""
+    top = summary.steps[0]
+    try:
+        return connect_to_node(caller).get(f"/v1/councils/{top.council}/ballots/{top.ballot}", BallotAnswer)
+    except Refused:
+        return None
+
+
+def _apply_outcome(summary: "TraceSummary", result: ResultAnswer, line: ResultLine) -> "TraceSummary":
+    """Return a summary whose first step says so if the log left its result without effect, which a trace cannot show."""
+    if not (line.lapsed or line.withdrawn or line.departed or (line.idle and not line.candidates)):
+        return summary
+    return replace(summary, steps=[replace(summary.steps[0], words=result.words), *summary.steps[1:]])
+
+
+def _describe_proxy_vote(ballot: BallotAnswer | None, person: str | None) -> str:
+    """Say which proxy cast the vote that counted for `person`. Empty if none did."""
+    for vote in () if ballot is None or person is None else ballot.votes:
+        if vote.voter.person == person and vote.cast is not None and vote.cast.proxy is not None:
+            choice = vote.cast.words or "in secret"
+            return f"{vote.cast.proxy.name} voted {choice} for you, and this was counted. The trace does not have that vote."
+    return ""
 
 
 def _load_local_details(

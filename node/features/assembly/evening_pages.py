@@ -14,6 +14,7 @@ from node.api.queries import proxies
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.ballots import build_ballot_line, build_vote_draft
 from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.turnout import count_share_turnout
 from node.api.schemas.ballots import PinnedText
 from node.api.schemas.people import PersonAnswer
 from node.api.schemas.votes import SealingAnswer
@@ -21,7 +22,7 @@ from node.errors import Refused
 from node.features.assembly import queries
 from node.features.assembly.messages import count_needed_votes
 from node.features.assembly.queries import ItemStatus
-from node.features.assembly.share_messages import count_shares, describe_needed_shares, is_quorate
+from node.features.assembly.share_messages import describe_needed_shares, is_quorate
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.rendering import get_reader
 from node.web.visits import Visit, VisitDependency
@@ -124,7 +125,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
                     visit.names.person(owner), form._replace(is_barred=is_barred or ballot.is_barred(owner))
                 )
             )
-    shares = count_shares(ballot, answered)
+    shares = count_share_turnout(ballot, answered)
     return OpenVote(
         status,
         [format_operation_id(other.id) for other in reversed(ballots)],

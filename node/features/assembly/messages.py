@@ -4,6 +4,7 @@ from typing import Final, NamedTuple
 
 from node import hooks
 from node.api.messages.assembly_rules import describe_majority, format_span
+from node.api.messages.ballot_status import describe_other_minimum
 from node.api.messages.elections import describe_candidates, describe_departed_winners
 from node.api.messages.failure_reasons import PAGE_OUTDATED
 from node.api.messages.phrases import format_task
@@ -106,12 +107,14 @@ def describe_result(line: ResultLine, ballot: ItemBallot, language: Language) ->
         "%(voted)s of %(people)s members took part. Needed: %(needed)s.",
         voted=language.number(line.voted),
         people=language.number(line.people),
-        needed=language.number(count_needed_votes(ballot, line.needed)),
+        needed=language.number(line.needed),
     )
     if line.withdrawn is not None:
         return ResultText(language.gettext("This vote was withdrawn."))
     if line.outcome == "lapsed":
         return ResultText(language.gettext("There is no result: the counting computers were off."))
+    if line.outcome == "no quorum" and ballot.secret and line.voted >= line.needed and not line.shares:
+        return ResultText(describe_other_minimum(line, language), turnout=turnout)
     if line.outcome == "no quorum":
         return ResultText(language.gettext("Too few took part, so there is no result."), turnout=turnout)
     if line.answers:
@@ -129,8 +132,10 @@ def _describe_election(line: ResultLine, ballot: ItemBallot, language: Language)
     winners = [options[index] for index in result.get("elected", ()) if not candidates or candidates[index] is not None]
     if isinstance(line.candidates, list):
         winners = line.elected
-    headline = language.gettext("No one is elected.")
-    if winners:
+    headline = language.gettext("No one is elected.") if candidates else language.gettext("Nothing was chosen.")
+    if winners and not candidates and not line.persons:
+        headline = language.gettext("Chosen: %(options)s.", options=language.format_list(winners))
+    elif winners and not (line.idle and line.departed):
         people = language.format_list(winners)
         headline = language.ngettext("%(people)s is elected.", "%(people)s are elected.", len(winners), people=people)
     if line.departed:

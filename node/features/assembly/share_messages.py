@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, Literal, NamedTuple
 
 from node.api.messages.people import PeopleNames
+from node.api.schemas.ballots import ResultLine, ShareTurnout
 from node.features.assembly.messages import VOTE_LABELS, ResultText, format_figures
 from node.i18n.languages import Language
 from protocol.council.assembly.charter_rules import MajoritySettings
@@ -12,33 +13,6 @@ from protocol.council.council import Council
 from protocol.council.epoch.agenda_state import ItemResult
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
-
-
-class ShareCount(NamedTuple):
-    """The turnout of a vote that is weighted by members' ownership shares.
-
-    voted: the shares of the members who have voted.
-    all: the shares of all members who may vote.
-    needed: the quorum, in shares.
-    """
-
-    voted: int
-    all: int
-    needed: int
-
-
-def count_shares(ballot: ItemBallot, people: Iterable[bytes]) -> ShareCount | None:
-    """Return a ballot's turnout in ownership shares, given the `people` who voted.
-
-    None if its quorum is a number of members, not of shares.
-    """
-    rules = ballot.quorum_rules
-    if rules is None or rules.of in (None, "heads"):
-        return None
-    shares = ballot.list_shares()
-    voted = {ballot.place(Membership(voter)) for voter in people} & shares.keys()
-    total = int(sum(shares.values()))
-    return ShareCount(int(sum(shares[voter] for voter in voted)), total, rules.quorum.needed(total))
 
 
 def is_quorate(ballot: ItemBallot, people: Iterable[bytes]) -> bool:
@@ -52,7 +26,7 @@ def is_quorate(ballot: ItemBallot, people: Iterable[bytes]) -> bool:
     return ballot.quorate(voters) and (ballot.earlier is None or ballot.earlier.has_turnout(count))
 
 
-def describe_needed_shares(count: ShareCount, language: Language) -> str:
+def describe_needed_shares(count: ShareTurnout, language: Language) -> str:
     """Describe a quorum of shares, and how many there are: `Needed: 501 of 1,000 shares. So far: 250.`"""
     return language.gettext(
         "Needed: %(needed)s of %(all)s shares. So far: %(voted)s.",
@@ -62,14 +36,12 @@ def describe_needed_shares(count: ShareCount, language: Language) -> str:
     )
 
 
-def add_shares(result: ResultText, ballot: ItemBallot, voters: Iterable[bytes], language: Language) -> ResultText:
+def add_shares(result: ResultText, ballot: ItemBallot, line: ResultLine, language: Language) -> ResultText:
     """Return the text of a ballot's `result`, extended for votes that are weighted by ownership shares.
 
     The turnout is then stated in shares, and the totals both by shares and by members.
-
-    voters: the members whose votes count.
     """
-    count, rules = count_shares(ballot, voters), ballot.quorum_rules
+    count, rules = line.shares or None, ballot.quorum_rules
     if count is not None and rules is not None and result.turnout:
         turnout = language.gettext(
             "People with %(voted)s of %(all)s shares took part. Needed: %(needed)s.",
@@ -77,7 +49,8 @@ def add_shares(result: ResultText, ballot: ItemBallot, voters: Iterable[bytes], 
             all=language.number(count.all),
             needed=language.number(count.needed),
         )
-        result = result._replace(turnout=f"{result.turnout} {turnout}" if rules.of == "both" else turnout)
+        has_heads = rules.of != "shares" or line.needed > 1
+        result = result._replace(turnout=f"{result.turnout} {turnout}" if has_heads else turnout)
     if ballot.of == "heads" or ballot.final is None or ballot.body.question.options or not result.figures:
         return result
     if count is None:

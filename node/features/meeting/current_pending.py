@@ -130,6 +130,6 @@ def _build_closed_point(
         title=status.format_decision_title(decision),
         words=status.describe_decision(decision, reader).words,
         page=decision.page,
-        decided=decision.brief is None or decision.brief.adopted or bool(decision.brief.elected),
+        decided=decision.brief is None or decision.brief.is_decision,
         does=None if decision.deed is None else describe_assignment(decision.deed, reader),
     )

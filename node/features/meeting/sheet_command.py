@@ -14,7 +14,7 @@ from node.features.meeting.selection_command import find_meeting
 from node.i18n.languages import Language
 
 if TYPE_CHECKING:
-    from node.features.meeting.sheet import MeetingSheet, SheetEntry
+    from node.documents.meeting_sheet import MeetingSheet, SheetEntry
 
 
 @hooks.build_sheet.implement
@@ -40,10 +40,10 @@ def build_sheet(client: Client, line: CouncilLine, query: str) -> tuple[str, str
 
 def build_agenda_sheet(line: CouncilLine, meeting: MeetingAnswer) -> tuple[str, str]:
     """Return the agenda of a meeting as HTML and as text, headed with the name of the council `line`."""
+    from node.documents.meeting_sheet import MeetingSheet as Paper
+    from node.documents.meeting_sheet import SheetEntry as Entry
+    from node.documents.meeting_sheet import SheetPart
     from node.documents.minutes import format_long_time
-    from node.features.meeting.sheet import MeetingSheet as Paper
-    from node.features.meeting.sheet import SheetEntry as Entry
-    from node.features.meeting.sheet import SheetPart
 
     points = tuple(Entry(_join_lines(point.title), (point.words,)) for point in meeting.points)
     where = (meeting.line.where,) if meeting.line.where else ()
@@ -60,16 +60,16 @@ def build_agenda_sheet(line: CouncilLine, meeting: MeetingAnswer) -> tuple[str, 
 
 
 def _render_sheet(sheet: "MeetingSheet") -> tuple[str, str]:
-    from node.features.meeting.sheet import format_sheet_html, format_sheet_text
+    from node.documents.meeting_sheet import format_sheet_html, format_sheet_text
 
     return format_sheet_html(sheet), format_sheet_text(sheet)
 
 
 def _build_minutes_sheet(line: CouncilLine, meeting: MeetingAnswer, minutes: MinutesAnswer) -> "MeetingSheet":
+    from node.documents.meeting_sheet import MeetingSheet as Paper
+    from node.documents.meeting_sheet import SheetEntry as Entry
+    from node.documents.meeting_sheet import SheetPart as Part
     from node.documents.minutes import format_long_time as when
-    from node.features.meeting.sheet import MeetingSheet as Paper
-    from node.features.meeting.sheet import SheetEntry as Entry
-    from node.features.meeting.sheet import SheetPart as Part
 
     # The text is the same on every computer, no matter when it is created.
     reader = build_paper_reader(minutes.begun, Language())
@@ -110,7 +110,7 @@ def _build_minutes_sheet(line: CouncilLine, meeting: MeetingAnswer, minutes: Min
 
 
 def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
-    from node.features.meeting.sheet import SheetEntry as Entry
+    from node.documents.meeting_sheet import SheetEntry as Entry
 
     hidden_note = "Hidden, as most of us agreed. It can still be read in the log."
     notes = [

@@ -94,6 +94,7 @@ def show_common_fund(visit: VisitDependency) -> Response[str]:
             (decision.on, decision.title)
             for decision in list_decisions(visit.service, visit.council, most=_MAX_DECISIONS)
             if decision.on is not None and decision.title is not None and decision.ended is None
+            if decision.brief is None or decision.brief.is_decision
         ],
         asked=[build_row(move) for move in fund.asked],
         owed=[build_row(move) for move in fund.owed],

@@ -77,13 +77,13 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
     if summary.outcome != "decided":
         return _list_repetitions(visit, ballot, answer)
     steps = []
-    if ballot.adopts is not None and summary.adopted:
+    if ballot.adopts is not None and summary.is_decision:
         steps.append(NextStep("", language.gettext("Read what we decided"), f"{visit.path}/{answer.texts[0].page}"))
     effect = next((council.settled[id][1] for id in sorted(ballot.certificates) if id in council.settled), None)
     if effect is not None and effect["kind"] not in _UNDESCRIBED_EFFECTS:
         sentence = capitalize(describe_effect(visit.service, council, visit.names, effect), language)
         steps.append(NextStep(f"{sentence}."))
-    elif summary.persons and summary.elected and ballot.body.effect is None:
+    elif summary.persons and summary.is_decision and ballot.body.effect is None:
         steps.append(_build_task_step(visit, ballot, summary.elected))
     if _is_budget_result(answer) and list_affordable_options(answer.question, answer.result.result or {}):
         left = language.number(get_money_left(answer.question, answer.result.result or {}))

@@ -200,7 +200,7 @@ def _is_asked(visit: Visit, ballot: str, member: Membership, *, again: bool) -> 
 def _build_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[str, Any]:
     assert answer.result is not None
     language = get_reader(visit).language
-    is_decided = answer.result.adopted or answer.result.elected
+    is_decided = answer.brief is not None and answer.brief.is_decision
     return {
         "heading": describe_count_chart(answer.question, answer.result.result, language),
         "counted": visit.council.time_of(parse_operation_id(answer.result.certificate)),

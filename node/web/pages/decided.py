@@ -15,6 +15,7 @@ from node import hooks
 from node.api.messages import status
 from node.api.messages.assignments import describe_assignment
 from node.api.messages.attachments import attachment_text, load_title, proposal_title, signed_at
+from node.api.messages.ballot_status import describe_lot
 from node.api.messages.elections import describe_candidates
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
@@ -146,14 +147,16 @@ def _list_latest(visit: Visit) -> list[_Row]:
 def _is_valid(decision: DecidedAnswer) -> bool:
     """Return whether an entry of `list_decisions` is a decision that holds, and not a vote that came to nothing."""
     result = decision.brief
-    if result is not None and (result.outcome != "decided" or result.withdrawn or result.lapsed or result.idle):
+    if result is not None and (result.outcome != "decided" or result.withdrawn or result.lapsed):
+        return False
+    if result is not None and result.idle and not result.candidates:  # Electing no one is a result, like a no.
         return False
     return decision.ended is None
 
 
 def _find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Version] | None:
     """Return the version that a decision of this council adopted, with its proposal. None if it adopted no text."""
-    if decision.on is None or decision.above is not None or (decision.brief and not decision.brief.adopted):
+    if decision.on is None or decision.above is not None or (decision.brief and not decision.brief.is_decision):
         return None
     talk, on = visit.council.talk, parse_operation_id(decision.on)
     ballot = visit.council.box.ballots.get(on)
@@ -178,6 +181,8 @@ def _build_row(visit: Visit, decision: DecidedAnswer) -> _Row:
         proposal, version = adopted
         title = proposal_title(visit.service, visit.council, proposal, version) or title
     words = status.describe_decision(decision, reader).words
+    if decision.brief and decision.brief.is_decision and decision.ended is None:
+        words = " ".join([words, *describe_lot(decision.brief, reader.language)])
     if decision.brief and decision.brief.candidates:
         words = f"{words} {describe_candidates(decision.brief.candidates, reader.language)}."
     return _Row(

@@ -4,6 +4,7 @@ import { hex } from "./ids.js";
 import { hash } from "./operation.js";
 import { isTickedElection, ITEM_DECIDED, listRoundDoubts } from "./proof_elections.js";
 import { checkQuorum, digestOf, getProfile, hasOnly, insist, isAmong, isAscending, isSame, listSigners, readOperation, readOperations, readPart, readText } from "./proof_signatures.js";
+import { countNeeded, countTurnout } from "./proof_turnout.js";
 import { checkVotes } from "./proof_votes.js";
 
 export const KNOWN_RULES = [
@@ -49,12 +50,6 @@ export async function checkCertificate(data) {
 
 const hasQuorum = (signers, tellers, profile) => tellers.filter((key) => signers.includes(hex(key))).length >= profile.quorum;
 
-// Return how many of these people have to vote, or null if the quorum also depends on shares.
-function countNeededHeads({ quorum: [sort, a, b], of }, people) {
-  if ((of ?? "heads") !== "heads") return null;
-  return sort === "at_least" ? Math.max(1, Math.ceil((people * a) / b)) : Math.floor((people * a) / b) + 1;
-}
-
 // Check that a second vote on an item follows a first one in which too few took part.
 // isConvened: whether the call is an `assembly.convene`, so that the first vote may have been on any item.
 async function checkFirstVote({ file, opening: { body } }, isConvened) {
@@ -68,8 +63,8 @@ async function checkFirstVote({ file, opening: { body } }, isConvened) {
   insist(hasQuorum(signers, file.tellers, getProfile(file.charter.tellers)), "repeated");
   insist(rules.second && (isConvened || first.body.item === body.item) && record.outcome === "no quorum" && record.voted > 0, "repeated");
   // The record does not say how many shares voted, so only a quorum of heads can be checked.
-  const needed = countNeededHeads(first.body.again ? rules.second : rules, record.people);
-  insist(needed === null || record.voted < needed, "repeated");
+  const { quorum, of } = first.body.again ? rules.second : rules;
+  insist((of ?? "heads") !== "heads" || record.voted < countNeeded(quorum, record.people), "repeated");
   insist(Number(body.deadline) >= Number(first.body.deadline) + 1000 * rules.second.after, "repeated");
 }
 
@@ -140,7 +135,7 @@ async function checkItem(proof) {
     title: readText(call, call.body.titles[body.item]),
     isChanged: Boolean(version) && !isSame(version, body.effect.version),
     isNoticedByOthers: noticed.some(({ author }) => !isAmong(author, file.tellers)),
-    needed: countNeededHeads(body.again ? rules.second : rules, record.people),
+    needed: countTurnout(proof, terms),
   };
 }
 
@@ -165,8 +160,8 @@ function findDoubt(votes) {
 }
 
 // Return the votes that the file of an assembly proves, in the order in which they ended. file: its decoded fields.
-// Each also has effect, its entry in an epoch in the file that its tellers signed; lapsed, why it has no effect
-// according to that epoch; and doubts, the names of warnings, if it is the last one for its item or version.
+// Each also has effect, its entry in an epoch in the file that its tellers signed; epoch, that epoch's number;
+// lapsed, why it has no effect according to that epoch; and doubts, the names of warnings, if it is the last one for its item or version.
 export async function checkAssembly(file) {
   insist(file.version === 1, "newer");
   const votes = await Promise.all(file.certificates.map(checkCertificate));
@@ -177,13 +172,18 @@ export async function checkAssembly(file) {
   insist(epochs.every(({ number }, index) => !index || epochs[index - 1].number < number));
   for (const vote of votes.sort((a, b) => Number(a.opening.body.deadline) - Number(b.opening.body.deadline))) {
     const signedEpochs = epochs.filter(({ signers }) => hasQuorum(signers, vote.tellers, vote.profile));
-    const effect = signedEpochs.flatMap(({ effects }) => effects).findLast(({ record }) => isSame(record, vote.digest));
-    Object.assign(vote, { effect, lapsed: effect?.why });
+    const isOwn = ({ record }) => isSame(record, vote.digest), epoch = signedEpochs.findLast(({ effects }) => effects.some(isOwn));
+    const effect = epoch?.effects.findLast(isOwn);
+    Object.assign(vote, { effect, lapsed: effect?.why, epoch: epoch?.number });
     const subject = `${vote.item.number} ${hex(vote.opening.body.effect?.version ?? [])}`;
     if (vote.item.hasRounds) inRounds.set(vote.item.number, [...(inRounds.get(vote.item.number) ?? []), vote]);
     else if (hasResult(vote)) decided.set(subject, [...(decided.get(subject) ?? []), vote]);
   }
   for (const group of decided.values()) group.at(-1).doubts = [findDoubt(group)].filter(Boolean);
-  for (const group of inRounds.values()) group.at(-1).doubts = listRoundDoubts(group);
+  for (const group of inRounds.values()) {
+    group.at(-1).doubts = listRoundDoubts(group);
+    const results = group.filter(({ effect, record }) => Number.isInteger(effect?.step) && record.result?.rounds);
+    for (const vote of group) vote.item.needed = countTurnout(vote, vote.item.terms, results.filter(({ epoch }) => epoch <= vote.record.epoch));
+  }
   return votes;
 }

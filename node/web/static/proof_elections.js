@@ -2,7 +2,7 @@
 import { isAmong, isSame } from "./proof_signatures.js";
 
 export const ITEM_DECIDED = "the item was decided already";
-const TOO_FEW = "too few took part";
+export const TOO_FEW = "too few took part";
 
 // Return whether the opening of a ballot has the question in which a candidate needs more yes than no.
 export function isTickedElection({ question: { rule, settings }, effect }) {
@@ -32,8 +32,8 @@ function countFilled({ effect, record, opening: { body } }) {
 
 // Return the options that won a round at an assembly, but whose members the signed epoch left out of the office.
 export function listUnseated({ effect, record, opening: { body } }) {
-  if (effect?.kind !== "office" || !Number.isInteger(effect.step)) return [];
-  return record.result?.elected.filter((option) => body.effect?.candidates?.[option] && !isAmong(body.effect.candidates[option], effect.members)) ?? [];
+  if (!["office", "decision"].includes(effect?.kind) || !Number.isInteger(effect.step)) return [];
+  return record.result?.elected.filter((option) => body.effect?.candidates?.[option] && !isAmong(body.effect.candidates[option], effect.members ?? [])) ?? [];
 }
 
 // Return the names of the sentences about what a file leaves open about an election or an open text.

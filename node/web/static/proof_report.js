@@ -1,12 +1,14 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "./ids.js";
 import { isAdopted } from "./proof_certificate.js";
-import { isTickedElection, listTicks, listUnseated } from "./proof_elections.js";
+import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, TOO_FEW } from "./proof_elections.js";
 import { readText } from "./proof_signatures.js";
 
 const DAY = 86400000;
 const LAST_TIME = 8.64e15;  // the latest that browsers can show, ms
 const UNENDED = "unended";  // a doubt that is no warning, since an assembly may leave a seat free
+const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded" };
+const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
 const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
 
 // texts: the page's sentences by name, and its `language`.
@@ -49,12 +51,13 @@ export class Report {
 
   describeDecision(vote) {
     const { result } = vote.record, { question: { rule, options = [], seats = 1 }, effect } = vote.opening.body, { outcome, sums, medians } = result.rounds?.[0] ?? {};
+    if (vote.lapsed) return [this.say("lapsed"), Object.hasOwn(LAPSES, vote.lapsed) && this.say(LAPSES[vote.lapsed])].filter(Boolean).join(" ");
     if (!options.length) return this.say(isAdopted(vote) ? "adopted" : { "no quorum": "few", blocked: "blocked", referred: "referred" }[outcome] ?? "rejected");
     if ((medians || (sums && rule === "score/1")) && seats >= options.length && !effect) return "";  // only grades were asked for
     // An election has an option for no one, whose candidate is null.
     const isElection = Boolean(effect?.candidates), chosen = result.elected.filter((option) => !isElection || effect.candidates[option]);
     const names = this.formatList(chosen.map((option) => options[option]));
-    if (!names) return this.say(isElection ? "nobody" : "nothing");
+    if (!names || listUnseated(vote).length === chosen.length) return this.say(isElection ? "nobody" : "nothing");
     return this.say(rule === "sortition/1" ? "drawn" : isElection ? "elected" : "chosen", { names });
   }
 
@@ -66,7 +69,7 @@ export class Report {
 
   *describeOutcome(vote) {
     const { outcome, result, equal, shares, classes = [] } = vote.record, { question } = vote.opening.body;
-    if (!result || result.refused) return yield this.say(outcome === "no quorum" ? "few" : "void");
+    if (!result || result.refused) return yield this.say(vote.isWithdrawn ? "withdrawn" : outcome === "no quorum" ? "few" : "void");
     const pledges = this.describePledges(question, result);
     if (pledges.length) return yield* pledges;
     yield this.describeDecision(vote);
@@ -75,19 +78,27 @@ export class Report {
     const [byWeight, byHeads] = (shares?.[1] ?? "heads") === "heads" ? ["weighted", "equal"] : ["shares", "heads"];
     if (equal) yield `${this.say(byWeight)} ${figures(result)} ${this.say(byHeads)} ${figures(equal)}`;
     else if (answers || sums || medians) yield figures(result);
-    if (answers) yield this.say(threshold.strict ? "above" : "least", { share: threshold.share, whole });
+    if (answers && !vote.lapsed) yield this.say(threshold.strict ? "above" : "least", { share: threshold.share, whole });
+    if (answers && !vote.lapsed && shares?.[1] === "both") yield this.say("both");
     if (classes.length) yield this.say("classes");
     for (const [name, , , own] of classes) yield `${name}: ${figures(own)}`;
   }
 
+  describeTurnout({ record: { voted, people }, item }) {
+    const { people: needed, shares, all } = item?.needed ?? {};
+    const members = this.say(!item || (shares && needed <= 1) ? "voted" : "turnout", { voted, people, needed });
+    return shares ? `${members} ${this.say("stakes", { needed: shares, all })}` : members;
+  }
+
   describeVote(vote) {
-    const { record: { voted, people, committee }, opening: { body }, item } = vote, needed = item?.needed ?? null;
-    const turnout = body.question.rule !== "sortition/1" && this.say(needed === null ? "voted" : "turnout", { voted, people, needed });
+    const { record: { voted, committee, instance }, opening: { body }, item } = vote;
+    const turnout = body.question.rule !== "sortition/1" && this.describeTurnout(vote);
     const notes = [
       body.secret && this.say("secret"),
       body.endorses && this.say("endorses"),
       item?.isChanged && this.say("changed"),
       body.again && this.say("again"),
+      instance && this.say("extended"),
       vote.proxies && this.say("proxies", { number: vote.proxies }),
       vote.hasVotes && voted && this.say("listed"),
       vote.isAddedUp && this.say("counted"),
@@ -99,7 +110,8 @@ export class Report {
       ...(unseated.length ? [["warning", this.say("unseated", { names: this.formatList(unseated) })]] : []),
       ...(turnout ? [["plain", turnout]] : []),
       ...(committee ? [["plain", this.say("committee", { name: committee[0], task: committee[1] })]] : []),
-      ...[vote.lapsed && "lapsed", ...vote.doubts ?? []].filter(Boolean).map((name) => [name === UNENDED ? "plain" : "warning", this.say(name)]),
+      ...(WEIGHTY_EFFECTS.includes(body.effect?.kind) && isAdopted(vote) ? [["plain", this.say("weighty")]] : []),
+      ...(vote.doubts ?? []).map((name) => [name === UNENDED ? "plain" : "warning", this.say(name)]),
       ["note", notes.filter(Boolean).join(" ")],
     ];
   }
@@ -151,8 +163,10 @@ export class Report {
       if (!itemVotes.length && isWhole) yield ["plain", this.say("unvoted")];
       if (itemVotes.length) yield* this.describeTerms(itemVotes[0].item.terms);
       for (const vote of itemVotes) {
-        const step = vote.effect?.step;
-        if (step || (step === 0 && itemVotes.length > 1)) yield ["result", this.say("round", { number: step + 1 })];
+        const step = vote.effect?.step, hasOthers = itemVotes.length > 1;
+        if (hasOthers && (!vote.record.result || (vote.lapsed && step === undefined))) yield ["result", this.say("attempt")];
+        else if (vote.item.hasRounds && (step || (step === 0 && hasOthers))) yield ["result", this.say("round", { number: step + 1 })];
+        else if (vote !== itemVotes[0]) yield ["result", this.say("next")];
         yield* [this.describeDeadline(vote), ...this.describeVote(vote)];
       }
     }
@@ -199,6 +213,7 @@ export class Report {
       allowed: any(({ hasVotes }) => hasVotes),
       members: any(({ hasVotes }) => hasVotes),
       names: any(({ opening: { body } }) => body.effect?.kind === "elect"),
+      rounds: !isAssembly && any(({ item }) => item?.hasRounds),
       unread: any(({ item }) => item),
       replaced: any(({ item }) => item?.isNoticedByOthers),
       wording: any(({ opening: { body } }) => body.pins?.length || body.endorses || body.effect?.kind === "adopt"),

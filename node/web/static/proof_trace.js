@@ -44,7 +44,7 @@ async function readEpochs({ id, body }, epochs) {
 
 async function readBallot({ record: data, signatures, counted, opening: envelope, ...rest }, council, epochs) {
   const record = decode(data), epoch = epochs.findLast(({ number }) => number <= record.epoch), tellers = keysOf(epoch);
-  const opening = await readOperation(envelope, "ballot.open"), signed = await checkQuorum(data, decode(signatures), "decision", tellers, epoch.profile);
+  const opening = await readOperation(envelope, "ballot.open", "assembly.open"), signed = await checkQuorum(data, decode(signatures), "decision", tellers, epoch.profile);
   const expected = [council, opening.id, await digestOf([epoch.profile, tellers]), await digestOf(counted)];
   insist(hasOnly(rest, []) && isSame(expected, [record.council, record.ballot, record.tellers, record.counted]));
   return { record, opening, signed, tellers, counted, digest: await hash(data), title: readText(opening, opening.body.title) };

@@ -43,7 +43,9 @@ async function readCloses({ file, record, opening, profile }) {
     openings.push(...opened);
     return opened.map(([id]) => id).filter((id) => isAmong(id, casts));
   });
-  return { listed: record.outcome === "lapsed" ? [] : listSupported(lists, opening.body.secret ? 0 : profile.liars), openings };
+  // At an assembly, tellers only close a vote before its deadline if it was withdrawn.
+  const isWithdrawn = Boolean(file.assembly) && !record.result && closes.filter(({ body }) => body.at < opening.body.deadline).length > profile.liars;
+  return { isWithdrawn, listed: record.outcome === "lapsed" ? [] : listSupported(lists, opening.body.secret ? 0 : profile.liars), openings };
 }
 
 // Return the membership of each device, in hexadecimal. authors: the devices that signed the votes.
@@ -131,7 +133,7 @@ export async function checkVotes(proof, terms = {}) {
     return { hasVotes: false };
   }
   insist(isSame(await digestOf(file.roll), record.roll));
-  const { listed, openings } = await readCloses(proof);
+  const { listed, openings, isWithdrawn } = await readCloses(proof);
   const groups = [await readOperations(file.casts, "ballot.cast", "proxy.cast"), await readOperations(gives, "proxy.give")];
   insist(groups.map(idsOf).every(isAscending) && isSame(idsOf(groups.flat()).map(hex).sort(), listed));
   insist(groups[0].every(({ body }) => isSame(body.ballot, record.ballot)));
@@ -141,7 +143,7 @@ export async function checkVotes(proof, terms = {}) {
   // A dishonest teller can list a hidden or secret vote that is not valid, which only a full check can tell.
   insist(isSame(counted, record.counted), hidden || secret ? "unsure" : "damaged");
   insist(votes.length === record.voted, "miscounted");
-  const summary = { hasVotes: true, counted: votes.map(({ cast }) => cast), proxies: votes.filter(({ isProxy }) => isProxy).length };
+  const summary = { hasVotes: true, isWithdrawn, counted: votes.map(({ cast }) => cast), proxies: votes.filter(({ isProxy }) => isProxy).length };
   if (secret || !record.result) return summary;
   for (const vote of votes) vote.choice = await findChoice(vote.cast, openings);
   const isByShares = (record.shares?.[1] ?? "heads") !== "heads";

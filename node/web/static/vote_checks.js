@@ -179,8 +179,8 @@ function contradictsTurnout({ file: { charter, tellers }, record: { outcome, vot
   if (body.endorses || body.question.rule === "sortition/1") return false;
   if (outcome === "lapsed") return tellers.length === 1 && charter.rules.some((name) => Number(/^folkmoot\/(\d+)$/.exec(name)?.[1]) >= 5);
   // A secret vote needs three signers, and those who only voted for others are not counted here.
-  if (item?.needed === null || (body.secret && proxies && voted - proxies < 3)) return false;
-  const isEnough = (item ? voted >= item.needed : meets(charter.ballots.quorum, voted, people)) && (!body.secret || voted >= 3);
+  if (item?.needed.shares || (body.secret && proxies && voted - proxies < 3)) return false;
+  const isEnough = (item ? voted >= item.needed.people : meets(charter.ballots.quorum, voted, people)) && (!body.secret || voted >= 3);
   return isEnough !== (outcome === "decided");
 }
 

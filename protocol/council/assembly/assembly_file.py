@@ -94,9 +94,10 @@ class _Effect(msgspec.Struct):
 
 
 class _EpochRecord(msgspec.Struct):
-    """A partial schema for the record of an epoch (a signed council state): only its list of changes is decoded."""
+    """A partial schema for the record of an epoch (a signed council state): only its changes and number are decoded."""
 
     effects: list[_Effect]
+    number: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,6 +123,8 @@ class AssemblyVote:
     winners: tuple[Membership, ...] = ()
     adopted: bool = False
     """Whether that epoch put the vote's text in force."""
+    epoch: int = 0
+    """The number of that epoch, or 0 if the file does not have it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -229,11 +232,11 @@ def _verify_vote(
     # With rules that this program does not know, the invitation was not checked.
     if certificate.assembly is not None and ONLY_VOTE in findings.unproved:
         vote = replace(vote, agenda_item=read_announced_item(certificate.assembly, opening))
-    effect = _find_effect(file, certificate)
-    if effect is None:
+    if (found := _find_effect(file, certificate)) is None:
         return vote
+    epoch, effect = found
     findings = replace(findings, unproved=tuple(claim for claim in findings.unproved if claim != ONLY_VOTE))
-    vote = replace(vote, findings=findings, lapsed=effect.why, is_applied=True, step=effect.step)
+    vote = replace(vote, findings=findings, lapsed=effect.why, is_applied=True, step=effect.step, epoch=epoch)
     election, winners = read_effect(opening.effect), []
     if isinstance(election, Elect) and effect.members:
         elected = certificate.fields().get("result", {}).get("elected", ())
@@ -271,14 +274,14 @@ def _read_opening(certificate: Certificate) -> OpenItem:
     return body
 
 
-def _find_effect(file: AssemblyFile, certificate: Certificate) -> _Effect | None:
-    """Return the record of whether a vote's decision took effect, from the epochs (signed council states) in `file`.
+def _find_effect(file: AssemblyFile, certificate: Certificate) -> tuple[int, _Effect] | None:
+    """Return the number of the epoch (signed council state) in `file` that processed a vote, and its entry there.
 
     Only epochs that a quorum of the vote's own tellers signed are used. None if none of them mentions the vote.
 
     certificate: the vote's signed result.
     """
-    effects: dict[bytes, _Effect] = {}
+    effects: dict[bytes, tuple[int, _Effect]] = {}
     for record, packed in file.epochs:
         round, signatures = unpack_signatures(packed)
         message = epoch_message(digest(record), round)
@@ -288,13 +291,14 @@ def _find_effect(file: AssemblyFile, certificate: Certificate) -> _Effect | None
             if key in certificate.tellers and verify(key, EPOCH_DOMAIN, message, signature)
         }
         if len(tellers) >= TELLER_PROFILES[certificate.charter["tellers"]].q:
-            effects |= {effect.record: effect for effect in _read_effects(record)}
+            epoch = _read_epoch(record)
+            effects |= {effect.record: (epoch.number, effect) for effect in epoch.effects}
     return effects.get(digest(certificate.record))
 
 
-def _read_effects(record: bytes) -> list[_Effect]:
+def _read_epoch(record: bytes) -> _EpochRecord:
     try:
-        return msgspec.convert(decode(record, MAX_PARTS), _EpochRecord, strict=True, builtin_types=(bytes,)).effects
+        return msgspec.convert(decode(record, MAX_PARTS), _EpochRecord, strict=True, builtin_types=(bytes,))
     except msgspec.ValidationError as error:
         raise Malformed("assembly-file", f"the file contains an invalid epoch: {error}.") from error
 

@@ -30,7 +30,9 @@ def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
     good.write_bytes(file.encode())
     shown = home.moot("certificate", "verify", str(good))
     assert shown.code == 0
-    assert shown.out.splitlines()[3:6] == [
+    assert shown.out.splitlines()[3].startswith("Assembly on 1")
+    assert shown.out.splitlines()[4:8] == [
+        "  Days of notice: 21. Required under the council's rules: 14.",
         "Item 1",
         "accounts",
         "  Rejected: there is a majority of the shares, but not of the people. 402-3; 6 of 8 voted.",

@@ -1,5 +1,6 @@
-"""Tests of what the terminal refuses to sign because of an assembly: votes that cannot count, and assents to its texts."""
+"""Tests of an assembly in the terminal: what cannot be signed because of it, and its minutes and traces."""
 
+import json
 from contextlib import closing
 from pathlib import Path
 
@@ -7,11 +8,16 @@ import trio
 
 from node.councils.council_service import CouncilService
 from node.home.keystore import Keystore
+from node.parsing.dates import today
 from node.run import read_clock
 from node.storage.store import Store
 from protocol.ids import format_operation_id
 from tests.homes import CHEAP, PASSPHRASE, Home, run_in_thread
-from tests.small_assemblies import ADA, BEN, CYD, DAY, MINUTE, AssemblyCouncil
+from tests.proof_checker import check_files
+from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.unit.features.test_assembly_pages import appoint_proxy
+from tests.unit.features.test_assembly_rounds import elect
+from tests.vectors.council_histories import cast_in_ballot
 
 
 def build_home(path: Path, us: AssemblyCouncil) -> Home:
@@ -48,6 +54,49 @@ def test_nothing_is_signed_that_the_assembly_rules_out(tmp_path: Path) -> None:
             done = home.moot(*words, passphrase=PASSPHRASE)
             assert (done.code, reason in done.err) == (1, True), done.err
         assert len(running.node.service.councils[us.world.council.id].dag.rows) == len(us.world.said)
+        home.sign("touched", public)
         home.sign("ballot", "cast", public, "abstain")
         home.sign("ballot", "cast", "The board", "Cyd")
         assert "more yes than no" in home.moot("ballot", "show", ticked).out
+
+
+def test_minutes_and_traces_cover_rounds_proxies_and_secret_votes(tmp_path: Path) -> None:
+    us = AssemblyCouncil(secret=True, clock=read_clock() - 20 * DAY)
+    election = ("The board", "schulze-winning/1", None, "board", False, {"seats": 2})
+    call = us.call(election, *((title, "ordinary", None, None, False) for title in ("The roof", "The lift")))
+    given = appoint_proxy(us, call, BEN, CYD)
+    us.reach(call)
+    elect(us, call, [CYD, DOV], 2, [0], [0], [0], [1])
+    thin = format_operation_id(elect(us, call, [DOV], 1, [0], [0]))
+    roof, lift = us.open(call, 1), us.open(call, 2, secret=us.list_ballot_keys())
+    cast_in_ballot(us.world, roof, ADA, "yes")
+    us.world.say(
+        CYD, "proxy.cast", {"ballot": roof, "revision": 0, "choice": "no", "for": us.member(BEN)}, (roof, given)
+    )
+    for who in (ADA, BEN, CYD):
+        us.cast_secretly(lift, who, "no")
+    us.wait(3 * MINUTE)
+    home, file = build_home(tmp_path, us), tmp_path / "trace"
+
+    def read(*words: str) -> str:
+        done = home.moot(*words)
+        assert done.code == 0, done.err
+        return " ".join(done.out.split())
+
+    with run_in_thread(tmp_path):
+        whole = read("minutes", "assembly")
+        assert whole == read("minutes", "The board")
+        assert "Round 1: Cyd is elected. Cyd: 3 yes, 1 no." in whole
+        assert "Ada, Ben (through Cyd)." in whole
+        day = today(us.world.council.assemblies[call].body.begins).isoformat()
+        assert json.loads(read("minutes", day, "--json"))["assembly"]["items"][0]["winners"] == ["Cyd"]
+        single = read("minutes", thin)
+        assert "The board This vote has no effect" in single
+        assert "requires at least 3 of the members" in single
+        assert "voted on “The board”: Without effect: too few took part." in read("trace", thin, "--file", str(file))
+        assert "Cyd voted no for you, and this was counted." in read("trace", "The roof")
+        assert "You voted in secret, and this was counted." in read("trace", "The lift")
+        assert "no, through Cyd" in read("show", "The roof")
+        refused = home.moot("deed", thin, "--mine", passphrase=PASSPHRASE)
+        assert "has no effect (too few took part)" in refused.err
+    assert check_files(tmp_path, [file.read_bytes()])[0].startswith("The signatures are valid.")

@@ -132,7 +132,7 @@ async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: 
         sheet = plain_page_text(await hall.page(ADA, html.unescape(link)))
         assert "Without Ben: 1 yes, 0 no. Approved." in sheet
         assert "These members took part: Ada , Dov (Through Ben)" in sheet
-        assert re.search(r"Ada opened the vote\. Its deadline: \w+ \d+ \w+ 20\d\d", sheet)
+        assert re.search(r"Ada opened the vote on \w+ \d+ \w+ 20\d\d, .*?\. It ended at \d", sheet)
 
 
 @pytest.mark.parametrize(

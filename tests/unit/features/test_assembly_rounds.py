@@ -86,8 +86,9 @@ async def test_run_off_needs_most_of_the_first_turnout_and_is_in_the_minutes(tmp
         assert ("Cyd is elected." in decided, "Dov is elected." in decided) == (False, True)
     assert "Round 1: Cyd is elected. Cyd: 3 yes, 1 no. Dov: 2 yes, 2 no. Ben: 1 yes, 3 no." in sheet
     assert re.search(
-        r"Round 2: This vote has no effect.* Ben: 2 yes, 0 no\. 2 of 4 members took part\. Needed: 3", sheet
+        r"did not count: This vote has no effect.* Ben: 2 yes, 0 no\. 2 of 4 members took part\. Needed: 3", sheet
     )
+    assert re.findall(r"Round \d", sheet) == ["Round 1", "Round 2"]
     assert "Round 2: Dov is elected. Dov: 2 yes, 1 no." in sheet
     assert "Cyd and Dov. No longer in this role: Ben. In this role after the election: Ada, Cyd" in sheet
     assert re.findall(r"I accept the election: (\w+)", sheet) == ["Cyd", "Dov"]
