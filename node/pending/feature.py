@@ -167,10 +167,12 @@ class PendingItem(NamedTuple):
 
     Members who can answer but have not done so get a push message at once, if they subscribed.
     """
+    shares: tuple[int, int] | None = None
+    """`(the shares of those who agree, all shares)`, if they also need more than half of the shares."""
 
     @property
     def decides(self) -> bool:
-        """True if one more member's agreement would decide this item."""
+        """True if one more member's agreement would decide this item, apart from `shares`."""
         return self.needed is not None and (self.agree or 0) + 1 >= self.needed
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.messages.motion_details import preview_assent_count
 from node.api.messages.objections import list_objections
 from node.api.queries import councils
 from node.api.queries.already_voted import PriorVotes
@@ -51,6 +52,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             agree=len(best.yes) if best is not None and best.yes else None,
             needed=best.needed if best is not None and best.yes else None,
             idle=best is not None and best.idle,
+            shares=(best or preview_assent_count(council, Admit(request))).shares,
         )
     for applicant in snapshot.service.seat_applications.list_waiting(council):
         yield PendingItem(

@@ -4,7 +4,7 @@ Motions that adopt texts or admit new members are handled in other modules.
 """
 
 from collections.abc import Iterator
-from typing import Final
+from typing import Final, NamedTuple
 from urllib.parse import quote
 
 from node import hooks
@@ -14,7 +14,7 @@ from node.api.messages.phrases import format_task
 from node.api.queries.already_voted import PriorVotes
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.parent_membership import find_prior_join_motion, get_shared_page
-from node.api.queries.twins import TwinGroups, list_own_assents
+from node.api.queries.twins import group_twins, list_own_assents
 from node.i18n.languages import gettext_noop
 from node.pending.feature import (
     NO_MEMBERS,
@@ -26,7 +26,6 @@ from node.pending.feature import (
     PendingItem,
     Responsibility,
 )
-from protocol.council.epoch.effect_subjects import encode_normalized_effect
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt, Rekey, Remove
@@ -34,31 +33,44 @@ from protocol.council.operations.seats import Believe, Instruct, SeatChild, Susp
 from protocol.ids import format_operation_id
 
 
+class _Alike(NamedTuple):
+    """What the items of motions for the same change have in common.
+
+    nearest: the count of the one that needs the fewest assents. Members agree to all, so it is decided first.
+    apart: the members who agree to another spelling, and can withdraw that here.
+    objectors: the members who said no to any of them.
+    """
+
+    nearest: MotionCount
+    apart: MemberSet
+    objectors: MemberSet
+
+
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
-    groups = TwinGroups(council)
-    motions = [motion for motion in groups.list_pending() if not isinstance(motion.effect, Admit | Adopt | Instruct)]
+    groups = group_twins(council)
+    motions = [motion for motion in groups.pending if not isinstance(motion.effect, Admit | Adopt | Instruct)]
     prior_votes = PriorVotes(council, min((motion.time for motion in motions), default=snapshot.now))
     counts = {
         motion.id: council.count(motion)
         for motion in motions
         if find_superseded_reason(council, motion, snapshot.now) is None
     }
-    # Members who agree assent to all motions with the same effect, and the one that needs the fewest is decided first.
-    nearest = dict[bytes, MotionCount]()
-    for motion in motions:
-        if motion.id in counts:
-            effect_key = encode_normalized_effect(motion.effect)
-            nearest[effect_key] = min(
-                nearest.get(effect_key, counts[motion.id]), counts[motion.id], key=_get_remaining_assents
+    shared: dict[bytes, _Alike] = {}
+    for motion in (motion for motion in motions if motion.id in counts):
+        ids = groups.list_alike(motion.id)
+        if ids[0] not in shared:
+            signed = [counts[id] for id in ids if id in counts and not groups.is_variant(id)]
+            subjects = [twin for id in ids for twin in groups.list_group(id)]
+            shared[ids[0]] = _Alike(
+                min(signed or [counts[motion.id]], key=_get_remaining_assents),
+                NO_MEMBERS.union(*(counts[id].yes for id in ids if id in counts and groups.is_variant(id))),
+                frozenset(list_objections(snapshot.service, council, subjects)),
             )
-    for motion in motions:
-        if motion.id in counts:
-            asked = _list_possible_supporters(snapshot, motion, counts[motion.id])
-            item = _build_item(snapshot, motion, counts[motion.id], asked, prior_votes, groups.list_group(motion.id))
-            best = nearest[encode_normalized_effect(motion.effect)]
-            item = item._replace(agree=len(best.yes), needed=best.needed, idle=best.idle)
-            yield item if asked else item._replace(requests=(), is_optional=True)
+        count, alike = counts[motion.id], shared[ids[0]]
+        asked = NO_MEMBERS if groups.is_variant(motion.id) else _list_possible_supporters(snapshot, motion, count)
+        item = _build_item(snapshot, motion, count, asked, prior_votes, alike)
+        yield item if asked else item._replace(requests=(), is_optional=True)
 
 
 def _get_remaining_assents(count: MotionCount) -> tuple[int, int]:
@@ -93,14 +105,10 @@ def _build_item(
     count: MotionCount,
     asked: MemberSet,
     prior_votes: PriorVotes,
-    group: list[bytes],
+    alike: _Alike,
 ) -> PendingItem:
-    """Build the item for a motion. group: the ids of the motion and of its twins."""
     council, concerned = snapshot.council, _find_subject_member(motion)
-    answered = prior_votes.voters_since(motion.id, motion.effect) | set(
-        list_objections(snapshot.service, council, group)
-    )
-    answered |= count.done
+    answered = prior_votes.voters_since(motion.id, motion.effect) | alike.objectors | count.done
     if (first := find_prior_join_motion(council, motion)) is not None:
         answered |= council.count(first).yes  # They have answered both, and this motion waits for the first.
     eligible = snapshot.members - ({concerned} if concerned else set())
@@ -120,12 +128,13 @@ def _build_item(
             else ActionRequest(kind, awaited, motion.time, by, description),
         ),
         can={"motion.assent": NO_MEMBERS if has_passed else eligible - count.done, "comment.write": snapshot.members},
-        undoable={"motion.assent": NO_MEMBERS if has_passed else count.yes},
+        undoable={"motion.assent": NO_MEMBERS if has_passed else count.yes | alike.apart},
         answered=frozenset(answered) & snapshot.members,
         participants=count.yes,
-        agree=len(count.yes),
-        needed=count.needed,
-        idle=count.idle,
+        agree=len(alike.nearest.yes),
+        needed=alike.nearest.needed,
+        idle=alike.nearest.idle,
+        shares=alike.nearest.shares,
         page=get_shared_page(snapshot.service, council, motion.effect),
         is_optional=too_few and not count.yes,
     )

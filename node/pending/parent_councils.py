@@ -16,7 +16,7 @@ from node.api.queries.redundant_actions import list_absent_members
 from node.api.queries.reviews import list_reviews
 from node.api.queries.seat_votes import build_seat_vote
 from node.api.queries.seats import find_seat
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import PersonAnswer
 from node.api.schemas.ballots import SeatVote
 from node.api.schemas.mandates import MandateAnswer
@@ -96,7 +96,7 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     There is no item if a new delegate has been proposed already.
     """
     service, council = snapshot.service, snapshot.council
-    motions = [motion for motion in TwinGroups(council).list_pending() if isinstance(motion.effect, Mandated)]
+    motions = [motion for motion in group_twins(council).pending if isinstance(motion.effect, Mandated)]
     # Ignore motions that were superseded, that no one supports any more, or whose mandate would be over.
     handled = {
         motion.effect.parent

@@ -14,6 +14,7 @@ from markupsafe import Markup, escape
 from msgspec.structs import replace
 
 from node import hooks
+from node.api.messages.assembly_rules import describe_share_majority
 from node.api.messages.mentions import MentionFinder, has_mention_sign
 from node.api.messages.objections import parse_objection
 from node.api.messages.reader_context import Reader, button_label, capitalize
@@ -204,6 +205,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         # Show the reader's own name without the suffix that distinguishes people with the same name.
         "me": replace(me, name=me.own_name or me.name),
         "people": len(visit.council.head.members),
+        "shares_note": describe_share_majority(visit.council, visit.hall.get_language(visit.browser)),
         "newcomer": visit.is_newcomer,
         "spot": spot,
         "get_mentions": lambda: visit.mentions,

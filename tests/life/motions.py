@@ -6,6 +6,7 @@ from typing import Any, ClassVar
 from node.api.messages.objections import list_objections
 from node.api.queries import councils
 from node.api.queries.obsolete_motions import find_superseded_reason
+from node.api.queries.twins import group_twins
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt
@@ -239,14 +240,14 @@ class MotionsFeature(Feature):
                 isinstance(motion.effect, Admit | Adopt | Instruct)
                 or find_superseded_reason(council, motion) is not None
                 or not (count.yes or any(self._lost(c, twin) for twin in council.twins(motion)))
-                or motion.id != council.twins(motion)[0].id
+                or not group_twins(council).is_lead(motion.id)
             ):
                 continue  # the pages ask once about twins, and not about motions that are superseded or have no support
             concerned = getattr(motion.effect, "membership", None)
             answered = self._list_answered(
                 c,
                 here,
-                [motion.id],
+                group_twins(council).list_group(motion.id),
                 (set() if count.idle else count.yes) | self._list_voters(c, motion.effect.data(), motion.id),
             )
             what = f"a motion ({type(motion.effect).__name__.lower()})"

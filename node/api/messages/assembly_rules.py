@@ -4,6 +4,7 @@ from typing import Any, Final
 
 import msgspec
 
+from node.api.messages.status import SHARES_NOTE
 from node.i18n.languages import Language, gettext_noop
 from protocol.council.assembly.charter_rules import AssemblyRules, Majority, MajoritySettings, SecondCall
 from protocol.council.charter_thresholds import Threshold
@@ -159,6 +160,14 @@ def describe_share_risk(council: Council, language: Language) -> str:
         return ""
     return language.gettext(
         "Under your rules, a majority of the members can change anyone’s shares, however few they hold themselves. The change also applies to assemblies that have already been called."
+    )
+
+
+def describe_share_majority(council: Council, language: Language) -> str:
+    """Say that a change of the rules, the shares, the members or their keys also needs shares. Empty if it does not."""
+    charter = council.charter
+    return (
+        language.gettext(SHARES_NOTE) if charter.shares is not None and charter.behaviour.shares_need_majority else ""
     )
 
 

@@ -187,7 +187,7 @@ def _describe_lapse(service: CouncilService, council: Council, names: PeopleName
             if motion is not None and isinstance(motion.body, Move)
             else language.gettext("an earlier request")
         )
-        if effect["reason"] in council.decided_twins():
+        if council.was_twin_decided(effect["reason"]):
             return language.gettext("a second request for the same thing was closed: %(what)s", what=subject)
     return language.gettext(
         "this did not go ahead: %(what)s (%(why)s)", what=subject, why=describe_failure(effect["why"], language)

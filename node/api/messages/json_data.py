@@ -1,8 +1,9 @@
 """Convert the contents of operations, and the changes that decisions make, to JSON."""
 
+import json
 from collections.abc import Mapping
 from fractions import Fraction
-from typing import Any
+from typing import Any, Final
 
 from node.support.name_matching import normalized_name
 from protocol.council.council import Council
@@ -10,6 +11,14 @@ from protocol.ids import format_did_key, format_node_key, format_operation_id
 
 _ID_FIELDS = {"ballot", "membership", "on", "operation", "parent", "proposal", "seat", "version"}
 """Fields that always hold an id, even if it is that of another council, or of an operation that is not here."""
+_SPELLED_FIELDS: Final = {
+    "office": "office",
+    "form": "committee",
+    "hand-up": "matter",
+    "ask": "text",
+    "seat": "application",
+}
+_DAY: Final = 86_400_000
 _KEY_FORMATS = {"device": format_did_key, "person": format_did_key, "node": format_node_key}
 
 
@@ -60,24 +69,42 @@ def is_same_effect(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     return _normalize_effect(first) == _normalize_effect(second)
 
 
+def build_effect_key(effect: Mapping[str, Any]) -> str:
+    """Return a text that is equal for changes that are the same by `is_same_effect`. It ignores a mandate's term."""
+    fields = {name: value for name, value in _normalize_effect(effect).items() if name not in ("since", "until")}
+    return json.dumps(fields, sort_keys=True, default=str)
+
+
+def get_spelling(effect: Mapping[str, Any]) -> object:
+    """Return the field of a change in which equal changes must not differ, or both could take effect.
+
+    That is a name or a question as it was typed, or the id of an application for a seat. None for other changes.
+    """
+    return effect.get(_SPELLED_FIELDS.get(effect["kind"], ""))
+
+
 def _is_same_mandate(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two proposed mandates are the same. A mandate lets a person represent the council in another.
 
-    Each begins when its motion was made, so they match if they end at the same time or last equally long.
+    Each begins when its motion was made, so they match if they end at the same time or last equally long. Terms of a
+    week or more can end less than a day apart, as the same date does in different time zones.
     """
-    spans = [(effect["until"], int(effect["until"]) - int(effect["since"])) for effect in (first, second)]
+    lengths = [int(effect["until"]) - int(effect["since"]) for effect in (first, second)]
+    distance = abs(int(first["until"]) - int(second["until"]))
     has_same_parties = all(first[name] == second[name] for name in ("parent", "delegates"))
-    return has_same_parties and any(a == b for a, b in zip(*spans, strict=True))
+    return has_same_parties and (lengths[0] == lengths[1] or distance < (_DAY if min(lengths) >= 7 * _DAY else 1))
 
 
 def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:
     normalized = dict(effect)
     if effect["kind"] in ("office", "form", "reform", "dissolve"):
-        for name in ("office", "committee"):
-            if name in normalized:
+        for name in ("office", "committee", "remit"):
+            if normalized.get(name) is not None:
                 normalized[name] = normalized_name(normalized[name])
         if normalized.get("members") is not None:
             normalized["members"] = sorted(normalized["members"])
+    elif effect["kind"] == "shares":
+        normalized["shares"] = sorted(effect["shares"])
     elif effect["kind"] == "tellers":
         normalized["tellers"] = sorted((teller["key"], teller["node"]) for teller in effect["tellers"])
     elif effect["kind"] == "instruct":
@@ -85,7 +112,7 @@ def _normalize_effect(effect: Mapping[str, Any]) -> dict[str, Any]:
             **normalized,
             "why": "",
             "split": _sum_shares(effect.get("split", ())),
-            "allowed": set(map(repr, effect.get("allowed", ()))),
+            "allowed": sorted(set(map(repr, effect.get("allowed", ())))),
         }
     elif effect["kind"] in ("ask", "answer", "hand-up"):
         name = "matter" if effect["kind"] == "hand-up" else "text"

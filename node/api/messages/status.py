@@ -4,6 +4,9 @@ Pages and the terminal use these texts. Actions are keys: a page turns each into
 into a command. Every sentence is one whole text, so that translations can put its parts in their own order.
 """
 
+from collections.abc import Sequence
+from typing import Final
+
 from node.api.messages.ballot_status import describe_ballot_status, describe_result, describe_vote_status, is_running
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.overview import (
@@ -24,13 +27,23 @@ from node.api.messages.reader_context import (
     join_names,
 )
 from node.api.messages.tellers import describe_abandoned_tellers
-from node.api.schemas import CouncilAnswer, CouncilLine, MotionAnswer, ProposalAnswer, ProposalLine, StandingAnswer
+from node.api.schemas import (
+    CouncilAnswer,
+    CouncilLine,
+    MotionAnswer,
+    PersonAnswer,
+    ProposalAnswer,
+    ProposalLine,
+    StandingAnswer,
+)
 from node.api.schemas.decisions import Reservation
-from node.i18n.languages import Language
+from node.i18n.languages import Language, gettext_noop
 from protocol.council import lapse_reasons
+from protocol.council.epoch.motions import MotionCount
 
 __all__ = [
     "ACTION_LABELS",
+    "SHARES_NOTE",
     "Reader",
     "StatusText",
     "button_label",
@@ -43,6 +56,7 @@ __all__ = [
     "describe_news",
     "describe_offline_page",
     "describe_pending_item",
+    "describe_progress",
     "describe_proposal_status",
     "describe_repeated_assent",
     "describe_reservation",
@@ -51,9 +65,15 @@ __all__ = [
     "describe_vote_status",
     "format_decision_title",
     "format_inbox_headline",
+    "format_tally",
     "is_running",
+    "is_short_of_shares",
     "join_names",
+    "list_reasons",
+    "list_signed_reasons",
 ]
+
+SHARES_NOTE: Final = gettext_noop("Those who agree also need more than half of all shares.")
 
 
 def describe_proposal_status(answer: ProposalAnswer | ProposalLine, reader: Reader) -> StatusText:
@@ -234,11 +254,41 @@ def describe_motion_status(answer: MotionAnswer, reader: Reader) -> StatusText:
     if reader.me is not None and any(
         assent.counts and assent.member.membership == reader.me for assent in answer.assents
     ):
-        return _describe_own_assent(answer.yes, answer.needed, language, answer.forming)
+        own = _describe_own_assent(answer.yes, answer.needed, language, answer.forming)
+        return own._replace(words=_add_shares_note(own.words, answer, language))
     text = _describe_support(answer.yes, answer.needed, language, answer.forming)
     if answer.assents and not answer.yes and not answer.forming:
         text = language.gettext("No one agrees any more. It is decided once %(needed)s agree.", needed=answer.needed)
-    return StatusText("open", text, ("agree", "disagree", "ask"))
+    return StatusText("open", _add_shares_note(text, answer, language), ("agree", "disagree", "ask"))
+
+
+def is_short_of_shares(answer: MotionAnswer) -> bool:
+    """Return whether a motion needs more than half of the shares, and those who agree do not hold them yet."""
+    return answer.shares is not None and 2 * answer.shares <= (answer.all_shares or 0)
+
+
+def _add_shares_note(text: str, answer: MotionAnswer, language: Language) -> str:
+    return f"{text} {language.gettext(SHARES_NOTE)}" if is_short_of_shares(answer) else text
+
+
+def describe_progress(count: MotionCount, language: Language) -> str:
+    """Say how many members agree to an open motion, and what it still needs."""
+    shares = count.shares
+    if count.lacks_shares:
+        return language.gettext("Enough of us agree, but this needs more shares.")
+    text = language.gettext("Agreed so far: %(yes)s of %(needed)s needed.", yes=len(count.yes), needed=count.needed)
+    return text if shares is None or 2 * shares[0] > shares[1] else f"{text} {language.gettext(SHARES_NOTE)}"
+
+
+def format_tally(answer: MotionAnswer, of: str = "of", after: str = "") -> str:
+    """Return the support for an open motion for the terminal, such as `2 of 3`, and its shares if it needs more.
+
+    of, after: the words before and after the number of members who have to agree.
+    """
+    if answer.lacks_shares:
+        return f"enough members, but only {answer.shares} of {answer.all_shares} shares"
+    heads = f"{answer.yes} {of} {answer.needed}{after}"
+    return f"{heads}, with {answer.shares} of {answer.all_shares} shares" if is_short_of_shares(answer) else heads
 
 
 def _describe_missing_shares(answer: MotionAnswer, language: Language) -> str:
@@ -253,21 +303,46 @@ def describe_held_shares(answer: MotionAnswer, language: Language) -> str | None
     if answer.shares is None or answer.state != "open":
         return None
     return language.gettext(
-        "Those who agree also need more than half of all shares. They hold %(held)s of %(all)s.",
+        "Those who agree hold %(held)s of %(all)s shares, and need more than half.",
         held=answer.shares,
         all=answer.all_shares,
     )
 
 
 def describe_twins(answer: MotionAnswer, language: Language) -> str | None:
-    """Say who made equal motions that are counted together. None unless several people did."""
-    movers = [answer.mover, *(twin.mover for twin in answer.twins)]
+    """Say who made equal motions that are counted together. None unless several of them count in favour."""
+    in_favour = {assent.member.membership for assent in answer.assents if assent.counts}
+    movers = [one.mover for one in (answer, *answer.twins) if one.mover.membership in in_favour]
     names = sorted({mover.membership: mover.name for mover in movers}.values(), key=str.casefold)
     if len(names) < 2:
         return None
     return language.gettext(
         "%(people)s asked for the same thing, and are counted together.", people=join_names(names, language)
     )
+
+
+def list_reasons(answers: Sequence[MotionAnswer]) -> list[tuple[PersonAnswer, str]]:
+    """Return the reasons given for these motions and their twins, each with its author.
+
+    Dates are the authors' own claims, so the order is by name. Each author's first reason comes before any second one,
+    and those of members who count in favour before the rest, so that no one can push the others' reasons down.
+    """
+    in_favour = {assent.member.membership for answer in answers for assent in answer.assents if assent.counts}
+    by_author: dict[str | None, dict[str, PersonAnswer]] = {}
+    for one in sorted((one for answer in answers for one in (answer, *answer.twins)), key=lambda one: one.time):
+        if one.reason:
+            by_author.setdefault(one.mover.membership, {})[one.reason] = one.mover
+    ranked = [(rank, who, text) for reasons in by_author.values() for rank, (text, who) in enumerate(reasons.items())]
+    ranked.sort(key=lambda entry: (entry[0], entry[1].membership not in in_favour, entry[1].name.casefold()))
+    return [(who, text) for _, who, text in ranked]
+
+
+def list_signed_reasons(answers: Sequence[MotionAnswer]) -> list[str]:
+    """Return the texts of `list_reasons`. If there are twins, each begins with its author's name."""
+    reasons = list_reasons(answers)
+    if len(answers) == 1 and not answers[0].twins:
+        return [text for _, text in reasons]
+    return [f"{who.name}: {text}" for who, text in reasons]
 
 
 def describe_repeated_assent(answer: MotionAnswer, reader: Reader) -> str | None:

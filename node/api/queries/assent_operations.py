@@ -10,11 +10,11 @@ from msgspec.structs import replace
 from node.api.messages.attachments import proposal_title
 from node.api.messages.current_text import is_version_erased, list_latest_versions
 from node.api.messages.failure_reasons import describe_failure
-from node.api.messages.json_data import effect_data, is_same_effect
+from node.api.messages.json_data import effect_data
 from node.api.messages.people import PeopleNames
 from node.api.queries.parent_membership import find_prior_join_motion
 from node.api.queries.proposal_status import find_proposed_matter, get_adoption, group_adoption_motions, is_reserved
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import AgreeingAnswer
 from node.councils.council_service import CouncilService
 from node.errors import Refused
@@ -39,7 +39,7 @@ def build_assent_plan(service: CouncilService, council: Council, target: bytes, 
         of a proposal stands for the last version that anyone wrote.
     """
     if target in council.motions:
-        target = TwinGroups(council).get_lead(target)
+        target = group_twins(council).get_lead(target)
         settled = council.settled.get(target)
         if settled is not None and settled[1]["kind"] == "lapse":
             message = (
@@ -70,14 +70,7 @@ def build_assent_plan(service: CouncilService, council: Council, target: bytes, 
 
 def _list_equal_motions(council: Council, motion: bytes) -> list[GoverningOperation]:
     """Return a motion and, if it is open, all other open motions that propose the same change."""
-    pending = council.pending().motions
-    if motion not in pending:
-        return [council.motions[motion]]
-    wanted = effect_data(pending[motion].effect.data())
-    ids = [
-        id for id, other in pending.items() if id == motion or is_same_effect(effect_data(other.effect.data()), wanted)
-    ]
-    return [council.motions[id] for id in ids]
+    return [council.motions[id] for id in group_twins(council).list_alike(motion)]
 
 
 def _get_effect(motion: GoverningOperation) -> object:
@@ -222,7 +215,7 @@ def _build_plan(
     effect: the change, used to start a new motion if none of them is open.
     needs: the ids of the operations that a new motion has to depend on.
     """
-    pending, groups = council.pending().motions, TwinGroups(council)
+    pending, groups = council.pending().motions, group_twins(council)
     motions = [motion for motion in motions if groups.is_lead(motion.id)]
     counts = {motion.id: council.count(pending[motion.id]) for motion in motions if motion.id in pending}
     own_assents = {
@@ -234,7 +227,9 @@ def _build_plan(
         assent=[
             format_operation_id(id)
             for id, count in counts.items()
-            if me not in count.done and find_prior_join_motion(council, pending[id]) is None
+            if me not in count.done
+            and not groups.is_variant(id)
+            and find_prior_join_motion(council, pending[id]) is None
         ],
         effect=effect_data(effect.data()) if effect is not None and not counts else None,
         needs=[format_operation_id(need) for need in needs] if not counts else [],

@@ -58,6 +58,11 @@ def cached_by_proposals_and_ballots(compute: Callable[[Council], T]) -> Callable
     return cache_value(compute, lambda council: (council.talk.changes, council.box.results, len(council.box.ballots)))
 
 
+def cached_by_motions(compute: Callable[[Council], T]) -> Callable[[Council], T]:
+    """Decorator: cache a function of a council until a motion, an assent, or anything that they depend on changes."""
+    return cache_value(compute, lambda council: (council.pending(),))
+
+
 def cache_value(
     compute: Callable[[Council], T], get_key: Callable[[Council], tuple[object, ...]]
 ) -> Callable[[Council], T]:

@@ -8,7 +8,7 @@ from node.api.messages.effects import build_effects
 from node.api.messages.people import PeopleNames
 from node.api.queries.seals import compute_council_seal
 from node.api.queries.tellers import has_abandoned_teller, list_tellers
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import (
     CharterAnswer,
     CouncilAnswer,
@@ -287,7 +287,7 @@ def list_join_requests(service: CouncilService, council: Council) -> list[Reques
     pending = council.pending()
     members = council.head.persons()
     motions: dict[bytes, list[str]] = {}
-    for motion in sorted(TwinGroups(council).list_pending(), key=lambda motion: motion.id):
+    for motion in sorted(group_twins(council).pending, key=lambda motion: motion.id):
         if isinstance(motion.effect, Admit):
             motions.setdefault(motion.effect.request, []).append(format_operation_id(motion.id))
     answers = []

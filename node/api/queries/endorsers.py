@@ -8,7 +8,7 @@ import msgspec
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.instructions import latest_instruction
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas.endorsements import EndorserAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
@@ -187,7 +187,7 @@ def _describe_progress(child: Council, parent: bytes, ballot: bytes, endorsers: 
             yield f"is voting on whether to say {_describe_choice(effect)}"
     counts = [
         (child.count(motion), motion.effect)
-        for motion in TwinGroups(child).list_pending()
+        for motion in group_twins(child).pending
         if isinstance(motion.effect, Instruct) and (motion.effect.parent, motion.effect.ballot) == (parent, ballot)
     ]
     for count, effect in sorted(counts, key=lambda pair: -len(pair[0].yes)):

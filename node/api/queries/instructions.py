@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 
 from node.api.messages.json_data import effect_data, is_same_effect
 from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.twins import TwinGroups, list_own_assents
+from node.api.queries.twins import group_twins, list_own_assents
 from node.api.schemas.mandates import TellingAnswer
 from node.councils.council_service import CouncilService
 from node.errors import Refused
@@ -74,7 +74,7 @@ def list_instruction_motions(council: Council, ballot: bytes) -> list[Motion]:
     """
     motions = [
         motion
-        for motion in TwinGroups(council).list_pending()
+        for motion in group_twins(council).pending
         if isinstance(motion.effect, Instruct)
         and motion.effect.ballot == ballot
         and find_superseded_reason(council, motion) is None

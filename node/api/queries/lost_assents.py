@@ -6,7 +6,7 @@ from node.api.messages.attachments import proposal_title
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.proposal_status import ProposalStatuses
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Adopt
@@ -34,7 +34,7 @@ def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> l
         return []
     lost, names = [], PeopleNames(service, council)
     statuses = ProposalStatuses(service, council, names)
-    for motion in TwinGroups(council).list_pending():
+    for motion in group_twins(council).pending:
         my_devices = [
             device
             for twin in council.twins(motion)

@@ -6,7 +6,7 @@ import msgspec
 
 from node.api.queries.matters import group_seats_by_matter, group_texts_by_matter
 from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.errors import Refused
 from node.support.name_matching import normalized_name
 from protocol.council.council import Council
@@ -38,7 +38,7 @@ def list_matter_motions(council: Council, parent: bytes) -> list[Motion]:
     """
     motions = [
         motion
-        for motion in TwinGroups(council).list_pending()
+        for motion in group_twins(council).pending
         if isinstance(motion.effect, HandUp)
         and motion.effect.parent == parent
         and council.count(motion).yes

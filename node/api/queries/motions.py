@@ -8,7 +8,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.comments import list_comments
 from node.api.queries.decision_status import describe_not_in_force, find_end_reason
 from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import Assent, MotionAnswer, Twin
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
@@ -21,27 +21,22 @@ from protocol.ids import format_did_key, format_operation_id
 
 def list_motions(service: CouncilService, council: Council) -> list[MotionAnswer]:
     """List all motions: open ones first, then the latest first by their authors' clocks. Twins are listed as one."""
-    names, groups = PeopleNames(service, council), TwinGroups(council)
+    names, groups = PeopleNames(service, council), group_twins(council)
     facts = [fact for fact in council.motions.values() if groups.is_lead(fact.id)]
-    answers = [build_motion_answer(service, council, names, fact, groups) for fact in facts]
+    answers = [build_motion_answer(service, council, names, fact) for fact in facts]
     return sorted(answers, key=lambda answer: (answer.state != "open", -answer.time, answer.motion))
 
 
 def build_motion_answer(
-    service: CouncilService,
-    council: Council,
-    names: PeopleNames,
-    fact: GoverningOperation,
-    groups: TwinGroups | None = None,
+    service: CouncilService, council: Council, names: PeopleNames, fact: GoverningOperation
 ) -> MotionAnswer:
     """Describe a motion for the API: what it would do, who has agreed, how many have to, and whether it took effect.
 
     All twins get the same answer, that of the motion which leads them.
 
     fact: the operation that made the motion.
-    groups: the council's, which saves time if many motions are described.
     """
-    group = (groups or TwinGroups(council)).list_group(fact.id)
+    group = group_twins(council).list_group(fact.id)
     fact = council.motions[group[0]]
     body = fact.body
     assert isinstance(body, Move)

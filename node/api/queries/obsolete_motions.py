@@ -8,11 +8,13 @@ from dataclasses import replace
 from typing import Final
 
 from node.api.messages.json_data import effect_data, is_same_effect
+from node.support.name_matching import normalized_name
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState, Motion
 from protocol.council.epoch.transition import predict_lapse
 from protocol.council.federation.mandates import list_eligible_delegates
+from protocol.council.federation.seats import find_applicant
 from protocol.council.operations.base import Body
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
 from protocol.council.operations.kinds import (
@@ -36,6 +38,7 @@ from protocol.council.operations.seats import (
     Mandated,
     Part,
     Recall,
+    SeatChild,
     Suspend,
 )
 from protocol.council.voting.ballot_terms import filter_voters, read_effect
@@ -166,7 +169,8 @@ def _is_already_done(council: Council, reason: bytes, done: dict[str, object], e
     if isinstance(effect, Office) and done["kind"] == "office":
         members = done["members"]
         assert isinstance(members, list)
-        return done["office"] == effect.office and set(members) == set(effect.members)
+        is_same_office = normalized_name(str(done["office"])) == normalized_name(effect.office)
+        return is_same_office and set(members) == set(effect.members)
     if isinstance(effect, Mandated) and done["kind"] == "mandate" and done["parent"] == effect.parent:
         elected = done["delegates"]
         assert isinstance(elected, list)
@@ -176,7 +180,12 @@ def _is_already_done(council: Council, reason: bytes, done: dict[str, object], e
             int(str(done["until"])) - int(str(done["since"])),
         )
         is_same = wanted == [delegate["person"] for delegate in elected][: len(wanted)]
-        return is_same and term_ms == effect.until - effect.since
+        if is_same and term_ms == effect.until - effect.since:
+            return True
+    if isinstance(effect, SeatChild) and done["kind"] == "seat":
+        link = find_applicant(council.pending(), effect.application)
+        if link is not None and any(seat.council == link.council for seat in council.head.seats.values()):
+            return True
     if isinstance(effect, Adopt) and done.get("version") != effect.version:
         return False  # This spares the search through all ballots below.
     fact = council.motions.get(reason)

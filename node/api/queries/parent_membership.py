@@ -4,7 +4,7 @@ Members decide both in one step, on one page.
 """
 
 from node.api.queries.seats import find_seat
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.epoch.record import Motion
@@ -14,7 +14,7 @@ from protocol.ids import format_operation_id
 
 def list_join_motions(council: Council, parent: bytes) -> list[Motion]:
     """List the open motions for `council` to join the parent council `parent`, the best supported first."""
-    motions = [motion for motion in TwinGroups(council).list_pending() if motion.effect == Join(parent)]
+    motions = [motion for motion in group_twins(council).pending if motion.effect == Join(parent)]
     return sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.id))
 
 

@@ -21,7 +21,7 @@ from node.api.queries.proposal_status import ProposalStatuses, get_adoption, lis
 from node.api.queries.rules_and_tasks import is_rule
 from node.api.queries.strongly_affected import list_affected_by_proposal
 from node.api.queries.suggestions import build_suggestion_answer, list_suggestions
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.api.schemas.annotations import SummaryAnswer
 from node.api.schemas.decisions import AlternativeAnswer, CurrentAnswer
@@ -154,7 +154,7 @@ def build_proposal_answer(
     roots += [annotation.id for annotation in annotations if not isinstance(annotation.body, SayInApp)]
     shown = None if newest is None or brief else select_newest_comments(council, roots, newest)
     matters = map_proposed_matters(council, proposal) if council.head.seats else {}
-    groups = TwinGroups(council)
+    groups = group_twins(council)
     adoptions = [fact for fact in adoptions if groups.is_lead(fact.id)]
     motions: dict[bytes, list[str]] = {}
     for fact in adoptions:
@@ -191,7 +191,7 @@ def build_proposal_answer(
             )
             for number, version in enumerate(versions, start=1)
         ],
-        motions=[] if brief else [build_motion_answer(service, council, names, fact, groups) for fact in adoptions],
+        motions=[] if brief else [build_motion_answer(service, council, names, fact) for fact in adoptions],
         comments=[]
         if brief
         else [comment for root in roots for comment in list_comments(service, council, names, root, shown)],

@@ -11,7 +11,7 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.queries.ballots import is_open
 from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import ConsequenceAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
@@ -44,7 +44,7 @@ def list_related_items(
             if subject[0] == "charter":
                 text += " " + language.gettext("If your change is decided first, that vote will have no result.")
             warnings.append(text)
-    for motion in TwinGroups(council).list_pending():
+    for motion in group_twins(council).pending:
         data = effect_data(motion.effect.data())
         if (
             find_decision_subject(data) != subject

@@ -6,7 +6,7 @@ from typing import Any, Final, Literal
 import msgspec
 
 from node.api.queries.ballot_results import find_certificate, is_decision_in_force
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import WordAnswer
 from node.councils.council_service import CouncilService
 from node.documents.instruction_text import describe_instruction
@@ -54,7 +54,7 @@ def _describe_effect(service: CouncilService, effect: Instruct) -> str:
 def _list_from_motions(
     service: CouncilService, council: Council, ballot: bytes, me: bytes | None
 ) -> Iterator[WordAnswer]:
-    groups = TwinGroups(council)
+    groups = group_twins(council)
     for fact in council.motions.values():
         effect = fact.body.effect if isinstance(fact.body, Move) else None
         if isinstance(effect, Instruct) and effect.ballot == ballot and groups.is_lead(fact.id):

@@ -1,12 +1,12 @@
 """The links of a council to others, as the API shows them: member councils, applicants and parent councils."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from node.api.context import Network
 from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.mandates import get_delegate_name, has_had_seat
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas.seats import (
     ApplicationAnswer,
     ArrivedAnswer,
@@ -25,7 +25,7 @@ from protocol.council.federation.epochs_to_carry import count_missing_epochs
 from protocol.council.federation.seats import find_applicant
 from protocol.council.membership.roll import SeatStatus
 from protocol.council.operations.seats import Apply, SeatChild
-from protocol.ids import Membership, format_operation_id
+from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.roll import MAX_PEOPLE
 
@@ -154,7 +154,7 @@ def is_common_council(council: Council) -> bool:
 
 
 def list_missing_rules(
-    service: CouncilService, council: Council, link: EpochLink, network: Network
+    service: CouncilService, council: Council, link: EpochLink, network: Network, rules: Sequence[str] = ()
 ) -> list[str] | None:
     """Return the rule versions in this council's charter that another council's nodes do not support.
 
@@ -162,6 +162,7 @@ def list_missing_rules(
     any of them.
 
     link: an epoch (signed state) of the other council, which lists its nodes.
+    rules: the versions to check instead of those in the charter.
     """
     nodes = {*link.nodes, *(node for _, node in link.tellers)}
     if service.node in nodes:
@@ -169,7 +170,9 @@ def list_missing_rules(
     peer_rules = [
         set(peer.rules) for peer in network.list_known_peers() if peer.peer in nodes and peer.rules is not None
     ]
-    return min((sorted(set(council.charter.rules) - supported) for supported in peer_rules), key=len, default=None)
+    return min(
+        (sorted(set(rules or council.charter.rules) - supported) for supported in peer_rules), key=len, default=None
+    )
 
 
 def list_applications(
@@ -178,8 +181,8 @@ def list_applications(
     """List the councils that apply to become members and could be admitted, the earliest first."""
     pending = council.pending()
     seated = {link.council for link in council.head.seats.values()}
-    motion_ids: dict[bytes, list[str]] = {}
-    for motion in sorted(TwinGroups(council).list_pending(), key=lambda motion: motion.id):
+    groups, motion_ids = group_twins(council), dict[bytes, list[str]]()
+    for motion in sorted(groups.pending, key=lambda motion: motion.id):
         if isinstance(motion.effect, SeatChild):
             motion_ids.setdefault(motion.effect.application, []).append(format_operation_id(motion.id))
     answers = []
@@ -206,7 +209,17 @@ def list_applications(
                 lacks=None if network is None else list_missing_rules(service, council, link, network),
             )
         )
-    return sorted(answers, key=lambda answer: (answer.time, answer.application))
+    answers.sort(key=lambda answer: (answer.time, answer.application))
+    # Members who are apart each enter the same council's application. Everyone is led to the best supported one.
+    best = {
+        answer.council: answer
+        for answer in reversed(answers)
+        if answer.belongs and any(not groups.is_variant(parse_operation_id(motion)) for motion in answer.motions)
+    }
+    for answer in answers:
+        if answer.belongs:
+            best.setdefault(answer.council, answer)
+    return [answer for answer in answers if best.get(answer.council, answer) is answer or answer.replaced]
 
 
 def list_parents(service: CouncilService, council: Council, names: PeopleNames) -> list[ParentAnswer]:

@@ -74,7 +74,7 @@ def choose_delegates(
 
     params: the options of the command: lasts, until.
     """
-    from node.api.messages.json_data import to_json_value
+    from node.api.messages.json_data import is_same_effect, to_json_value
     from protocol.council.operations.seats import Mandated
     from protocol.ids import parse_operation_id
     from protocol.light_client.mandate import MAX_DELEGATES
@@ -88,18 +88,16 @@ def choose_delegates(
     since = now_ms()
     if params["lasts"] is None and params["until"] is None:
         wanted = to_json_value(Mandated(parent, delegates, since, since + 1).data())["delegates"]
-        terms = [
-            (int(motion.effect["since"]), int(motion.effect["until"]))
-            for motion, _ in list_offered_delegates(signer, mandate)
-            if motion.effect["delegates"] == wanted
+        offered = [
+            one.effect for one, _ in list_offered_delegates(signer, mandate) if one.effect["delegates"] == wanted
         ]
-        if len({end - start for start, end in terms}) > 1 and len({end for _, end in terms}) > 1:
+        if not all(is_same_effect(offered[0], effect) for effect in offered):
             raise Refused(
                 "mandate-term",
                 "They have been proposed for different terms. To see them: moot motion list. Then add --for SPAN or --until TIME.",
             )
-        if terms:
-            return ProposedDelegates(mandate, Mandated(parent, delegates, *terms[0]))
+        if offered:
+            return ProposedDelegates(mandate, Mandated(parent, delegates, offered[0]["since"], offered[0]["until"]))
     end = compute_mandate_end(mandate, since, params["lasts"], params["until"])
     since, end = round_mandate_start(since, end, mandate.limits, keeps_end=params["until"] is not None)
     until = limit_to_own_mandates(signer, candidates, since, end)

@@ -172,21 +172,18 @@ def limit_to_own_mandates(
 def build_mandate_matcher(mandate: MandateAnswer, effect: "Mandated") -> Callable[[MotionAnswer], bool]:
     """Return a predicate that tells whether a motion proposes the same mandate (delegates and term) as `effect`.
 
-    Start times can differ, since each mandate starts on the day on which it was proposed. So the delegates have to be the same, and the
-    end or the duration. A mandate that is already in effect counts as the same only while hardly any of its time has
-    passed. After that, the new motion renews it.
+    A mandate that is already in effect counts as the same only while hardly any of its time has passed. After that,
+    the new motion renews it.
     """
-    from node.api.messages.json_data import to_json_value
+    from node.api.messages.json_data import is_same_effect, to_json_value
 
     effect_json = to_json_value(effect.data())
     duration_ms = effect.until - effect.since
 
     def is_same(motion: MotionAnswer) -> bool:
-        if motion.kind != "mandate" or any(motion.effect[key] != effect_json[key] for key in ("parent", "delegates")):
+        if not is_same_effect(motion.effect, effect_json):
             return False
         since, until = int(motion.effect["since"]), int(motion.effect["until"])
-        if effect.until != until and duration_ms != until - since:
-            return False
         is_current = motion.state == "effective" and (since, until) == (mandate.since, mandate.until)
         return motion.state == "open" or (is_current and effect.until - until <= duration_ms // 100)
 

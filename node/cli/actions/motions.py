@@ -7,7 +7,7 @@ under a motion. The effect takes place in an epoch: the next state of the counci
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from node.api.messages.json_data import is_same_effect, to_json_value
+from node.api.messages.json_data import get_spelling, is_same_effect, to_json_value
 from node.api.schemas import MotionAnswer
 from node.cli.actions.consequences import confirm_removal, describe_stray_teller, warn_before_proposing
 from node.cli.actions.signing import Signer
@@ -72,6 +72,7 @@ def assent_to_motions(
 
     Return the id of the motion with the most support. Under older rules, or if their details differ, the
     signatures of people who propose the same at the same time are split. Signing all motions joins them again.
+    Motions that spell a name differently from the best supported one are left out, since both could take effect.
 
     needs: the ids of operations on which `effect` depends.
     repeat: whether to sign again if this member has signed already, which is needed before the device that signed is
@@ -85,7 +86,7 @@ def assent_to_motions(
         answers = (signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer) for motion in motions)
         return list({answer.motion: answer for answer in answers}.values())  # Twins have the same answer.
 
-    for answer in fetch_motions():
+    for answer in _select_best_spelling(fetch_motions()):
         helps_again = answer.idle or signer.me.membership in answer.unaware
         if answer.state == "open" and (repeat or helps_again or not list_own_assents(signer, answer)):
             if not answer.yes:
@@ -94,6 +95,12 @@ def assent_to_motions(
             _check_council_joined(signer, answer)
             signer.sign("motion.assent", motion=answer.motion)
     return max(fetch_motions(), key=lambda answer: (answer.state == "effective", answer.yes)).motion
+
+
+def _select_best_spelling(motions: Sequence[MotionAnswer]) -> list[MotionAnswer]:
+    """Return those of several motions for the same change that are spelled like the best supported open one."""
+    ranked = sorted(motions, key=lambda motion: (motion.state != "open", -motion.yes, motion.motion))
+    return [motion for motion in motions if get_spelling(motion.effect) == get_spelling(ranked[0].effect)]
 
 
 def _check_council_joined(signer: Signer, answer: MotionAnswer) -> None:
@@ -131,10 +138,8 @@ def wait_for_decision(
 
     def assent_to_twins() -> None:
         on_change()
-        others = [
-            twin.motion for twin in identical_motions(signer, before.effect) if not list_own_assents(signer, twin)
-        ]
-        if others:
+        equal = identical_motions(signer, before.effect)
+        if others := [one.motion for one in _select_best_spelling(equal) if not list_own_assents(signer, one)]:
             assent_to_motions(signer, others)
 
     answer = (
@@ -219,7 +224,12 @@ def show_earlier_decision(signer: Signer, effect: "Effect", params: Mapping[str,
 def _add_reason(signer: Signer, motions: Sequence[MotionAnswer], reason: str | None) -> None:
     """Add the signer's reason as a comment when they support motions that others have already proposed."""
     open_ids = [motion.motion for motion in motions if motion.state == "open"]
-    if reason is None or not reason.strip() or not open_ids or any(motion.reason == reason for motion in motions):
+    if (
+        reason is None
+        or not reason.strip()
+        or not open_ids
+        or any(one.reason == reason for motion in motions for one in (motion, *motion.twins))
+    ):
         return
     signer.sign("comment.write", on=open_ids[0], text=reason)
 

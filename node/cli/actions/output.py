@@ -104,6 +104,8 @@ def describe_motion_details(motion: MotionAnswer) -> str:
     detail = (
         f"enough; {motion.waits or 'the next epoch puts it into effect'}"
         if motion.met
+        else f"enough, but they hold only {motion.shares} of {motion.all_shares} shares"
+        if motion.lacks_shares
         else f"{motion.needed} are needed ({motion.threshold})"
     )
     return f"{motion.yes} of {motion.of} members agree; {detail}."

@@ -12,6 +12,7 @@ from node.api.messages import status
 from node.api.messages.json_data import is_same_effect
 from node.api.messages.missing_voters import list_missing_voters
 from node.api.messages.reader_context import Reader
+from node.api.messages.status import format_tally
 from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer, VoterAnswer
 from node.api.schemas.maintenance import Finding
@@ -273,7 +274,7 @@ def _list_motion_findings(
             yield Finding(
                 check="motions",
                 state="note",
-                message=f"{clean_text(line.name)}: {clean_text(motion.mover.name)} proposes to {clean_text(motion.words)} ({motion.yes} of {motion.needed} agree). {name} has no say in this.",
+                message=f"{clean_text(line.name)}: {clean_text(motion.mover.name)} proposes to {clean_text(motion.words)} ({format_tally(motion, after=' agree')}). {name} has no say in this.",
                 advice=theft_warning
                 if motion.kind == "rekey"
                 else f"To answer: moot comment {short_id(motion.motion)}{council_option}",
@@ -286,7 +287,7 @@ def _list_motion_findings(
         yield Finding(
             check="motions",
             state="note",
-            message=f"{clean_text(line.name)}: {names} can agree to {clean_text(motion.words)} ({motion.yes} of {motion.needed} have).",
+            message=f"{clean_text(line.name)}: {names} can agree to {clean_text(motion.words)} ({format_tally(motion, after=' have')}).",
             advice=f"To agree: moot assent {short_id(motion.motion)}{council_option}",
         )
 

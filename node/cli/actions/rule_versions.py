@@ -5,8 +5,14 @@ from typing import Any, Final, TypeVar
 
 import click
 
-from node.api.messages.rule_versions import describe_node_owners, list_outdated_nodes, list_unknown_nodes
+from node.api.messages.rule_versions import (
+    describe_node_owners,
+    join_english_names,
+    list_outdated_nodes,
+    list_unknown_nodes,
+)
 from node.api.schemas import CouncilAnswer, ListedNode
+from node.api.schemas.seats import SeatsAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text
 from node.errors import Refused
@@ -86,5 +92,10 @@ def check_rules_support(signer: Signer, rules: Sequence[str]) -> str | None:
     if unknown := list_unknown_nodes(nodes):
         warnings.append(
             f"{clean_text(describe_node_owners(unknown))} has not been connected since your node started, and may need the latest version too"
+        )
+    if seats := signer.client.get(f"{signer.path}/seats", SeatsAnswer).seats:
+        councils = clean_text(join_english_names([seat.name for seat in seats]))
+        warnings.append(
+            f"{councils} can only go on taking part here with a version of Folkmoot that supports the rules {chosen}"
         )
     return f"{'; '.join(warnings)}." if warnings else None

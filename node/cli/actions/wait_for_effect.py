@@ -10,6 +10,7 @@ from typing import TypeVar
 import click
 
 from node.api.messages.failure_reasons import describe_failure
+from node.api.messages.status import is_short_of_shares
 from node.api.messages.tellers import describe_unreachable_tellers
 from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer, OperationAnswer
 from node.cli.terminal.formatting import clean_text, short_id
@@ -172,4 +173,5 @@ def describe_motion_status(answer: MotionAnswer) -> str:
         return f"Enough members agree: {proposed}. This needs more shares: they hold {answer.shares} of {answer.all_shares}.{vote}"
     missing = answer.needed - answer.yes
     tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
-    return f"You agreed to this: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed."
+    shares = f" They also need more than half of all shares, and hold {answer.shares} of {answer.all_shares}."
+    return f"You agreed to this: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed.{shares * is_short_of_shares(answer)}"

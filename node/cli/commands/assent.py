@@ -3,6 +3,7 @@
 import click
 
 from node.api.messages.failure_reasons import describe_failure
+from node.api.messages.status import format_tally
 from node.api.schemas import AgreeingAnswer, MotionAnswer, ProposalAnswer, VersionAnswer
 from node.cli.actions.motions import assent_to_motions, show_motion_status, withdraw_assents
 from node.cli.actions.proposals import check_not_reserved, find_latest_version, get_current, pick_version
@@ -157,9 +158,9 @@ def _withdraw(signer: Signer, motions: list[str], wait: bool, seconds: float | N
     if wait:
         wait_for_motion(signer.client, signer.path, motion, seconds)
     answer = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
+    tally = format_tally(answer, "of the", f" members needed still {'agrees' if answer.yes == 1 else 'agree'}")
     signer.caller.print_answer(
-        answer,
-        f"You no longer agree to this: {clean_text(answer.words)}. {answer.yes} of the {answer.needed} members needed still {'agrees' if answer.yes == 1 else 'agree'}.",
+        answer, f"You no longer agree to this: {clean_text(answer.words)}. {tally.capitalize()}."
     )
 
 

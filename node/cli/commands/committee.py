@@ -1,5 +1,6 @@
 """`moot committee`: let some members decide on a subject, and see what they decide."""
 
+import unicodedata
 from collections.abc import Sequence
 from typing import Any
 
@@ -60,7 +61,7 @@ def form(caller: CommandContext, /, name: str, members: tuple[str, ...], **param
     from protocol.council.operations.committees import Form
 
     signer = unlock_signer(caller)
-    clean_name = " ".join(name.split())
+    clean_name = unicodedata.normalize("NFC", " ".join(name.split()))
     if not 0 < len(clean_name) <= 80:
         raise Refused("committee-name", "The committee's name must be 1 to 80 characters long.")
     if any(
@@ -252,7 +253,7 @@ def _pick_memberships(signer: Signer, members: Sequence[str]) -> list[bytes]:
 
 
 def _parse_remit(text: str) -> str:
-    remit = text.strip()
+    remit = unicodedata.normalize("NFC", text.strip())
     if not 0 < len(remit) <= 1000:
         raise Refused("committee-remit", "Describe what the committee may decide, in 1 to 1,000 characters.")
     return remit

@@ -3,6 +3,7 @@
 import click
 
 from node.api.messages import status
+from node.api.messages.status import format_tally
 from node.api.messages.tellers import describe_teller, describe_teller_quorum, describe_unreachable_tellers
 from node.api.schemas import (
     Accepted,
@@ -250,7 +251,7 @@ def show(caller: CommandContext, details: bool) -> None:
         print_lines(f"{clean_text(request.name)} wants to join. To agree: moot admit")
     for motion in motions:
         if motion.state == "open" and motion.kind != "adopt":  # texts are listed with the proposals
-            tally = f"{motion.yes} of the {motion.needed} members needed {'agrees' if motion.yes == 1 else 'agree'}"
+            tally = format_tally(motion, "of the", f" members needed {'agrees' if motion.yes == 1 else 'agree'}")
             print_lines(f"Motion to {one_line(motion.words)}: {tally}. To agree: moot assent {short_id(motion.motion)}")
     for ballot in ballots:
         if ballot.state not in ("certified", "declined"):

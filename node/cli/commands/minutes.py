@@ -12,6 +12,7 @@ from node.api.messages import status
 from node.api.messages.assignments import describe_assignment
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.reader_context import Reader, capitalize
+from node.api.messages.status import list_signed_reasons
 from node.api.messages.strongly_affected import describe_affected, describe_affected_votes
 from node.api.schemas import CouncilAnswer, EpochAnswer, MotionAnswer, ProposalAnswer, Resolved
 from node.api.schemas.annotations import UndertakingAnswer
@@ -233,7 +234,7 @@ def _build_resolution(client: Client, council: str, decision: str) -> "Resolutio
         text=text,
         mover=motion.mover.name,
         moved=motion.time,
-        reason=_shorten_text(motion.reason, "moot show"),
+        reason="\n".join(_shorten_text(text, "moot show") or "" for text in list_signed_reasons([motion])) or None,
         assents=tuple(sorted((assent.member.name for assent in motion.assents if assent.counts), key=str.casefold)),
         threshold=motion.threshold,
         epoch=epoch.number,

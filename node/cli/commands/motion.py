@@ -1,9 +1,11 @@
 """`moot motion`: propose a decision to the council, and see what others have proposed."""
 
+import unicodedata
 from typing import Any
 
 import click
 
+from node.api.messages import status
 from node.api.messages.tellers import REPLACE_TELLERS_COMMAND, describe_teller_quorum, needs_all_tellers
 from node.api.schemas import CharterAnswer, CouncilAnswer, MemberAnswer, MotionAnswer, OperationAnswer, ProposalAnswer
 from node.cli.actions.charter import (
@@ -51,6 +53,7 @@ from node.cli.terminal.selection import (
 )
 from node.cli.terminal.text_options import matter_option
 from node.errors import Refused
+from node.support.name_matching import normalized_name
 
 
 @click.group("motion", short_help="Ask the council to do something, such as change its rules.")
@@ -97,7 +100,7 @@ def list_(caller: CommandContext, everything: bool, wait_for: int | None, second
         [
             [
                 short_id(motion.motion),
-                f"{motion.yes} of {motion.needed}" if motion.state == "open" else motion.state,
+                status.format_tally(motion) if motion.state == "open" else motion.state,
                 clean_text(", ".join(dict.fromkeys([motion.mover.name, *(twin.mover.name for twin in motion.twins)]))),
                 one_line(motion.words),
             ]
@@ -414,11 +417,11 @@ def office(caller: CommandContext, /, office: str, members: tuple[str, ...], **p
     from protocol.ids import parse_operation_id as parse_operation
 
     signer = unlock_signer(caller)
-    offices = {post.office.casefold(): post for post in get_upcoming_state(signer).offices}
-    office_name = " ".join(office.split())
+    offices = {normalized_name(post.office): post for post in get_upcoming_state(signer).offices}
+    office_name = unicodedata.normalize("NFC", " ".join(office.split()))
     if not 0 < len(office_name) <= 80:
         raise Refused("office", "The name of the role must be 1 to 80 characters long.")
-    existing = offices.get(office_name.casefold())
+    existing = offices.get(normalized_name(office_name))
     chosen = [pick_member(signer.client, signer.council.council, query).membership for query in members]
     if len(set(chosen)) != len(chosen):
         raise Refused("office", "You named a member twice. Name each one once.")
@@ -453,5 +456,5 @@ def withdraw(caller: CommandContext, motion: str) -> None:
     answer = signer.client.get(f"{signer.path}/motions/{picked.id}", MotionAnswer)
     return caller.print_answer(
         answer,
-        f"You no longer agree to this: {clean_text(answer.words)}. Members who agree: {answer.yes} of the {answer.needed} needed.",
+        f"You no longer agree to this: {clean_text(answer.words)}. Members who agree: {status.format_tally(answer, 'of the', ' needed')}.",
     )

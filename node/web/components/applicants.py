@@ -2,10 +2,13 @@
 
 from typing import NamedTuple
 
+from node.api.messages.motion_details import preview_assent_count
 from node.api.messages.objections import list_objections
+from node.api.messages.status import describe_progress
 from node.api.queries import councils
 from node.api.schemas import RequestAnswer
 from node.web.visits import Visit
+from protocol.council.operations.kinds import Admit
 from protocol.ids import parse_operation_id
 
 
@@ -27,6 +30,8 @@ class Applicant(NamedTuple):
 
     Any member can give it by agreeing again.
     """
+    progress: str
+    """A sentence that says how many members agree, and what is still needed."""
 
 
 def list_applicants(visit: Visit) -> list[Applicant]:
@@ -38,13 +43,13 @@ def _build_applicant(visit: Visit, request: RequestAnswer) -> Applicant:
     council, id = visit.council, parse_operation_id(request.request)
     motions = council.pending().motions
     counts = [council.count(motions[parse_operation_id(motion)]) for motion in request.motions]
-    needed = council.charter.thresholds["admission"].needed(len(council.head.members))
-    best = max(counts, key=lambda count: len(count.yes), default=None)
+    best = max(counts, key=lambda count: len(count.yes), default=None) or preview_assent_count(council, Admit(id))
     return Applicant(
         request,
         "motion.assent" in visit.get_actions(request.request).undoable,
-        0 if best is None else len(best.yes),
-        needed if best is None else best.needed,
+        len(best.yes),
+        best.needed,
         visit.me in list_objections(visit.service, council, [id]),
-        best is not None and best.idle,
+        best.idle,
+        describe_progress(best, visit.names.language),
     )

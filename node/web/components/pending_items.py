@@ -159,6 +159,8 @@ def describe_silent_members(visit: Visit, id: str) -> str | None:
     item = next((item for item in list_pending_items(visit.service, council, language.zone) if item.id == id), None)
     if item is None or not item.decides or item.idle or council.head.forming or visit.me in item.participants:
         return None
+    if item.shares is not None and 2 * (item.shares[0] + council.head.members[visit.me].shares) <= item.shares[1]:
+        return None
     item_id = parse_operation_id(id)
     versions = council.talk.proposals[item_id].versions if item_id in council.talk.proposals else ()
     commenters = {

@@ -6,7 +6,7 @@ The page shows who could look at the votes, or what the council has to change to
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.api.messages.motion_details import describe_vote_observers
+from node.api.messages.motion_details import describe_vote_observers, preview_assent_count
 from node.api.messages.rule_versions import list_outdated_nodes, list_unknown_nodes
 from node.api.messages.secret_ballots import (
     describe_opening_quorum,
@@ -15,6 +15,7 @@ from node.api.messages.secret_ballots import (
     format_secret_label,
 )
 from node.api.queries import councils
+from node.api.queries.seats import list_missing_rules
 from node.api.queries.secret_ballots import build_secrecy_answer
 from node.api.schemas import ListedNode
 from node.api.schemas.votes import SecrecyAnswer
@@ -107,17 +108,39 @@ def build_rules_offer(visit: Visit, rules: list[str], **parts: object) -> RulesO
     base = build_base_charter(council)
     changed = {name: part for name, part in {**base, "rules": rules, **parts}.items() if part is not None}
     effect = CharterChange(parse_charter(changed).data(), charter.digest())
-    visit.hall.local.network.start_survey(council.head.listed())
-    nodes = councils.list_nodes(visit.service, council, visit.hall.local.network)
+    stops, old = check_programs(visit, rules)
     return RulesOffer(
         effect=encode(effect.data()).hex(),
-        needed=charter.thresholds["charter"].needed(len(council.head.members)),
+        needed=preview_assent_count(council, effect).needed,
         moved=visit.find_open_motion(effect),
         looks=describe_vote_observers(council, visit.names, language),
-        stops=_find_blocker([node for node in nodes if node.teller], rules, charter.profile().q, language),
-        old=_list_outdated_nodes([node for node in nodes if not node.teller], rules, language),
+        stops=stops,
+        old=old,
         includes_usual=base != charter.data(),
     )
+
+
+def check_programs(visit: Visit, rules: Sequence[str]) -> tuple[str | None, list[str]]:
+    """Return `RulesOffer.stops` and `RulesOffer.old` for a change to these versions of the protocol's rules."""
+    council, language, network = visit.council, get_reader(visit).language, visit.hall.local.network
+    network.start_survey(council.head.listed())
+    nodes = councils.list_nodes(visit.service, council, network)
+    stops = _find_blocker([node for node in nodes if node.teller], rules, council.charter.profile().q, language)
+    # Tellers that are not needed for the quorum are among the computers that may be too old.
+    old = _list_outdated_nodes([node for node in nodes if stops is None or not node.teller], rules, language)
+    behind = sorted(
+        visit.names.council(link.council)
+        for link in council.head.seats.values()
+        if list_missing_rules(visit.service, council, link, network, rules) != []
+    )
+    if behind and not set(rules) <= set(council.charter.rules):
+        old.append(
+            language.gettext(
+                "Ask %(councils)s to install the latest version of Folkmoot first. With an older one, they could no longer take part here.",
+                councils=language.format_list(behind),
+            )
+        )
+    return stops, old
 
 
 def _find_blocker(tellers: Sequence[ListedNode], rules: Sequence[str], needed: int, language: Language) -> str | None:

@@ -132,13 +132,12 @@ def _build_current_rules(visit: Visit) -> dict[str, Any]:
 def find_rules_upgrade(visit: Visit) -> RulesOffer | None:
     """Return a ready-made motion that upgrades the council to the newest version of the protocol's rules.
 
-    None if the council already uses that version, or if someone's program is too old for it.
+    None if the council already uses that version, or cannot decide yet.
     """
     charter, members = visit.council.coming().charter, visit.council.head.members
     if NEWEST_RULES in charter.rules or visit.council.head.forming or len(members) < 2:
         return None
-    offer = build_rules_offer(visit, [NEWEST_RULES, *(rule for rule in charter.rules if rule not in VERSIONS)])
-    return None if offer.stops or offer.old else offer
+    return build_rules_offer(visit, [NEWEST_RULES, *(rule for rule in charter.rules if rule not in VERSIONS)])
 
 
 def _list_improvements(visit: Visit) -> list[str]:

@@ -9,21 +9,21 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.attachments import attachment_text as written
 from node.api.messages.motion_details import describe_joining
 from node.api.messages.objections import list_objections
+from node.api.messages.status import list_reasons, list_signed_reasons
 from node.api.queries.mandates import list_mandates, list_substitutes, list_used_delegate_keys
+from node.api.queries.motions import build_motion_answer
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.parent_membership import find_prior_join_motion, list_join_motions
 from node.api.queries.seats import list_parents
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import MandateAnswer
 from node.serialization.key_offers import CouncilAddress, parse_seat_invitation
 from node.web.components.parent_membership import encode_delegates
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.epoch.record import Motion
-from protocol.council.operations.kinds import Move
 from protocol.council.operations.seats import Mandated
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -134,7 +134,7 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
     asked = [
         motion for motion in (None if has_joined or not join_motions else join_motions[0], best) if motion is not None
     ]
-    names = visit.names
+    names, twins = visit.names, [id for motion in asked for id in group_twins(council).list_group(motion.id)]
     delegates = [] if best is None else list(best.effect.delegates)
     mandate = next((entry for entry in list_mandates(visit.service, council) if entry.parent == parent), None)
     counts = [council.count(motion) for motion in asked if find_prior_join_motion(council, motion) is None]
@@ -154,8 +154,9 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
         means=describe_joining(names.council(id), get_reader(visit).language),
         yes=0 if weakest is None else len(weakest.yes),
         needed=0 if weakest is None else weakest.needed,
+        lacks_shares=any(count.lacks_shares for count in counts),
         mine=all(visit.me in count.yes for count in counts),
-        refused=bool(asked) and visit.me in list_objections(visit.service, council, [motion.id for motion in asked]),
+        refused=bool(asked) and visit.me in list_objections(visit.service, council, twins),
         stands=next((entry for entry in list_parents(visit.service, council, names) if entry.council == parent), None),
         first=_build_delegate_consent(visit, id, delegates or list_substitutes(council, id)),
         offered=any(delegate.person == visit.person for delegate in delegates),
@@ -168,7 +169,7 @@ def _is_running(mandate: MandateAnswer | None) -> bool:
 
 def _list_mandate_motions(visit: Visit, parent: bytes) -> list[Motion]:
     """List the open motions about who represents us in a parent council."""
-    motions, mandate = TwinGroups(visit.council).list_pending(), visit.council.head.mandates.get(parent)
+    motions, mandate = group_twins(visit.council).pending, visit.council.head.mandates.get(parent)
     now = visit.service.clock()
     candidates = [
         motion
@@ -196,13 +197,14 @@ def _list_mandate_motions(visit: Visit, parent: bytes) -> list[Motion]:
 def _find_invitation_text(visit: Visit, join_motions: Sequence[Motion]) -> str | None:
     """Return the parent council's invitation text, which is stored as the reason of a motion to join it, or None.
 
+    If members passed on different texts, all are returned, each with the member's name.
+
     join_motions: this council's motions to join that parent council.
     """
-    for motion in join_motions:
-        body = visit.council.motions[motion.id].body
-        if isinstance(body, Move) and body.reason is not None:
-            return written(visit.service, visit.council, motion.id, body.reason)
-    return None
+    facts = [visit.council.motions[motion.id] for motion in join_motions]
+    answers = [build_motion_answer(visit.service, visit.council, visit.names, fact) for fact in facts]
+    texts = {text for _, text in list_reasons(answers)}
+    return next(iter(texts), None) if len(texts) < 2 else "\n\n".join(list_signed_reasons(answers))
 
 
 ROUTES = [show_parent_invitation, show_join_question]

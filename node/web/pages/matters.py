@@ -8,6 +8,7 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 
 from node.api.messages.motion_details import format_motion_question
+from node.api.messages.status import describe_progress
 from node.api.queries.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
 from node.api.queries.matters import (
     MatterPeriod,
@@ -172,7 +173,7 @@ def _build_request_row(visit: Visit, motion: Motion) -> _RequestRow:
     progress = (
         language.gettext("Enough of us agree. It takes effect once the counting computer has recorded it.")
         if count.met
-        else language.gettext("Agreed so far: %(yes)s of %(needed)s needed.", yes=len(count.yes), needed=count.needed)
+        else describe_progress(count, language)
     )
     title = format_motion_question(visit.council, visit.names, motion.effect, language) or ""
     return _RequestRow(title, progress, f"{visit.path}/m/{format_operation_id(motion.id)}")

@@ -27,13 +27,14 @@ from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.proposal_status import is_reserved
 from node.api.queries.related_items import list_related_items
 from node.api.queries.seats import is_common_council
-from node.api.queries.twins import TwinGroups
+from node.api.queries.twins import group_twins
 from node.api.schemas import MotionAnswer, RequestAnswer
 from node.i18n.languages import Language
 from node.pending.registry import list_pending_items
 from node.web.components.discussion import build_discussion
 from node.web.components.matters import list_affected_texts
 from node.web.components.pending_items import describe_silent_members, find_next_item, is_recently_decided
+from node.web.components.secret_votes import check_programs
 from node.web.components.tellers import is_signing_unfinished, list_leaving_warnings, list_replacement_warnings
 from node.web.pages.new_ballot_or_proposal import can_open_ballot
 from node.web.rendering import get_reader, render_page
@@ -56,11 +57,15 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
     answer = _find_motion(visit, parse_operation_id(request.motions[0] if request and request.motions else motion))
     if request is None and answer is None:
         raise AccessDenied
-    is_open = answer is None or answer.state == "open"
+    is_open, groups = answer is None or answer.state == "open", group_twins(visit.council)
+    lead = None if answer is None else parse_operation_id(answer.motion)
+    alike = [] if lead is None else groups.list_alike(lead) if is_open else [lead]
+    if lead is not None and is_open and groups.is_variant(lead):
+        return Redirect(f"{visit.path}/m/{format_operation_id(alike[0])}")
     answer = _apply_nearest_count(visit, request, answer)
     subject_ids = [
         *([parse_operation_id(request.request)] if request else []),
-        *(TwinGroups(visit.council).list_group(parse_operation_id(answer.motion)) if answer else []),
+        *(twin for id in sorted(alike, key=lambda id: id != lead) for twin in groups.list_group(id)),
     ]
     objections = list_objections(visit.service, visit.council, subject_ids)
     effect = None if answer is None else _get_effect(visit, parse_operation_id(answer.motion))
@@ -77,6 +82,7 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
         assent.member.membership == me for assent in (answer.assents if answer else ())
     )
     supporters = {assent.member.membership for assent in (answer.assents if answer else ()) if assent.counts}
+    reasons = status.list_reasons([found for id in alike if (found := _find_motion(visit, id)) is not None])
     return render_page(
         visit,
         "motion.html",
@@ -89,6 +95,7 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
         happens=[
             *list_motion_consequences(visit.council, visit.names, effect, language),
             *_list_teller_warnings(visit, effect),
+            *_list_program_warnings(visit, effect),
             *list_side_effects(visit, effect),
         ]
         if is_open
@@ -112,6 +119,8 @@ def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response[str]:
         else None,
         joining=request is not None,
         together=None if answer is None or request is not None else status.describe_twins(answer, language),
+        reasons=reasons,
+        names_reasons=request is not None or len(subject_ids) > 1,
         held_shares=None if answer is None else status.describe_held_shares(answer, language),
         vote=_offer_vote(visit, answer, effect),
         shares=describe_newcomer_shares(visit.council, language),
@@ -168,6 +177,16 @@ def _list_teller_warnings(visit: Visit, effect: object) -> list[str]:
     if isinstance(effect, Part):
         return list_leaving_warnings(visit, effect.parent)
     return list_replacement_warnings(visit) if isinstance(effect, TellersChange) else []
+
+
+def _list_program_warnings(visit: Visit, effect: object) -> list[str]:
+    """Return warnings about computers that are too old for the rules to which a motion would switch."""
+    listed = effect.charter.get("rules") if isinstance(effect, CharterChange) else None
+    rules = [str(rule) for rule in listed] if isinstance(listed, list) else []
+    if set(rules) <= set(visit.council.charter.rules):
+        return []
+    stops, old = check_programs(visit, rules)
+    return [stops] if stops else old
 
 
 def list_side_effects(visit: Visit, effect: object) -> list[str]:

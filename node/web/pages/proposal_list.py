@@ -20,6 +20,7 @@ from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.rules_and_tasks import is_rule
 from node.api.queries.seat_status import list_seat_standings
 from node.api.queries.suggestions import is_base_erased, list_suggestions
+from node.api.queries.twins import group_twins
 from node.api.schemas.ballots import BallotLine
 from node.pending.feature import ItemKind, PendingItem
 from node.pending.registry import list_pending_items, load_item_kinds
@@ -175,7 +176,8 @@ def _list_motions(visit: Visit, discussed: Mapping[bytes, int]) -> Iterator[_Ope
         id, page = parse_operation_id(item.id), item.page or f"m/{item.id}"
         if id in pending and not item.is_optional and page not in pages:
             pages.add(page)
-            is_quiet = id not in discussed and not _has_recent_assent(council, id, since)
+            is_discussed = any(twin in discussed for twin in group_twins(council).list_group(id))
+            is_quiet = not is_discussed and not _has_recent_assent(council, id, since)
             build = partial(_build_motion_row, visit, id, page)
             yield _OpenItem(math.inf, council.motions[id].time, item.id, build, is_quiet)
 
@@ -184,7 +186,8 @@ def _build_motion_row(visit: Visit, id: bytes, page: str) -> _Row:
     council, reader = visit.council, get_reader(visit)
     motion = motions.build_motion_answer(visit.service, council, visit.names, council.motions[id])
     title = format_short_question(council, visit.names, council.pending().motions[id].effect, reader.language)
-    text = _describe_support(visit, status.describe_motion_status(motion, reader), motion.needed - motion.yes)
+    missing = 0 if status.is_short_of_shares(motion) else motion.needed - motion.yes
+    text = _describe_support(visit, status.describe_motion_status(motion, reader), missing)
     title = title or capitalize(motion.words, reader.language)
     return _Row(title, text, f"{visit.path}/{page}", motion.yes, len(council.head.members), motion.needed)
 

@@ -40,5 +40,5 @@ export function chooseOffice(form, typed) {
     form.dataset.warned = JSON.stringify([...told, typed]);
     throw new Error(form.dataset.like.replace("{task}", similar));
   }
-  return exact?.[0] ?? typed;
+  return exact?.[0] ?? typed.normalize();
 }

@@ -57,6 +57,7 @@ def test_each_twin_shows_the_common_count_before_and_after_a_restart() -> None:
     count = council.count(council.pending().motions[first])
     assert (council.passed(first), count.met, count.assents) == (True, True, tuple(sorted([first, second, last])))
     assert council.decided_twins() == {second: first}
+    assert (council.was_twin_decided(first), council.was_twin_decided(second)) == (False, True)
     cases.epoch()
     assert unpack_state(pack_state(council, []))[0].decided_twins() == {second: first}
 

@@ -4,13 +4,19 @@ from pathlib import Path
 
 import pytest
 
+from node.api.messages.json_data import is_same_effect
+from node.api.messages.people import PeopleNames
+from node.api.messages.status import SHARES_NOTE
 from node.api.queries.assent_operations import build_assent_plan
 from node.api.queries.motions import list_motions
+from node.api.queries.twins import group_twins
+from node.home.keystore import NodeKeys
 from node.pending.registry import list_pending_items
 from protocol.ids import format_operation_id
 from tests.delegate_federations import read_part
+from tests.federations import decide, found_test_commune, submit_application
 from tests.page_client import open_pages
-from tests.small_councils import Person
+from tests.small_councils import Person, seed
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, adoption_effect, office_effect
 from tests.vectors.share_rules import build_rekey, found_owners
 from tests.vectors.twin_rules import found_five, move_apart
@@ -58,6 +64,123 @@ async def test_twins_are_shown_and_withdrawn_as_one_motion(tmp_path: Path) -> No
         ]
 
 
+async def test_backdated_twins_hide_no_reason(tmp_path: Path) -> None:
+    cases = found_five()
+    effect = {"kind": "remove", "membership": cases.membership(EVA)}
+    own = [cases.say(EVA, "motion.move", {"effect": effect, "reason": 0}, texts=(f"A joke {n}.",)) for n in (1, 2)]
+    real = cases.say(BEN, "motion.move", {"effect": effect, "reason": 0}, texts=("She took the till.",))
+    other = cases.say(CYD, "motion.move", {"effect": effect, "reason": 0}, texts=("She never cooks.",))
+    async with open_pages(tmp_path / "home", cases) as hall:
+        service = hall.hall.service
+        council = service.councils[cases.council.id]
+        ben, cyd, eva = (PeopleNames(service, council).person(cases.membership(who)).name for who in (BEN, CYD, EVA))
+        supporters = sorted([f"{ben} She took the till.", f"{cyd} She never cooks."], key=str.casefold)
+        expected = [*supporters, f"{eva} A joke 1.", f"{eva} A joke 2."]
+        page = read_part(await hall.page(DAN, f"/m/{format_operation_id(own[0])}"))
+        assert (eva in page.partition(TOGETHER)[0], " ".join(expected) in page) == (False, True), page
+        (item,) = [item for item in list_pending_items(service, council, None) if item.needed]
+        assert (item.id, item.requests[0].by) == (format_operation_id(real), cases.membership(BEN))
+
+        cases.assent(DAN, real)
+        cases.assent(ADA, real)
+        cases.epoch()
+        cases.assent(DAN, other)  # This opens the twin again.
+        await hall.hears()
+        page = read_part(await hall.page(DAN, f"/m/{format_operation_id(real)}"))
+        assert ("We decided this" in page, all(text in page for text in expected)) == (True, True), page
+
+
+@pytest.mark.parametrize("rules", ["folkmoot/5", "folkmoot/6"])
+async def test_members_are_led_to_one_spelling(tmp_path: Path, rules: str) -> None:
+    cases = found_five(rules)
+    ada, dan = cases.membership(ADA), cases.membership(DAN)
+    best = cases.decide(office_effect("Cook", ada), BEN, CYD)
+    other = cases.say(DAN, "motion.move", {"effect": office_effect("cook", ada), "reason": 0}, texts=("Good soup.",))
+    async with open_pages(tmp_path / "home", cases) as hall:
+        service, path = hall.hall.service, f"/m/{format_operation_id(best)}"
+        council = service.councils[cases.council.id]
+        for who in (dan, cases.membership(EVA)):
+            assert build_assent_plan(service, council, other, who).assent == [format_operation_id(best)]
+        assert build_assent_plan(service, council, best, dan).given == [format_operation_id(other)]
+        asking = [item.id for item in list_pending_items(service, council, None) if item.needed and item.requests]
+        assert asking == [format_operation_id(best)]
+        await hall.page(DAN, f"/m/{format_operation_id(other)}")
+        assert hall.headers["location"].endswith(path)
+        page = read_part(await hall.page(DAN, path))
+        assert all(text in page for text in ("Good soup.", "counted separately", "Withdraw my agreement")), page
+
+        cases.assent(DAN, best)
+        cases.epoch()
+        await hall.hears()
+        assert sorted(one.state for one in list_motions(service, council) if one.kind == "office") == [
+            "effective",
+            "lapsed",
+        ]
+
+
+async def test_members_are_led_to_one_application_of_a_council(tmp_path: Path) -> None:
+    cases, (child, people) = found_five(), found_test_commune("Mill")
+    decide(child, people, {"kind": "join", "parent": cases.council.id})
+    applications = [submit_application(cases, who, child) for who in (BEN, CYD)]
+    other, best = (
+        cases.move(who, {"kind": "seat", "application": id}, (id,))
+        for who, id in zip((BEN, CYD), applications, strict=True)
+    )
+    cases.assent(DAN, best)
+    async with open_pages(tmp_path / "home", cases) as hall:
+        service = hall.hall.service
+        council = service.councils[cases.council.id]
+        _, draft = await hall.press(BEN, f"/communes/{format_operation_id(child.council.id)}", {})
+        assert (
+            draft["motions"]
+            == build_assent_plan(service, council, other, cases.membership(BEN)).assent
+            == [format_operation_id(best)]
+        )
+        assert (await hall.page(BEN, "/communes")).count("Take a look") == 1
+        cases.assent(BEN, best)
+        cases.epoch()
+        await hall.hears()
+        assert [one for one in list_motions(service, council) if one.state == "open"] == []
+
+
+async def test_terms_that_end_on_the_same_date_are_the_same() -> None:
+    def build(days: float) -> dict[str, object]:
+        return {"kind": "mandate", "parent": "", "delegates": [], "since": 0, "until": int(days * 86_400_000)}
+
+    assert [is_same_effect(build(a), build(b)) for a, b in ((30, 30.4), (30, 31), (1, 1.4))] == [True, False, False]
+
+
+async def test_groups_are_computed_once_for_each_change() -> None:
+    cases = found_five()
+    effect = office_effect("Cook", cases.membership(ADA))
+    first, second = move_apart(cases, effect, BEN, CYD)
+    groups = group_twins(cases.council)
+    assert (group_twins(cases.council) is groups, groups.get_lead(second)) == (True, first)
+    cases.say(BEN, "motion.withdraw", {"assent": first}, (first,))
+    assert group_twins(cases.council).get_lead(first) == second
+
+
+async def test_newer_rules_are_offered_with_warnings(tmp_path: Path) -> None:
+    cases = found_five("folkmoot/5")
+    cases.enrol_node(BEN)
+    child, people = found_test_commune("Mill")
+    decide(child, people, {"kind": "join", "parent": cases.council.id})
+    cases.decide({"kind": "seat", "application": submit_application(cases, ADA, child)}, ADA, BEN, CYD)
+    cases.epoch()
+    warnings = ("may be too old for this", "could no longer take part here")
+    async with open_pages(tmp_path / "away", cases) as hall:
+        offer = read_part(await hall.page(DAN, "/rules")).partition("Better rules are available")[2]
+        assert ("Check again when it is." in offer, "Ask the others" in offer) == (True, False)
+    teller = cases.teller
+    async with open_pages(tmp_path / "home", cases, keys=NodeKeys(seed("node", teller.name), teller.seed)) as hall:
+        offer = read_part(await hall.page(DAN, "/rules")).partition("Better rules are available")[2]
+        assert all(text in offer for text in (*warnings, "Ask the others")), offer
+        motion = cases.move(DAN, cases.amend(rules=["folkmoot/6"]))
+        await hall.hears()
+        page = read_part(await hall.page(EVA, f"/m/{format_operation_id(motion)}"))
+        assert all(text in page for text in warnings), page
+
+
 async def test_older_rules_ask_for_each_equal_motion(tmp_path: Path) -> None:
     cases = found_five("folkmoot/5")
     motions = move_apart(cases, office_effect("Cook", cases.membership(ADA)), BEN, CYD, DAN)
@@ -99,6 +222,8 @@ async def test_pages_say_when_shares_are_missing(tmp_path: Path) -> None:
     rekey = cases.decide(build_rekey(cases, ADA), BEN, CYD, DAN, EVA)
     change = cases.amend(purpose="to sell the roof")
     motion = cases.decide(change, BEN, CYD, DAN, EVA)
+    started = cases.decide({"kind": "remove", "membership": cases.membership(ADA)}, BEN, CYD)
+    cases.decide({"kind": "admit", "request": cases.request(cases.invite(BEN), Person("Fay"))}, BEN, CYD, DAN)
     ballot = cases.ask(change)
     cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (BEN, CYD, DAN, EVA)])
     cases.epoch()
@@ -107,4 +232,15 @@ async def test_pages_say_when_shares_are_missing(tmp_path: Path) -> None:
         assert all(text in page for text in ("This needs more shares, or a vote.", "400 of 1000", "Put it to a vote"))
         page = read_part(await hall.page(ADA, f"/m/{format_operation_id(motion)}"))
         assert ("this needs more shares." in page, "Do you agree?" in page, "Put it to a vote" in page) == (True, True, False)  # fmt: skip
+        for path in ("/proposals", "/us"):
+            page = read_part(await hall.page(EVA, path))
+            assert ("this needs more shares." in page, "more needed" in page, "of 4 needed" in page) == (
+                True,
+                False,
+                False,
+            )
+        page = read_part(await hall.page(DAN, f"/m/{format_operation_id(started)}"))
+        assert (SHARES_NOTE in page, "If you agree, it is decided" in page) == (True, False)
+        for path in ("/rules?notice=3", "/assembly/shares", f"/us/{format_operation_id(cases.membership(DAN))}"):
+            assert SHARES_NOTE in await hall.page(BEN, path), path
         assert "but it needs more shares." in await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
