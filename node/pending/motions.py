@@ -32,6 +32,8 @@ from protocol.council.operations.kinds import Admit, Adopt, Rekey, Remove
 from protocol.council.operations.seats import Believe, Instruct, SeatChild, Suspend
 from protocol.ids import format_operation_id
 
+_LACKS_SHARES: Final = gettext_noop("Everyone has answered, but this needs more shares: %(words)s.")
+
 
 class _Alike(NamedTuple):
     """What the items of motions for the same change have in common.
@@ -123,7 +125,9 @@ def _build_item(
         format_operation_id(motion.id),
         (
             *notices,
-            ActionRequest("stuck", count.yes, motion.time, by)
+            ActionRequest(
+                "stuck", count.yes, motion.time, by, description, says=_LACKS_SHARES if count.lacks_shares else None
+            )
             if too_few
             else ActionRequest(kind, awaited, motion.time, by, description),
         ),

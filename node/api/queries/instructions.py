@@ -56,6 +56,7 @@ class ProposedInstruction(NamedTuple):
     idle: whether `motion` reached its threshold only because someone left or the rules changed. It then needs one more
         assent, from any member.
     unaware: the supporters who did not know of another decision on this vote, and can help by agreeing again.
+    reasons: the different reasons in all supported motions for this choice.
     """
 
     motion: Motion
@@ -65,6 +66,7 @@ class ProposedInstruction(NamedTuple):
     apart: frozenset[bytes]
     idle: bool = False
     unaware: frozenset[bytes] = frozenset()
+    reasons: tuple[str, ...] = ()
 
 
 def list_instruction_motions(council: Council, ballot: bytes) -> list[Motion]:
@@ -91,16 +93,19 @@ def list_proposed_instructions(council: Council, ballot: bytes) -> list[Proposed
     for motion in list_instruction_motions(council, ballot):
         count, effect = council.count(motion), motion.effect
         assert isinstance(effect, Instruct)
-        yes = frozenset(count.yes)
+        yes, reasons = frozenset(count.yes), (effect.why,) if effect.why and count.yes else ()
         index = next(
             (index for index, choice in enumerate(choices) if _is_same_instruction(choice.effect, effect)), None
         )
         if index is None:
             choices.append(
-                ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle, count.unaware)
+                ProposedInstruction(motion, effect, yes, count.needed, frozenset(), count.idle, count.unaware, reasons)
             )
         else:
-            choices[index] = choices[index]._replace(apart=(choices[index].apart | yes) - choices[index].yes)
+            best = choices[index]
+            choices[index] = best._replace(
+                apart=(best.apart | yes) - best.yes, reasons=tuple(dict.fromkeys((*best.reasons, *reasons)))
+            )
     return [choice for choice in choices if choice.yes]
 
 

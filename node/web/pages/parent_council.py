@@ -75,7 +75,7 @@ class _InstructionRow(NamedTuple):
     mine: whether the reader agrees to that motion.
     apart: how many members agree only to another motion for this choice.
     alone: whether the reader is counted in `apart`.
-    why: the reasons given for the choice.
+    reasons: those given for the choice.
     """
 
     words: str
@@ -84,7 +84,7 @@ class _InstructionRow(NamedTuple):
     mine: bool
     apart: int
     alone: bool
-    why: str
+    reasons: tuple[str, ...]
     idle: bool
     """Whether enough members agree to the answer, but one more signature is needed.
 
@@ -294,7 +294,7 @@ def _build_instruction_row(
         me in instruction.yes,
         len(instruction.apart),
         me in instruction.apart,
-        instruction.effect.why,
+        instruction.reasons,
         instruction.idle,
         me in instruction.unaware,
     )

@@ -8,6 +8,7 @@ from node.api.messages.json_data import is_same_effect
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import SHARES_NOTE
 from node.api.queries.assent_operations import build_assent_plan
+from node.api.queries.instructions import list_proposed_instructions
 from node.api.queries.motions import list_motions
 from node.api.queries.twins import group_twins
 from node.home.keystore import NodeKeys
@@ -143,6 +144,16 @@ async def test_members_are_led_to_one_application_of_a_council(tmp_path: Path) -
         assert [one for one in list_motions(service, council) if one.state == "open"] == []
 
 
+async def test_equal_instructions_keep_all_reasons() -> None:
+    cases, parent = found_five(), bytes(32)
+    cases.decide({"kind": "join", "parent": parent}, ADA, BEN, CYD, DAN)
+    cases.epoch()
+    for who, why in ((BEN, "It is cheap."), (CYD, "It is near."), (DAN, "")):
+        cases.move(who, {"kind": "instruct", "parent": parent, "ballot": parent, "split": [[1, 1, "yes"]], "why": why})
+    (choice,) = list_proposed_instructions(cases.council, parent)
+    assert (sorted(choice.reasons), len(choice.apart)) == (["It is cheap.", "It is near."], 2)
+
+
 async def test_terms_that_end_on_the_same_date_are_the_same() -> None:
     def build(days: float) -> dict[str, object]:
         return {"kind": "mandate", "parent": "", "delegates": [], "since": 0, "until": int(days * 86_400_000)}
@@ -241,6 +252,8 @@ async def test_pages_say_when_shares_are_missing(tmp_path: Path) -> None:
             )
         page = read_part(await hall.page(DAN, f"/m/{format_operation_id(started)}"))
         assert (SHARES_NOTE in page, "If you agree, it is decided" in page) == (True, False)
+        assert "always enough" not in page
+        assert "Everyone has answered, but this needs more shares" in await hall.page(BEN)
         for path in ("/rules?notice=3", "/assembly/shares", f"/us/{format_operation_id(cases.membership(DAN))}"):
             assert SHARES_NOTE in await hall.page(BEN, path), path
         assert "but it needs more shares." in await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
