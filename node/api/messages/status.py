@@ -36,7 +36,7 @@ from node.api.schemas import (
     ProposalLine,
     StandingAnswer,
 )
-from node.api.schemas.decisions import Reservation
+from node.api.schemas.decisions import Reservation, Twin
 from node.i18n.languages import Language, gettext_noop
 from protocol.council import lapse_reasons
 from protocol.council.epoch.motions import MotionCount
@@ -309,10 +309,14 @@ def describe_held_shares(answer: MotionAnswer, language: Language) -> str | None
     )
 
 
+def _list_moves(answer: MotionAnswer) -> list[MotionAnswer | Twin]:
+    return [answer, *answer.twins]
+
+
 def describe_twins(answer: MotionAnswer, language: Language) -> str | None:
     """Say who made equal motions that are counted together. None unless several of them count in favour."""
     in_favour = {assent.member.membership for assent in answer.assents if assent.counts}
-    movers = [one.mover for one in (answer, *answer.twins) if one.mover.membership in in_favour]
+    movers = [one.mover for one in _list_moves(answer) if one.mover.membership in in_favour]
     names = sorted({mover.membership: mover.name for mover in movers}.values(), key=str.casefold)
     if len(names) < 2:
         return None
@@ -329,7 +333,7 @@ def list_reasons(answers: Sequence[MotionAnswer]) -> list[tuple[PersonAnswer, st
     """
     in_favour = {assent.member.membership for answer in answers for assent in answer.assents if assent.counts}
     by_author: dict[str | None, dict[str, PersonAnswer]] = {}
-    for one in sorted((one for answer in answers for one in (answer, *answer.twins)), key=lambda one: one.time):
+    for one in sorted((one for answer in answers for one in _list_moves(answer)), key=lambda one: one.time):
         if one.reason:
             by_author.setdefault(one.mover.membership, {})[one.reason] = one.mover
     ranked = [(rank, who, text) for reasons in by_author.values() for rank, (text, who) in enumerate(reasons.items())]

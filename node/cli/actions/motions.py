@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from node.api.messages.json_data import get_spelling, is_same_effect, to_json_value
+from node.api.messages.status import list_reasons
 from node.api.schemas import MotionAnswer
 from node.cli.actions.consequences import confirm_removal, describe_stray_teller, warn_before_proposing
 from node.cli.actions.signing import Signer
@@ -224,12 +225,7 @@ def show_earlier_decision(signer: Signer, effect: "Effect", params: Mapping[str,
 def _add_reason(signer: Signer, motions: Sequence[MotionAnswer], reason: str | None) -> None:
     """Add the signer's reason as a comment when they support motions that others have already proposed."""
     open_ids = [motion.motion for motion in motions if motion.state == "open"]
-    if (
-        reason is None
-        or not reason.strip()
-        or not open_ids
-        or any(one.reason == reason for motion in motions for one in (motion, *motion.twins))
-    ):
+    if reason is None or not reason.strip() or not open_ids or any(text == reason for _, text in list_reasons(motions)):
         return
     signer.sign("comment.write", on=open_ids[0], text=reason)
 
