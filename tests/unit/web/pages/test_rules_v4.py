@@ -30,7 +30,7 @@ async def test_a_result_says_how_many_have_left_since(tmp_path: Path) -> None:
         assert warning not in await hall.page(ada, "/leaving")
 
 
-async def test_a_council_is_offered_the_newest_rules_once_all_its_computers_know_them(
+async def test_a_council_is_offered_the_newest_rules_and_told_if_its_computers_know_them(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     notice, known_rules = ("People who ask for the same thing separately are counted together.", tuple(sorted(KNOWN)))
@@ -38,12 +38,13 @@ async def test_a_council_is_offered_the_newest_rules_once_all_its_computers_know
     for number, (rules, ready) in enumerate((("folkmoot/3", True), ("folkmoot/5", True), ("folkmoot/6", False))):
         street = V3World("Ben", "Cyd", rules=[rules])
         async with open_pages(tmp_path / str(number), street.world) as hall:
-            assert notice not in await hall.page(street.people[0], "/rules")
+            page = await hall.page(street.people[0], "/rules")
+            assert ("may be too old" in page, "computer supports them" in page) == (ready, False)
             nodes = [key for one in street.world.council.head.members.values() for key in one.nodes]
             met = [KnownPeer(key, (), "heard", True, None, None, known_rules) for key in nodes]
             monkeypatch.setattr(hall.hall.local.network, "list_known_peers", lambda met=met: met)
             page = await hall.page(street.people[0], "/rules")
-            assert (notice in page) == ready
+            assert (notice in page, "computer supports them" in page, "may be too old" in page) == (ready, ready, False)
             assert (older in page) == (rules == "folkmoot/3")
             effect = page.partition('id="better" data-act="allow" data-effect="')[2].partition('"')[0]
             assert (b"folkmoot/6" in bytes.fromhex(effect)) == ready
