@@ -441,6 +441,11 @@ def list_guest_minutes(guest: Guest, /) -> Iterable[GuestLine]:
 
 
 @list_hook("pages")
+def list_ballot_notes(visit: Visit, ballot: bytes, /) -> Iterable[str]:
+    """List sentences that voters read before they answer a ballot, on its page and on its voting paper."""
+
+
+@list_hook("pages")
 def list_shared_items(visit: Visit, /) -> Iterable[SharedItem]:
     """List rows under "What we share" on the page "Us"."""
 

@@ -28,6 +28,7 @@ _DELEGATE_KEY_CHANGED: Final = gettext_noop(
 _DELEGATE_CHANGED: Final = gettext_noop(
     "You have taken over from %(words)s, so their vote no longer counts. You can vote %(until)s."
 )
+_BARRED: Final = gettext_noop("You may not vote on this. Choose “Abstention” to count as present.")
 
 
 def list_allowed_openers(council: Council) -> MemberSet:
@@ -98,6 +99,8 @@ def _get_voter_statuses(
         valid = choose_casts([cast for cast in casts if (cast.voter, cast.device) not in revoked])
         if not valid and who in represented:
             statuses[who] = _VoterStatus(None)
+        elif not valid and is_barred(ballot, who):
+            statuses[who] = _VoterStatus(ActionRequest("vote", [who], says=_BARRED))
         elif not valid:
             statuses[who] = _VoterStatus(ActionRequest("vote-again" if casts else "vote", [who]))
         elif can_change and (annotations := list_unseen_annotations(council, ballot, Membership(who))):
@@ -115,7 +118,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         title = find_ballot_title(service, council, ballot)
         if ballot.refused():
-            if not snapshot.has_passed(until + _UNOPENED_NOTICE_MS):
+            # The page of an assembly offers its chairs the item again.
+            if not isinstance(ballot, ItemBallot) and not snapshot.has_passed(until + _UNOPENED_NOTICE_MS):
                 yield _build_unopened_item(snapshot, ballot)._replace(title=title)
             continue
         if snapshot.has_vote_ended(until) or not is_open(service, council, ballot):

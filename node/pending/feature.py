@@ -100,6 +100,11 @@ class ItemKind(NamedTuple):
 
     The page "Topics" then lists it, with a dot for each member who was asked.
     """
+    announcement: str = ""
+    """For an event that everyone has to know of: a sentence that names no one, marked with `gettext_noop`.
+
+    The council's chat and emails show it with the title. It may contain `%(words)s`.
+    """
 
 
 class ActionRequest(NamedTuple):

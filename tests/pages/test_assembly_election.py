@@ -8,12 +8,13 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.api.schemas import CouncilAnswer
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, wait_until_idle, wait_until_interactive
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
+from tests.small_assemblies import DAY
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -39,12 +40,14 @@ def call_assembly(ana: Page) -> int:
     discharge.get_by_label("Item 1").fill("Discharge of the board")
     discharge.get_by_text("Some people may not vote on this").click()
     for name in ("Ana", "Ben"):
-        discharge.get_by_role("checkbox", name=name).check()
+        discharge.get_by_role("checkbox", name=name, exact=True).check()
     election.get_by_label("Item 2").fill("Two board members")
     election.get_by_label("What is decided?").select_option("election")
     election.get_by_label("Which role?").fill("Board")
     election.get_by_label("How many are elected?").fill("2")
     election.get_by_role("checkbox", name="Ben").check()
+    ana.get_by_label("Item 3", exact=True).fill("Dues")
+    ana.locator("#about3").select_option(index=2)
     assert find_barriers(ana) == []
     begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
     press_button(ana, "Send the invitation")
@@ -53,11 +56,18 @@ def call_assembly(ana: Page) -> int:
     return begins
 
 
+def tick(phone: Page, name: str) -> None:
+    """Tick one answer in an election, and send it."""
+    phone.get_by_role("group", name="Your answer").get_by_label(name).check()
+    phone.locator("form[data-act=answerItem] button").click()
+    wait_until_idle(phone)
+
+
 def test_board_is_discharged_and_elected_in_two_rounds(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
     charter = {
-        "rules": [NEWEST_RULES, ASSEMBLY_RULES],
+        "rules": [NEWEST_RULES, ASSEMBLY_RULES, SECRET_RULES],
         "assembly": build_assembly_rules(SUGGESTED_RULES["coop-de"]),
         "durations": {"notice": 0, "discussion": 0, "grace": 1},
     }
@@ -67,6 +77,8 @@ def test_board_is_discharged_and_elected_in_two_rounds(
     ):
         appoint_board(house, warm_moot)
         ana = house.of(ANA)
+        council = parse_operation_id(PhoneAssembly(house, warm_moot, "").council)
+        text = house.hall.say(BEN, council, "proposal.open", {"title": 0, "text": 1}, ["Dues", "50 euros each."])
         begins = call_assembly(ana)
         evening = PhoneAssembly(house, warm_moot, ana.url)
         appointment = {"call": parse_operation_id(evening.call), "to": evening.members["Ana"], "revision": 0}
@@ -74,12 +86,13 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         warm_moot.clock.reach(begins)
         own, evas = ana.get_by_role("group", name="Your answer"), ana.get_by_role("group", name="Eva’s answer")
 
-        def open_vote(item: str, *candidates: str) -> None:
+        def open_vote(item: str, *candidates: str, is_secret: bool = False) -> None:
             ana.reload()
             wait_until_interactive(ana)
             ana.get_by_role("checkbox", name=item).check()
             for name in candidates:
                 ana.get_by_role("group", name="Who can be elected?").get_by_label(name).check()
+            ana.get_by_label("A secret vote").set_checked(is_secret)
             assert find_barriers(ana) == []
             ana.get_by_role("button", name=re.compile("^Open item")).click()
             expect(own).to_be_visible()
@@ -107,12 +120,23 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         evas.get_by_role("checkbox", name="None of them").check()
         send("One seat is still free. At least 4 people have to answer.")
 
-        open_vote("2. Two board members", "Dov")
-        evening.answer(evening.running(), [BEN, CLEO, DOV], [[0], [1]])
+        open_vote("2. Two board members", "Dov", is_secret=True)
+        for who in (BEN, CLEO, DOV):
+            phone = evening.of(who)
+            wait_until_interactive(phone)
+            tick(phone, "None of them" if who is DOV else "Dov")
+            expect(phone.get_by_text("The hall has your answer.")).to_be_visible()
+        phone.context.set_offline(True)
+        tick(phone, "Dov")
+        expect(phone.get_by_text("Your vote has not reached the hall yet")).to_be_visible()
+        phone.context.set_offline(False)
+        expect(phone.get_by_text("The hall has your answer.")).to_be_visible()
         own.get_by_role("checkbox", name="Abstention").check()
         evas.get_by_role("checkbox", name="None of them").check()
         send("Dov is elected. Dov: 3 yes, 1 no. 1 abstention")
 
+        phone.goto(f"{evening.address.partition('/assembly/')[0]}/p/{format_operation_id(text)}")
+        expect(phone.get_by_text("decides on this text. You cannot agree to it here before")).to_be_visible()
         follow_links(ana, "Minutes so far")
         assert find_barriers(ana) == []
         with ana.expect_download() as proof:
@@ -124,3 +148,9 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         ana.get_by_label("The file").set_input_files(proof.value.path())
         expect(ana.locator("#found")).to_contain_text(re.compile("The signatures are valid\\..*Round 2.*Elected: Dov"))
         assert find_barriers(ana) == []
+
+        warm_moot.clock.reach(begins + 2 * DAY)
+        phone = house.of(DOV)
+        with warm_moot.clock.hurrying():
+            phone.goto(f"{evening.address.partition('/assembly/')[0]}/p/{format_operation_id(text)}")
+            expect(phone.get_by_role("button", name="Yes, I agree")).to_be_visible()

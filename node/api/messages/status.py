@@ -72,6 +72,7 @@ __all__ = [
     "list_reasons",
     "list_signed_reasons",
 ]
+_DAY_MS: Final = 86_400_000
 
 SHARES_NOTE: Final = gettext_noop("Those who agree also need more than half of all shares.")
 
@@ -103,25 +104,42 @@ def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) ->
         until = language.until(standing.until, reader.now)
         return StatusText("voting", language.gettext("We are voting on this text %(until)s.", until=until), ("vote",))
     if standing.assembly is not None:
-        return describe_reservation(standing.assembly, reader)
+        return describe_reservation(standing.assembly, reader, is_rejected=standing.voted is not None)
     if standing.met:
         return _describe_enough(standing, language)
     return _describe_open_proposal(answer, standing, reader)
 
 
-def describe_reservation(reservation: Reservation, reader: Reader) -> StatusText:
-    """Say why members cannot agree to a text, and when they can again."""
+def describe_reservation(
+    reservation: Reservation, reader: Reader, *, is_rejected: bool = False, for_guests: bool = False
+) -> StatusText:
+    """Say why members cannot agree to a text, and when they can again.
+
+    is_rejected: whether a vote has rejected this wording.
+    for_guests: whether to leave out when they can.
+    """
     language = reader.language
     if reservation.begins is None or reservation.until is None:
         text = language.gettext("An assembly has voted on this text, so only an assembly can approve or change it.")
+        if is_rejected:
+            text = language.gettext(
+                "An assembly has voted on this text, and rejected it. Only an assembly can approve it."
+            )
         return StatusText("refused", text, ("propose-else",))
     date = language.date(reservation.begins, reader.now)
     text = language.gettext("The assembly on %(date)s decides on this text.", date=date)
     if reservation.why == "cancelled":
         text = language.gettext("This text was on the agenda for %(date)s. That assembly is cancelled.", date=date)
-    later = language.gettext(
-        "You cannot agree to it here before %(date)s.", date=language.date(reservation.until, reader.now)
+    elif reader.now >= reservation.until - _DAY_MS:  # Its chairs can open no more votes.
+        text = language.gettext("The assembly on %(date)s did not decide on this text.", date=date)
+    if for_guests:
+        return StatusText("voting", text)
+    end = language.gettext(
+        "%(day)s, %(hour)s", day=language.date(reservation.until, reader.now), hour=language.hour(reservation.until)
     )
+    later = language.gettext("You cannot agree to it here before %(date)s.", date=end)
+    if reader.now >= reservation.until:
+        later = language.gettext("You can agree to it again once the counting computers are on.")
     return StatusText("voting", f"{text} {later}")
 
 

@@ -45,7 +45,13 @@ def describe_terms(item: AgendaItem, names: PeopleNames, language: Language) -> 
     )
 
 
-def describe_next_round(progress: ItemProgress | None, language: Language) -> str:
+def describe_round(item: AgendaItem, earlier: ItemProgress | None, names: PeopleNames, language: Language) -> str:
+    """Say what a vote on an item is about, given the `earlier` rounds. Once there are winners, no one is left to replace."""
+    terms = "" if earlier is not None and earlier.winners else describe_terms(item, names, language)
+    return f"{terms} {describe_next_round(earlier, names, language)}".strip()
+
+
+def describe_next_round(progress: ItemProgress | None, names: PeopleNames, language: Language) -> str:
     """Say what is left for a further round, and how many have to answer in it. Empty if none can follow."""
     if progress is None or not progress.step or progress.is_finished:
         return ""
@@ -64,6 +70,9 @@ def describe_next_round(progress: ItemProgress | None, language: Language) -> st
             "One seat is still free.", "%(number)s seats are still free.", free, number=language.number(free)
         )
         sentences.insert(0, seats)
+    if progress.winners:
+        people = _join_names(names, progress.winners, language)
+        sentences.insert(0, language.gettext("Elected so far: %(people)s.", people=people))
     return " ".join(sentences)
 
 

@@ -1,8 +1,8 @@
 // Assemblies: the invitation, the votes on its items, and who votes for whom.
 import { whole } from "./amounts.js";
-import { cast, ready } from "./cast_vote.js";
+import { cast, ready, store } from "./cast_vote.js";
 import { decode } from "./codec.js";
-import { chooseOffice, ELECTION_RULE, excludeOthers, findOffice, readTicks } from "./elections.js";
+import { chooseOffice, ELECTION_RULE, excludeOthers, findOffice, isSameOffice, readTicks } from "./elections.js";
 import { helped } from "./helped_voters.js";
 import { parseOperation, unhex } from "./ids.js";
 import { codeFor, keyOfCode, useLetter } from "./letter_keys.js";
@@ -37,7 +37,10 @@ function readItem(form, row) {
 function readItems(form) {
   const rows = [...form.querySelectorAll(".agenda > li")].map((row) => [oneLine(fieldOf(row, "title").value), row]).filter(([title]) => title);
   if (!rows.length) throw new Error("items");
-  return rows.map(([title, row]) => [title, readItem(form, row)]);
+  const items = rows.map(([title, row]) => [title, readItem(form, row)]), elections = items.map(([, item]) => item).filter(({ office }) => office);
+  // Two spellings of a new office would make two offices.
+  for (const item of elections) item.office = elections.find(({ office }) => isSameOffice(office, item.office)).office;
+  return items;
 }
 
 // Offer the holders of the typed office as those whom an election replaces.
@@ -197,10 +200,11 @@ async function castFor(context, ballot, owner, choice) {
 // Vote on an item with one press, for the member and for everyone whose proxy they hold. If the connection breaks, the
 // next press only sends what is missing.
 const sent = new Map();
-export async function answerItem(context, { ballots }, _, form) {
+export async function answerItem(context, { ballots, kept }, _, form) {
   const chosen = [...form.querySelectorAll("fieldset")].map((fieldset) => [fieldset.dataset.for, choiceOf(fieldset), isChanged(fieldset)]).filter(([, choice]) => choice !== null);
   const changed = chosen.filter(([, , isNew]) => isNew);
   if (!chosen.length) throw new Error("none");
+  let isQueued = false;
   for (const ballot of ballots.split(" ")) {
     for (const [who, choice] of changed) {
       const [name, value] = [`${ballot} ${who}`, JSON.stringify(choice)];
@@ -208,11 +212,13 @@ export async function answerItem(context, { ballots }, _, form) {
       if (who === "own") {
         const { came } = await cast(context.device, await ready(context.device, context.council, ballot), choice);
         if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+        isQueued ||= came.state === "waiting";
       } else await castFor(context, ballot, who, choice);
       sent.set(name, value);
     }
   }
-  return {};
+  sent.clear();
+  return isQueued ? { told: kept } : {};
 }
 
 // Appoint a proxy for the current member, or withdraw the appointment.
@@ -224,8 +230,10 @@ export async function giveProxy(context, { assembly, revision, replaces }, formD
 
 // --- the time that is left ---
 
-const since = performance.now();
-const clock = () => Number(document.getElementById("hours")?.dataset.now ?? document.body.dataset.now) + performance.now() - since;
+// The hall's time minus this page's timer. That timer stops while a phone sleeps, so each update corrects the difference.
+const offsetOf = (page) => Number(page.getElementById("hours")?.dataset.now ?? page.body.dataset.now) - performance.now();
+let offset = offsetOf(document);
+const clock = () => offset + performance.now();
 function countDown() {
   for (const element of document.querySelectorAll("time[data-ends]")) {
     const ends = element.nextElementSibling?.dataset.until ?? element.dataset.ends;  // an extension updates only that part
@@ -245,13 +253,26 @@ function showOpenVotes() {
   if (shown.length < open.length && !shown.some(begun)) location.reload();
 }
 
-export function followEvening() {
+// Fetch what the open votes need, so that an answer can be signed while the connection is down.
+async function prepareAnswers({ device, council }) {
+  for (const own of device.until ? [] : document.querySelectorAll("[data-for=own]")) {  // a shared computer stores nothing
+    for (const ballot of own.form.dataset.ballots.split(" ")) await store(device, council, ballot);
+  }
+}
+
+export function followEvening(context) {
+  const prepare = () => prepareAnswers(context).catch(() => {});  // a phone may refuse to store anything
   document.addEventListener("renewed", showOpenVotes);
+  document.addEventListener("renewed", prepare);
+  document.addEventListener("renewed", ({ detail }) => (offset = Math.max(offset, offsetOf(detail))));
+  prepare();
   countDown();
   setInterval(countDown, 1000);
   document.addEventListener("input", (event) => event.target.closest("[data-shape=candidates]") && excludeOthers(event));
   document.addEventListener("input", (event) => {
     if (event.target.form?.dataset.act !== "openItems") return;
+    // An item that had a secret vote stays secret, unless the chair says otherwise.
+    if (event.target.matches("[data-secret]:checked")) event.target.form.elements.secret.checked = true;
     labelOpenButton(event.target.form);
     fitElection(event);
   });

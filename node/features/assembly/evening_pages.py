@@ -1,6 +1,6 @@
 """An assembly in session: the open votes on members' phones, and the chair's buttons for opening more."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 from litestar import post
@@ -20,19 +20,22 @@ from node.api.schemas.people import PersonAnswer
 from node.api.schemas.votes import SealingAnswer
 from node.errors import Refused
 from node.features.assembly import queries
+from node.features.assembly.agenda_messages import describe_round
 from node.features.assembly.messages import count_needed_votes
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.share_messages import describe_needed_shares, is_quorate
 from node.web.components.ballot_form import BallotForm, build_ballot_form
+from node.web.components.ballot_notes import list_ballot_notes
 from node.web.rendering import get_reader
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.charter_rules import AssemblyRules
-from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.tellers.ballot_close import choose_casts
+from protocol.tellers.secret_votes import MIN_VOTES
 
 VOTE_MINUTES: Final = (1, 2, 3, 5, 10)
 """The lengths of a vote that the chair can choose, in minutes."""
@@ -55,10 +58,12 @@ class RepresentedVoter(NamedTuple):
 
     who: None for the reader.
     form: the ballot form, with the choice made so far.
+    has_answered: whether the reader has sent an answer for this person.
     """
 
     who: PersonAnswer | None
     form: BallotForm
+    has_answered: bool
 
 
 class OpenVote(NamedTuple):
@@ -73,6 +78,8 @@ class OpenVote(NamedTuple):
     missing: the names of those who have not voted.
     text: the version that the vote adopts, if any.
     extension: why the vote was extended, or empty.
+    notes: from `list_ballot_notes`.
+    voted_by: the name of the reader's proxy, if their answer counts for the reader so far.
     """
 
     status: ItemStatus
@@ -90,6 +97,8 @@ class OpenVote(NamedTuple):
     missing: list[str]
     text: PinnedText | None
     extension: str
+    notes: list[str]
+    voted_by: str | None
 
     @property
     def key(self) -> str:
@@ -115,26 +124,29 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     own_votes = choose_casts(proxies.list_own_votes(council, ballot, visit.me))
     is_barred = ballot.is_barred(visit.me)
     own_form = build_ballot_form(question, visit.me, ballot.id, own_votes[0].choice if own_votes else None)
-    answerers = [RepresentedVoter(None, own_form._replace(is_barred=is_barred))]
+    answerers = [RepresentedVoter(None, own_form._replace(is_barred=is_barred), bool(own_votes))]
     for owner in proxies.list_owners(council, assembly, visit.me):
         if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner):
             vote = proxies.find_proxy_vote(council, ballot, owner, visit.me)
             form = build_ballot_form(question, owner, ballot.id, None if vote is None else vote.choice)
             answerers.append(
                 RepresentedVoter(
-                    visit.names.person(owner), form._replace(is_barred=is_barred or ballot.is_barred(owner))
+                    visit.names.person(owner),
+                    form._replace(is_barred=is_barred or ballot.is_barred(owner)),
+                    vote is not None,
                 )
             )
-    shares = count_share_turnout(ballot, answered)
+    shares, fewest = count_share_turnout(ballot, answered), MIN_VOTES if ballot.secret else 0
+    counting = proxies.list_current_votes(council, ballot).get(visit.me)
     return OpenVote(
         status,
         [format_operation_id(other.id) for other in reversed(ballots)],
         ballot.get_end(ballot.current, visit.service.earliest_clock()),
         len(answered),
         len(ballot.roll),
-        count_needed_votes(ballot, ballot.quorum.needed(len(ballot.roll))),
+        count_needed_votes(ballot, max(fewest, ballot.quorum.needed(len(ballot.roll)))),
         "" if shares is None else describe_needed_shares(shares, get_reader(visit).language),
-        is_quorate(ballot, answered),
+        is_quorate(ballot, answered) and len(answered) >= fewest,
         visit.me in answered,
         answerers if visit.me in ballot.roll else answerers[1:],
         answerers[0].form.shape in _SIMPLE_SHAPES,
@@ -144,7 +156,19 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         describe_extension(build_ballot_line(visit.service, council, visit.names, ballot), get_reader(visit))
         if ballot.current.number
         else "",
+        list_ballot_notes(visit, ballot),
+        visit.names.person(counting.voter).name if isinstance(counting, ProxyVote) else None,
     )
+
+
+@hooks.list_ballot_notes.implement
+def list_item_notes(visit: Visit, ballot: bytes) -> Iterator[str]:
+    """Yield the terms of the invitation for a vote at an assembly, and what a further round needs."""
+    vote = visit.council.box.ballots[ballot]
+    if isinstance(vote, ItemBallot) and (
+        terms := describe_round(vote.agenda_item, vote.earlier, visit.names, get_reader(visit).language)
+    ):
+        yield terms
 
 
 def _list_non_voters(visit: Visit, ballot: ItemBallot) -> list[str]:
@@ -263,10 +287,12 @@ def _draft_opening(
         raise Refused("call", "The title of this item is not here yet.")
     none_label = get_reader(visit).language.gettext("None of them")
     version = _get_chosen_version(visit, status, data.versions.get(status.place))
+    if status.state in ("sent", "open", "counting"):
+        raise Refused("item-running", "There is a vote on this item already.")
     winners = list_winners(visit.council, status)
     candidates = [(name, member) for name, member in _list_candidates(visit, data) if member not in winners]
-    if winners and not candidates:
-        raise Refused("item-winner", "These candidates have been elected already.")
+    if status.item.office is not None and not candidates:
+        raise Refused("item-winner", "These candidates have been elected already, or have left.")
     seats = data.seats if status.progress is None else min(data.seats, status.progress.free_seats)
     terms = queries.build_terms(visit.council, status.item, candidates, seats, none_label, version)
     again = {"again": status.again} if status.again is not None and data.second else {}

@@ -129,6 +129,8 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         winners={item.place: _list_winners(visit, item) for item in ready},
         states={item.place: item.state for item in items},
         is_chair=is_chair,
+        present_chairs=sorted(visit.names.person(chair).name for chair in queries.list_chairs(visit.council, called)),
+        is_done=not ready and all(item.state == "decided" for item in items),
         texts=texts,
         choices=choices,
         voted={item.place: find_voted_text(visit, item) for item in items},
@@ -206,7 +208,7 @@ def list_agenda(visit: Visit, assembly: Assembly, items: list[ItemStatus], reade
                 list_office_changes(visit.council, assembly, status.progress),
                 reader.language,
             ),
-            describe_next_round(status.progress, reader.language),
+            describe_next_round(status.progress, visit.names, reader.language),
         )
         for status in items
     ]

@@ -56,7 +56,9 @@ def _build_current_item(snapshot: CouncilSnapshot, assembly: Assembly) -> Pendin
     """
     begins, members = assembly.body.begins, snapshot.members
     if snapshot.has_passed(begins - queries.EARLY):
-        return _build_item(snapshot, assembly, "assembly-on", members)
+        is_voting = any(vote.id in snapshot.council.box.running and vote.accepted() for vote in assembly.votes.values())
+        can_decide = is_voting or _can_open_vote(snapshot, assembly)
+        return _build_item(snapshot, assembly, "assembly-on", members if can_decide else NO_MEMBERS)
     if queries.needs_support(snapshot.council, assembly):
         voters = members & queries.list_voters(snapshot.council)
         missing = voters - queries.list_callers(snapshot.council, assembly)
@@ -123,19 +125,20 @@ def _can_open_vote(snapshot: CouncilSnapshot, assembly: Assembly) -> bool:
     council = snapshot.council
     if not queries.has_present_rules(council, assembly) or not queries.build_notice(council, assembly).ids:
         return False
-    return any(queries.can_open(item) for item in queries.list_items(snapshot.service, council, assembly))
+    items = queries.list_items(snapshot.service, council, assembly)
+    return bool(queries.list_chairs(council, assembly)) and any(map(queries.can_open, items))
 
 
 FEATURE: Final = hooks.pending_items.provide(Feature(
     list_items=_list_pending_items,
     list_responsibilities=_list_responsibilities,
     item_kinds={
-        "assembly-on": ItemKind(3, gettext_noop("The assembly is in progress. Vote there, in the room or at home."), ("look",), "assembly/{id}", "moot hall", section="day"),
-        "assembly-today": ItemKind(6, gettext_noop("Our general assembly is today: %(words)s."), ("look",), "assembly/{id}", "moot hall", section="day"),
-        "assembly-support": ItemKind(6, gettext_noop("%(name)s wants a general assembly: %(words)s. Do you want it too?"), ("look",), "assembly/{id}", "moot hall"),
-        "assembly": ItemKind(6, gettext_noop("%(name)s has called a general assembly: %(words)s."), ("look",), "assembly/{id}", "moot hall"),
+        "assembly-on": ItemKind(3, gettext_noop("The assembly is in progress. Vote there, in the room or at home."), ("look",), "assembly/{id}", "moot hall", section="day", announcement=gettext_noop("You can vote at it, in the room or at home: %(words)s.")),
+        "assembly-today": ItemKind(6, gettext_noop("Our general assembly is today: %(words)s."), ("look",), "assembly/{id}", "moot hall", section="day", announcement=gettext_noop("It is today: %(words)s.")),
+        "assembly-support": ItemKind(6, gettext_noop("%(name)s wants a general assembly: %(words)s. Do you want it too?"), ("look",), "assembly/{id}", "moot hall", announcement=gettext_noop("It takes place if enough members support it: %(words)s.")),
+        "assembly": ItemKind(6, gettext_noop("%(name)s has called a general assembly: %(words)s."), ("look",), "assembly/{id}", "moot hall", announcement=gettext_noop("You are invited: %(words)s.")),
         "assembly-shares": ItemKind(6, gettext_noop("%(name)s has no shares yet, and so no vote. How many should they have?"), ("look",), "assembly/shares", "moot hall"),
-        "assembly-off": ItemKind(6, gettext_noop("This general assembly is cancelled: %(words)s."), ("look",), "assembly/{id}", "moot hall"),
+        "assembly-off": ItemKind(6, gettext_noop("This general assembly is cancelled: %(words)s."), ("look",), "assembly/{id}", "moot hall", announcement=gettext_noop("It is cancelled: %(words)s.")),
     },
     undo_operations={"assembly.call": "ballot.withdraw", "assembly.convene": "ballot.withdraw", "proxy.give": "proxy.give", "assembly.open": ""},
 ))  # fmt: skip

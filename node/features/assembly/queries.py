@@ -20,6 +20,7 @@ from node.councils.council_service import CouncilService
 from node.errors import Refused
 from node.features.assembly.round_queries import ItemState, find_missed_vote, get_vote_state, is_repeatable
 from node.support.calendar_time import LAST_CALENDAR_TIME
+from protocol.codec import encode
 from protocol.council.assembly.agenda import AgendaItem
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.assemblies import count_needed_callers as count_callers
@@ -302,14 +303,15 @@ def find_last_ended(items: list[ItemStatus]) -> ItemStatus | None:
 
 
 def group_open_ballots(service: CouncilService, council: Council, status: ItemStatus) -> list[list[ItemBallot]]:
-    """Group the open votes on one item of an assembly's agenda by the version that they adopt, the latest first.
+    """Group the open votes on one item of an assembly's agenda by what they ask, the latest first.
 
-    There are several only if two chairs opened the vote at the same moment.
+    There are several only if two chairs opened the vote at the same moment. One answer only fits those that have the
+    same text or candidates, and are all secret or all not.
     """
-    groups = dict[bytes | None, list[ItemBallot]]()
+    groups = dict[tuple[bytes, bool], list[ItemBallot]]()
     for vote in reversed(status.votes):
         if get_vote_state(service, council, vote) == "open":
-            groups.setdefault(vote.adopts, []).append(vote)
+            groups.setdefault((encode(vote.body.effect), vote.secret), []).append(vote)
     return list(groups.values())
 
 

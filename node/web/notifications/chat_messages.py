@@ -206,7 +206,7 @@ def _find_next_evening(now: int, language: Language) -> int:
 
 
 def _list_items(hall: Hall, council: Council, room: ChatRoom) -> list[_Item]:
-    """List what a council's chat could be told: open votes, questions and proposals, and the last week's decisions."""
+    """List what a council's chat could be told: announcements, what is open, and the last week's decisions."""
     language = hall.load_language(room.language)
     service, now = without_petnames(hall.service, language), hall.local.clock()
     names, base_url = PeopleNames(service, council), _get_council_url(hall, council)
@@ -228,6 +228,15 @@ def _list_items(hall: Hall, council: Council, room: ChatRoom) -> list[_Item]:
                 line = MessageLine(item.title, language.until_date(item.until, now), address)
                 yield _Item(f"question {item.id[-12:]}", "questions", line)
 
+    def list_announcements() -> Iterator[_Item]:
+        for item in list_pending_items(service, council, language.zone):
+            for request in item.requests[:1]:
+                kind = load_item_kinds()[request.kind]
+                if kind.announcement and request.members and item.title is not None:
+                    words = language.gettext(kind.announcement, words=request.words).rstrip(".")
+                    line = MessageLine(item.title, words, f"{base_url}/{kind.page.format(id=item.id)}")
+                    yield _Item(f"{request.kind} {item.id[-12:]}", "announcements", line)
+
     def list_proposals() -> Iterator[_Item]:
         for proposal in list_impersonal_proposals(council):
             title, id = proposal_title(service, council, proposal), format_operation_id(proposal.id)
@@ -241,7 +250,7 @@ def _list_items(hall: Hall, council: Council, room: ChatRoom) -> list[_Item]:
             yield _Item(f"decided {decision.id[-12:]}", "decided", line)
 
     items = list[_Item]()
-    for list_items in (list_votes, list_questions, list_proposals, list_decided):
+    for list_items in (list_announcements, list_votes, list_questions, list_proposals, list_decided):
         with service.faults.isolate("features", "a part of a message to a chat"):
             items += list_items()
     return items
@@ -268,6 +277,7 @@ def _build_news(
     """
     language, base_url = hall.load_language(room.language), _get_council_url(hall, council)
     headings = {
+        "announcements": language.gettext("Announcements"),
         "votes": language.gettext("Open votes"),
         "questions": language.gettext("Questions"),
         "proposals": language.gettext("New proposals"),

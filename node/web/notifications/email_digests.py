@@ -18,6 +18,7 @@ from node.api.schemas.pending import TurnAnswer
 from node.errors import Refused
 from node.i18n.languages import Language
 from node.pending.inbox import list_inbox_items
+from node.pending.registry import load_item_kinds
 from node.web.notifications.discussion_notices import find_discussion_notices
 from node.web.notifications.email_delivery import Mailbox, MailServer, UndeliveredMail, build_email
 from node.web.notifications.feeds import plain_line
@@ -127,6 +128,9 @@ def _format_item(item: TurnAnswer, reader: Reader) -> str:
     """
     if item.title is None:
         return plain_line(status.describe_pending_item(item, reader).words)
+    if announcement := load_item_kinds()[item.kind].announcement:
+        sentence = reader.language.gettext(announcement, words=item.words)
+        return plain_line(f"{item.title}. {sentence}")
     until = "" if item.until is None else f" ({reader.language.until_date(item.until, reader.now)})"
     return f"{plain_line(item.title)}{until}"
 

@@ -31,12 +31,14 @@ class FeedEntry(NamedTuple):
     id: its permanent id, such as `urn:folkmoot:ID`.
     address: the URL of the page to which it links.
     time: in ms since 1970.
+    summary: a line below the title, such as the result of a vote.
     """
 
     id: str
     title: str
     address: str
     time: int
+    summary: str = ""
 
 
 def plain_line(text: str) -> str:
@@ -119,6 +121,8 @@ def build_atom_feed(name: str, entries: Iterable[FeedEntry], address: str, id: s
         element = add(feed, "entry")
         add(element, "id", entry.id)
         add(element, "title", plain_line(entry.title))
+        if entry.summary:
+            add(element, "summary", plain_line(entry.summary))
         add(element, "updated", _format_atom_time(entry.time))
         add(element, "link", href=entry.address)
     return bytes(ElementTree.tostring(feed, encoding="utf-8", xml_declaration=True))

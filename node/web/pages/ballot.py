@@ -19,7 +19,7 @@ from node.api.messages.reader_context import remove_final_note
 from node.api.messages.seat_status import describe_settled_seat, list_seat_notes
 from node.api.messages.secret_ballots import describe_web_voting_risk, list_secrecy_notes, summarize_secrecy
 from node.api.messages.strongly_affected import describe_affected_votes
-from node.api.messages.vote_counts import ANSWER_LABELS, describe_count_chart, format_choice
+from node.api.messages.vote_counts import describe_count_chart, format_choice
 from node.api.queries import ballots
 from node.api.queries.proxies import is_barred
 from node.api.schemas import PersonAnswer
@@ -31,6 +31,7 @@ from node.parsing.pledges import restore_question
 from node.pending.inbox import list_votes_to_cast
 from node.web.components.assignments import build_assignment_section, build_decision_kind
 from node.web.components.ballot_form import build_ballot_form
+from node.web.components.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
 from node.web.components.counting_status import get_counting_status
 from node.web.components.discussion import build_discussion
 from node.web.components.matters import describe_scope, get_ballot_matter
@@ -107,8 +108,10 @@ def _render_ballot(visit: Visit, ballot: Ballot, *, again: bool, voter: Membersh
         "state": state,
         "asked": form,
         "child": child,
+        "notes": list_ballot_notes(visit, ballot) if answer.state == "open" else [],
+        "assembly_path": find_assembly_path(visit, ballot),
         "scope": describe_scope(visit, get_ballot_matter(visit.council, ballot)),
-        "answers": ANSWER_LABELS,
+        "answers": get_answer_labels(ballot),
         "said": None if chosen is None else format_choice(answer.question, chosen, reader.language),
         "poster": _build_poster(visit),
         **_build_secrecy_notes(answer, reader.language, None if visit.hall.room is None else visit.hall.room.host),

@@ -135,6 +135,9 @@ def _describe_proposal(proposal: ProposalAnswer, guest: Guest) -> str:
     assert proposal.standing is not None
     if proposal.state == "adopted" or proposal.standing.until is not None:
         return remove_final_note(status.describe_proposal_status(proposal, guest.reader), guest.reader.language).words
+    if (reservation := proposal.standing.assembly) is not None:
+        is_rejected = proposal.standing.voted is not None
+        return status.describe_reservation(reservation, guest.reader, is_rejected=is_rejected, for_guests=True).words
     agree, people = len(proposal.standing.agree), proposal.standing.people
     return guest.reader.language.gettext("%(yes)s of %(people)s agree.", yes=agree, people=people)
 

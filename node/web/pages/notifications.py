@@ -13,6 +13,7 @@ from litestar.params import FromPath, JSONBody
 
 from node.api.messages import status
 from node.api.messages.audience_language import without_petnames
+from node.api.messages.ballot_status import describe_result
 from node.api.messages.reader_context import capitalize
 from node.api.queries.decisions import list_decisions
 from node.api.queries.impersonal_items import list_impersonal_decisions
@@ -244,7 +245,7 @@ def _build_feed_response(
         if for_guests
         else list_decisions(service, council, most=_MAX_FEED_ENTRIES, above=True)
     )
-    entries = _list_feed_entries(decisions, _get_council_address(hall, council))
+    entries = _list_feed_entries(decisions, _get_council_address(hall, council), language)
     feed_id = f"urn:folkmoot:{format_operation_id(council.id)}"
     data = build_atom_feed(
         council.charter.name, entries, _get_council_address(hall, council), feed_id, hall.local.clock()
@@ -252,12 +253,14 @@ def _build_feed_response(
     return Response(data, media_type="application/atom+xml; charset=utf-8")
 
 
-def _list_feed_entries(decisions: Iterable[DecidedAnswer], address: str) -> Iterator[FeedEntry]:
+def _list_feed_entries(decisions: Iterable[DecidedAnswer], address: str, language: Language) -> Iterator[FeedEntry]:
     for decision in decisions:
         if decision.by is not None:
             continue  # Only members may see how others vote.
         title = decision.title or capitalize(decision.words)
-        yield FeedEntry(f"urn:folkmoot:{decision.id}", title, f"{address}/{decision.page}", decision.time)
+        # By its title alone, a vote that failed would read as a decision.
+        result = "" if decision.brief is None else describe_result(decision.brief, language).words
+        yield FeedEntry(f"urn:folkmoot:{decision.id}", title, f"{address}/{decision.page}", decision.time, result)
 
 
 ROUTES = [

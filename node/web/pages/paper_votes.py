@@ -3,13 +3,13 @@
 The pages list whom a member helps, print their ballot papers, and have the forms for typing them in.
 """
 
+from collections.abc import Mapping
 from typing import Final, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath
 
 from node.api.messages.elections import build_shown_question
-from node.api.messages.vote_counts import ANSWER_LABELS
 from node.api.queries import ballots
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.proposal_status import ProposalStatuses
@@ -20,6 +20,7 @@ from node.pending.ballots import build_vote_requests
 from node.pending.inbox import list_inbox_items
 from node.pending.leaving import list_unsettled_items
 from node.web.components.ballot_form import BallotForm, build_ballot_form
+from node.web.components.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
 from node.web.components.pending_items import describe_pending
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -34,11 +35,17 @@ class _PaperBallot(NamedTuple):
     line: the ballot, with the texts that it decides on.
     asked: the form with the ballot's options for this member.
     voted: whether the member has voted.
+    notes: from `list_ballot_notes`.
+    answers: from `get_answer_labels`.
+    assembly_path: from `find_assembly_path`.
     """
 
     line: BallotAnswer
     asked: BallotForm
     voted: bool
+    notes: list[str]
+    answers: Mapping[str, str]
+    assembly_path: str | None
 
 
 class _PaperAssent(NamedTuple):
@@ -88,6 +95,9 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
                 is_barred=is_barred(ballot, member)
             ),
             _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
+            list_ballot_notes(visit, ballot),
+            get_answer_labels(ballot),
+            find_assembly_path(visit, ballot),
         )
         for ballot in visit.council.box.running.values()
         if member in ballot.roll and not ballot.drawn and ballots.is_open(visit.service, visit.council, ballot)
@@ -100,7 +110,6 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
         "us",
         who=visit.names.person(member),
         papers=papers,
-        answers=ANSWER_LABELS,
         yeses=[
             _build_paper_assent(visit, item, member)
             for item in list_inbox_items(

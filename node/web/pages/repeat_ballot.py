@@ -15,6 +15,7 @@ from node.errors import Refused
 from node.web.pages.new_ballot_or_proposal import can_open_ballot
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
+from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_terms import get_notice_period, read_effect
@@ -83,6 +84,8 @@ def can_repeat_ballot(visit: Visit, ballot: Ballot) -> bool:
     """
     body, council = ballot.body, visit.council
     if not ballot.refused() or body.committee is not None or body.endorses is not None or not can_open_ballot(visit):
+        return False
+    if isinstance(ballot, ItemBallot):  # Only its chairs can, on the assembly's page.
         return False
     if "discussion" in ballot.declines.values():  # The question has to be discussed first.
         return False

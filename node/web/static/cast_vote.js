@@ -83,7 +83,11 @@ export async function cast(device, voteData, choice, words = "") {
   const [, , , , , time] = decode(decode(operation.bytes)[0]);
   if (!device.until) await keep(`cast ${signed.vote}`, { id: hex(operation.id), revision: draft.revision, time, since: Date.now() }).catch(() => {});
   // If the vote is no longer queued, the task that runs whenever the hall is reachable has already sent it.
-  return { came: (await send())[signed.vote] ?? { state: "known" }, id: operation.id, next: nextDraft(voteData, signed), full: inMemory.has(name) };
+  const [came, next] = [(await send())[signed.vote] ?? { state: "known" }, nextDraft(voteData, signed)];
+  // A change without a connection has to follow this vote, and not the stored data from before it.
+  const asked = `asked ${signed.vote}`;
+  if (came.state !== "refused" && (await kept(asked).catch(() => null))) await keep(asked, { ...next, since: Date.now() }).catch(() => {});
+  return { came, id: operation.id, next, full: inMemory.has(name) };
 }
 
 // Send all queued votes, oldest first. Return a map from `voteOf` to the outcome, whose `state` is "waiting" if the

@@ -24,6 +24,8 @@ export function excludeOthers({ target }) {
 
 const normalise = (text) => text.normalize("NFC").toLowerCase().replace(/[^\p{L}\p{M}\p{N}]+/gu, " ").trim();
 
+export const isSameOffice = (one, other) => one === other || (normalise(one) !== "" && normalise(one) === normalise(other));
+
 // Return [name in the log, label] of the office that someone typed, or undefined if the council has no such office.
 // Some offices have one name in every log, and a translation in each language.
 export function findOffice({ dataset: { known, earlier } }, typed) {

@@ -94,7 +94,7 @@ async function updatePage() {
     }
   });
   for (const name of ["night", "out", "restored"]) document.body.dataset[name] = latest.body.dataset[name];
-  document.dispatchEvent(new Event("renewed"));
+  document.dispatchEvent(new CustomEvent("renewed", { detail: latest }));
 }
 
 // Update the page one request at a time, and once more if something changed meanwhile. Otherwise, an older response

@@ -72,7 +72,7 @@ async def test_run_off_needs_most_of_the_first_turnout_and_is_in_the_minutes(tmp
     async with open_pages(tmp_path, us.world) as hall:
         page = await read(hall, ADA, address)
         assert "Elect 2 to the role “board”, in place of Ben. If no one is elected, Ben stays." in page
-        assert "1. The board One seat is still free. At least 3 people have to answer." in page
+        assert "1. The board Elected so far: Cyd. One seat is still free. At least 3 people have to answer." in page
         ids = [format_operation_id(us.member(who)) for who in (BEN, CYD, DOV)]
         body, _ = await draft(hall, call, items=[0], candidates=ids, seats=2)
         assert (body["question"]["options"], body["question"]["seats"]) == (["Ben", "Dov", "None of them"], 1)
@@ -232,7 +232,7 @@ async def test_no_one_is_asked_to_agree_to_a_text_that_is_held_or_was_rejected(t
             assert not any("motion.assent" in item.can for item in list_pending_items(service, council, None))
             with pytest.raises(Refused, match="Only an assembly"):
                 build_assent_plan(service, council, text, us.member(CYD))
-            with pytest.raises(Refused, match=reason):
+            with pytest.raises(Refused, match=r"assembly .* this text"):  # A terminal has its own clock.
                 check_not_reserved(build_proposal_answer(service, council, council.talk.proposals[text]))
             assert build_assent_plan(service, council, text, us.member(BEN)).given, "he can still withdraw his yes"
 

@@ -80,6 +80,7 @@ async def test_winner_gets_the_role_and_is_listed_with_figures(
     async with open_pages(tmp_path, us.world) as hall:
         form = await hall.page(BEN, f"{path}/again")
         assert 'value="0" checked> <span dir="auto">Ben' in form, "the name of the member who would get the role"
+        assert "The winners get the role “treasurer”." in plain_page_text(form), "whatever the title says"
         assert 'value="abstain" checked' in await hall.page(DOV, f"{path}/again")
         us.wait(11 * MINUTE)
         await hall.hears()

@@ -1,0 +1,54 @@
+"""What voters have to know about a ballot whatever its title says, such as the office that an election fills."""
+
+from collections.abc import Mapping
+
+from node import hooks
+from node.api.messages.phrases import format_task
+from node.api.messages.vote_counts import ANSWER_LABELS
+from node.api.queries.proxies import find_present_member
+from node.i18n.languages import gettext_noop
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.operations.kinds import Elect
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.ballot_terms import read_effect
+
+
+def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
+    """List the sentences that go with the form of a running ballot."""
+    notes = [*hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id)]
+    effect, language = read_effect(ballot.body.effect), get_reader(visit).language
+    if not isinstance(effect, Elect):
+        return notes
+    if not isinstance(ballot, ItemBallot):
+        office = format_task(effect.office, language)
+        notes.append(language.gettext("The winners get the role “%(office)s”.", office=office))
+        if holders := visit.council.head.offices.get(effect.office):
+            people = language.format_list([visit.names.person(holder).name for holder in holders])
+            notes.append(language.gettext("They replace everyone who has it now: %(people)s.", people=people))
+    departed = [
+        visit.names.person(candidate).name
+        for candidate in effect.candidates
+        if candidate is not None and find_present_member(visit.council, candidate) is None
+    ]
+    if departed:
+        notes.append(
+            language.ngettext(
+                "%(people)s has left, and cannot get the role.",
+                "%(people)s have left, and cannot get the role.",
+                len(departed),
+                people=language.format_list(departed),
+            )
+        )
+    return notes
+
+
+def get_answer_labels(ballot: Ballot) -> Mapping[str, str]:
+    """Return the untranslated labels of the answers to a question. At an assembly, people abstain in the formal word."""
+    return {**ANSWER_LABELS, "abstain": gettext_noop("Abstention")} if isinstance(ballot, ItemBallot) else ANSWER_LABELS
+
+
+def find_assembly_path(visit: Visit, ballot: Ballot) -> str | None:
+    """Return the address of the assembly at which a ballot is held, or None for an ordinary ballot."""
+    return visit.get_page_path(ballot.body.call) if isinstance(ballot, ItemBallot) else None

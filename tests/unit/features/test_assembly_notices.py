@@ -1,0 +1,96 @@
+"""Tests of what voters, guests, chats, emails and feeds are told of an assembly's votes and texts."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from node.api.messages.reader_context import Reader
+from node.pending.inbox import list_inbox_items
+from node.web.notifications import chat_messages, email_digests
+from node.web.notifications.chat_rooms import ChatRoom
+from protocol.ids import format_operation_id
+from tests.attacks.councils import leave
+from tests.federations import decide
+from tests.page_client import PageClient, open_pages
+from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.unit.features.test_assembly_pages import ROOF, appoint_proxy, build_assembly_path
+from tests.unit.features.test_assembly_rounds import EVERYONE, call_election, elect, read
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.vectors.council_histories import cast_in_ballot, charter_change
+
+pytestmark = pytest.mark.trio
+
+
+async def list_announced(hall: PageClient, member: bytes) -> tuple[list[str], list[str]]:
+    """Return the lines of a member's email, and the announcements for the chat."""
+    await hall.hears()
+    service, language = hall.node.service, hall.hall.load_language("en")
+    council, reader = service.councils[hall.world.council.id], Reader(service.clock(), None, language)
+    items = chat_messages._list_items(hall.hall, council, ChatRoom(None, "en", member, 0))
+    return (
+        [email_digests._format_item(item, reader) for item in list_inbox_items(service, council, member)],
+        [item.line[1] for item in items if item.part == "announcements"],
+    )
+
+
+async def test_people_outside_the_pages_learn_of_the_date_a_cancellation_and_a_rejected_text(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    decide(us.world, EVERYONE, charter_change(us.world, visibility="public"))
+    dues, dogs = (us.world.proposal(BEN, title, "A text.") for title in ("Dues", "Dogs"))
+    call = us.call(("Dues", "ordinary", dues, None, False), ("Dogs", "ordinary", dogs, None, False))
+    cancelled = us.call(ROOF, after=15 * DAY + 30 * MINUTE)
+    us.world.say(ADA, "ballot.withdraw", {"ballot": cancelled}, (cancelled,))
+    us.wait(5000)
+    async with open_pages(tmp_path, us.world) as hall:
+        for lines in await list_announced(hall, us.member(CYD)):
+            found = re.findall(r"(You are invited|It is cancelled): \w+ \d+ \w+, \d", " ".join(lines))
+            assert sorted(found) == ["It is cancelled", "You are invited"]
+        assert re.search(r"Dues The assembly on \d+ \w+ decides on this text", plain_page_text(await hall.page(None)))
+        us.reach(call)
+        cast_in_ballot(us.world, us.open(call, 0), ADA, "no")
+        us.wait(DAY + MINUTE)
+        assert await list_announced(hall, us.member(CYD)) == ([], [])
+        for who in (None, CYD):
+            page = plain_page_text(await hall.page(who, "/proposals"))
+            assert "Dues An assembly has voted on this text, and rejected it." in page
+            assert re.search(r"Dogs The assembly on \d+ \w+ did not decide on this text", page)
+        feed = await hall.page(None, f"//public/{format_operation_id(us.world.council.id)}.xml")
+        assert "<summary>Not approved: 0 for, 1 against.</summary>" in feed
+
+
+async def test_every_form_of_a_further_round_has_its_terms_and_a_second_chair_is_not_nagged(tmp_path: Path) -> None:
+    us, call = call_election()
+    address = build_assembly_path(call)
+    elect(us, call, [CYD, DOV], 2, [0], [0], [0], [0])
+    vote = format_operation_id(us.open(call, 0, candidates=[DOV], minutes=10))
+    second = format_operation_id(us.open(call, 0, BEN, candidates=[BEN]))
+    leave(us.world, DOV)
+    us.wait(3000)
+    async with open_pages(tmp_path, us.world) as hall:
+        for path in (address, f"{address}/wall", f"/b/{vote}", f"/paper/{format_operation_id(us.member(CYD))}"):
+            page = await read(hall, BEN, path)
+            assert "Elected so far: Cyd. One seat is still free." in page
+            assert "Dov has left, and cannot get the role." in page
+        request = {"items": [0], "candidates": [format_operation_id(us.member(BEN))]}
+        assert "perhaps by another chair" in str(await hall.press(BEN, f"{address}/openings", request))
+        page = await read(hall, BEN, f"/b/{second}")
+        assert ("Go to the assembly" in page, "Ask again" in page) == (True, False)
+        assert "not opened" not in await read(hall, BEN, "")
+        for chair in (BEN, ADA):
+            leave(us.world, chair)
+        us.wait(11 * MINUTE)
+        assert "no one can open its votes" in await read(hall, CYD, address)
+
+
+async def test_secret_vote_needs_three_answers_and_names_whom_a_proxy_cannot_vote_for(tmp_path: Path) -> None:
+    us, call = call_election(secret=True)
+    appoint_proxy(us, call, BEN, CYD)
+    us.cast_secretly(us.open(call, 1, secret=us.list_ballot_keys()), DOV, "yes")
+    async with open_pages(tmp_path, us.world) as hall:
+        page = await read(hall, CYD, build_assembly_path(call))
+        assert "1 of 4 have answered. Needed: 3" in page
+        assert "On this item, you cannot vote for Ben." in page
+        us.wait(3 * MINUTE)
+        assert "1 of 4 members took part. Needed: 3." in await read(hall, ADA, build_assembly_path(call))
+        assert 'data-title="Discharge" data-secret' in await hall.page(ADA, build_assembly_path(call))
