@@ -40,7 +40,7 @@ def list_allowed_openers(council: Council) -> MemberSet:
     if rules.supporters > 1:
         return NO_MEMBERS
     holders = head.offices.get(rules.openers, ()) if rules.openers else ()
-    return frozenset(holders or head.members)
+    return frozenset(who for who in holders or head.members if head.members[who].has_vote)
 
 
 def build_vote_requests(
@@ -163,7 +163,7 @@ def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingIt
 
     The member who opened it is asked to try again, or everyone if that member has left.
     """
-    members = snapshot.members & {ballot.opener} or snapshot.members
+    members = snapshot.voters & {ballot.opener} or snapshot.voters
     retries = [
         other
         for other in snapshot.council.box.running.values()

@@ -62,6 +62,11 @@ class CouncilSnapshot:
         return frozenset(self.council.head.members)
 
     @cached_property
+    def voters(self) -> MemberSet:
+        """The members whose agreement counts: all except people without shares and suspended seats."""
+        return frozenset(id for id, member in self.council.head.members.items() if member.has_vote)
+
+    @cached_property
     def names(self) -> PeopleNames:
         """The lookup for the names of people and councils. It also provides the reader's language."""
         return PeopleNames(self.service, self.council)
@@ -174,6 +179,11 @@ class PendingItem(NamedTuple):
     """
     shares: tuple[int, int] | None = None
     """`(the shares of those who agree, all shares)`, if they also need more than half of the shares."""
+
+    @property
+    def lacks_shares(self) -> bool:
+        """True if those who agree need more than half of all shares, and do not hold them yet."""
+        return self.shares is not None and 2 * self.shares[0] <= self.shares[1]
 
     @property
     def decides(self) -> bool:

@@ -28,7 +28,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if best is not None and not best.idle:
             # Add those who agreed at the same time to another motion for the same person.
             answered |= best.yes
-        awaited = NO_MEMBERS if best is not None and best.met else snapshot.members - answered
+        awaited = NO_MEMBERS if best is not None and best.met else snapshot.voters - answered
         too_few = not awaited and not (best is not None and best.met) and not council.head.forming
         inviter = snapshot.members & {council.membership_of(parse_operation_id(join.invitation)) or b""}
         # Members who agreed to any of several motions to admit the person can withdraw that.
@@ -42,7 +42,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 else ActionRequest("join", awaited, join.time, person),
             ),
             can={
-                "motion.assent": snapshot.members if best is None or best.idle else snapshot.members - best.yes,
+                "motion.assent": snapshot.voters if best is None else snapshot.voters - best.done,
                 "comment.write": snapshot.members,
             },
             undoable={"motion.assent": supporters},
@@ -57,7 +57,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for applicant in snapshot.service.seat_applications.list_waiting(council):
         yield PendingItem(
             format_operation_id(applicant.link.council),
-            (ActionRequest("seat", snapshot.members, applicant.time, words=applicant.name),),
+            (ActionRequest("seat", snapshot.voters, applicant.time, words=applicant.name),),
             can={"motion.move": snapshot.members},
         )
 

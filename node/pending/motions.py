@@ -113,7 +113,7 @@ def _build_item(
     answered = prior_votes.voters_since(motion.id, motion.effect) | alike.objectors | count.done
     if (first := find_prior_join_motion(council, motion)) is not None:
         answered |= council.count(first).yes  # They have answered both, and this motion waits for the first.
-    eligible = snapshot.members - ({concerned} if concerned else set())
+    eligible = snapshot.voters - ({concerned} if concerned else set())
     awaited = NO_MEMBERS if count.met else (asked & eligible) - answered
     description = describe_motion(snapshot.service, council, snapshot.names, motion.effect)
     mover = council.membership_of(motion.id)

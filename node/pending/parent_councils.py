@@ -67,8 +67,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for text in endorsements.waits:
         # If the charter sets a period, the teller asks by itself (node/federation/endorsement_ballots.py).
         if text.state == "waits" and not text.notice and text.councils:
-            request = ActionRequest("ask", snapshot.members, text.since or 0)
-            yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.members})
+            request = ActionRequest("ask", snapshot.voters, text.since or 0)
+            yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.voters})
     for asked in endorsements.asked:
         text = asked.endorsement
         if (
@@ -271,11 +271,11 @@ def _build_instruction_item(
     apart = frozenset[bytes]().union(*(option.apart for option in proposed))
     answered = (yes - apart) | delegates
     is_met = any(len(option.yes) >= option.needed and not option.idle for option in proposed)
-    awaited = NO_MEMBERS if is_met or (is_decided and not proposed) else snapshot.members - answered
+    awaited = NO_MEMBERS if is_met or (is_decided and not proposed) else snapshot.voters - answered
     return PendingItem(
         format_operation_id(ballot),
         (request._replace(members=awaited),),
-        can={"motion.assent": snapshot.members},
+        can={"motion.assent": snapshot.voters},
         answered=snapshot.members if is_decided and not proposed else answered,
         agree=0 if best is None else len(best.yes),
         needed=None if best is None else best.needed,

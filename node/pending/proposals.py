@@ -94,11 +94,12 @@ class _QuietProposals:
             statuses.list_active() | list_objected_proposals(snapshot.service, snapshot.council) | adopted | voided
         )
         self._needed = statuses.needed
-        self._can = dict.fromkeys(("motion.assent", "comment.write", "proposal.amend"), snapshot.members)
+        self._can = dict.fromkeys(("comment.write", "proposal.amend"), snapshot.members)
+        self._can["motion.assent"] = snapshot.voters
         self._can["ballot.open"] = (
             NO_MEMBERS if snapshot.council.head.forming else list_allowed_openers(snapshot.council)
         )
-        self._members_except = cache(lambda author: snapshot.members - {author})
+        self._voters_except = cache(lambda author: snapshot.voters - {author})
         self._undoable_by = cache(lambda author: {"proposal.open": snapshot.members & {author}})
         self._known = _QUIET_ITEM_CACHE.setdefault(self._council, CachedValue()).of((head.members, self._needed), dict)
 
@@ -117,7 +118,7 @@ class _QuietProposals:
             return None
         if id in self._known:
             return self._known[id]
-        asked = self._members_except(proposal.author)
+        asked = self._voters_except(proposal.author)
         if not asked:
             return None
         time = proposal.versions[id].time
@@ -147,7 +148,7 @@ def _build_item(
     can = {
         "motion.assent": NO_MEMBERS
         if is_final
-        else snapshot.members - frozenset.intersection(*map(_list_done, wordings)),
+        else snapshot.voters - frozenset.intersection(*map(_list_done, wordings)),
         "comment.write": snapshot.members,
         "proposal.amend": snapshot.members,
         "ballot.open": NO_MEMBERS
@@ -186,7 +187,7 @@ def _build_item(
             requests=(ActionRequest("proposal", NO_MEMBERS, asked.version.time, asked.version.author),)
         )
     is_text = asked is statuses.arrange(proposal).text
-    is_stuck = snapshot.members <= answered and not council.head.forming
+    is_stuck = snapshot.voters <= answered and not council.head.forming
     requests = list[ActionRequest]()
     if is_stuck:
         requests.append(_ask_to_withdraw(snapshot, item, asked))
@@ -227,7 +228,7 @@ def _ask_about_text(
     snapshot: CouncilSnapshot, statuses: ProposalStatuses, item: PendingItem, proposal: Proposal, text: Wording
 ) -> Iterator[ActionRequest]:
     """Yield the requests to agree to the proposer's text. Members who reacted to an earlier one are told so."""
-    awaited, by, time = snapshot.members - item.answered, text.version.author, text.version.time
+    awaited, by, time = snapshot.voters - item.answered, text.version.author, text.version.time
     if not item.decides and _is_author_silent(snapshot.council, statuses, proposal, text.version):
         awaited -= {by}
     agreed = (awaited - text.yes) & {member for earlier in statuses.arrange(proposal).earlier for member in earlier.yes}
@@ -252,7 +253,7 @@ def _ask_about_alternative(
     """Tell members of an alternative, or ask them about it once it has a second supporter or lacks only one."""
     council, version, count = snapshot.council, wording.version, wording.best
     decides = wording.agree + 1 >= statuses.get_needed(wording)
-    awaited = snapshot.members - _list_answered(snapshot, wording)
+    awaited = snapshot.voters - _list_answered(snapshot, wording)
     if not decides and _is_author_silent(council, statuses, proposal, version):
         awaited -= {version.author}
     says = _PROPOSES_CHANGE if proposal.id in council.head.adopted else None

@@ -188,7 +188,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
     spot: the section that is marked in the menu.
     values: the values for the template.
     """
-    me = visit.names.person(visit.me)
+    me, reader = visit.names.person(visit.me), visit.council.head.members[visit.me]
     frame = {
         "path": visit.path,
         "moment": visit.moment,
@@ -200,7 +200,8 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         "replaced": find_replacement_notice(visit.service, visit.council),
         "is_copied": is_copied(visit.council) and not visit.is_for_download,
         "guests_read": visit.council.charter.visibility == "public",
-        "sits": visit.council.head.members[visit.me].seat is not None,
+        "sits": reader.seat is not None,
+        "has_no_shares": not (reader.seat or reader.has_vote),
         "places": _list_council_links(visit),
         # Show the reader's own name without the suffix that distinguishes people with the same name.
         "me": replace(me, name=me.own_name or me.name),

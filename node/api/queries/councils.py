@@ -185,8 +185,11 @@ def list_members(service: CouncilService, council: Council) -> list[MemberAnswer
 
 
 def count_voters(council: Council) -> int:
-    """Return how many members have a vote. Member councils that are suspended or only review texts have none."""
-    return sum(1 for member in council.head.members.values() if member.seat is None or not member.seat.suspended)
+    """Return how many members have a vote.
+
+    People without shares have none, and neither do member councils that are suspended or only review texts.
+    """
+    return sum(member.has_vote for member in council.head.members.values())
 
 
 def list_nodes(service: CouncilService, council: Council, network: Network) -> list[ListedNode]:

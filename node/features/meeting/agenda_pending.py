@@ -6,6 +6,7 @@ from typing import Final, Literal
 from node.api.messages.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.messages.status import SHARES_NOTE
 from node.api.queries.proposal_status import ProposalStatuses
 from node.councils.council_service import CouncilService
 from node.features.meeting.queries import find_topic_title
@@ -96,6 +97,8 @@ def _build_point(
         )
     elif item.needed is None or not item.agree:
         status = language.gettext("No one has agreed yet.")
+    elif item.lacks_shares:
+        status = language.gettext(SHARES_NOTE)
     else:
         status = language.ngettext(
             "%(agree)s of us agrees. It is decided once %(needed)s agree.",

@@ -10,6 +10,7 @@ from node import hooks
 from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title
 from node.api.messages.consequences import list_quorum_warnings
 from node.api.messages.current_text import find_current_text
+from node.api.queries.councils import count_voters
 from node.api.queries.discussion_period import build_discussion_end
 from node.api.queries.proposal_status import ProposalStatuses, find_proposed_matter, is_reserved
 from node.api.queries.secret_ballots import build_secrecy_answer
@@ -130,8 +131,8 @@ def show_form(
         ends=deadlines,
         others=hooks.list_vote_ends.collect(visit.service.faults, visit, charter.durations.notice),
         usual=default_deadline,
-        quorum=charter.ballots.quorum.needed(len(head.members)),
-        needed=charter.thresholds["adoption"].needed(len(head.members)),
+        quorum=charter.ballots.quorum.needed(count_voters(visit.council)),
+        needed=charter.thresholds["adoption"].needed(count_voters(visit.council)),
         few=[warning.words for warning in list_quorum_warnings(visit.council, visit.names)],
         forming=head.forming,
         seated=any(member.seat is not None for member in head.members.values()),

@@ -7,6 +7,7 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromQuery, JSONBody
 
+from node.api.queries.councils import count_voters
 from node.errors import Refused
 from node.parsing.pledges import build_pledge_question
 from node.parsing.whole_amounts import parse_needs, parse_whole_amount
@@ -56,7 +57,7 @@ def show_new_pledge_round(
         ends=deadlines,
         usual=default_deadline,
         soon=not charter.durations.notice,
-        quorum=charter.ballots.quorum.needed(len(head.members)),
+        quorum=charter.ballots.quorum.needed(count_voters(visit.council)),
         seated=any(member.seat is not None for member in head.members.values()),
         allowing=secrecy,
         sees=_get_default_visibility(visit, secrecy),

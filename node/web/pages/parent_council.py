@@ -18,6 +18,7 @@ from node.api.messages.reader_context import Reader
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots
 from node.api.queries.binding_decisions import build_binding_answer, get_endorsement_title
+from node.api.queries.councils import count_voters
 from node.api.queries.endorsements import get_endorsement
 from node.api.queries.instructions import ProposedInstruction, build_instruction_plan, list_proposed_instructions
 from node.api.queries.mandates import (
@@ -133,7 +134,7 @@ def show_parent_council(visit: VisitDependency, parent: FromPath[str]) -> Respon
         else None,
         person=me,
         term=mandate.limits["term"] if mandate.limits else _DEFAULT_TERM_SECONDS,
-        needed=visit.council.charter.thresholds["adoption"].needed(len(visit.council.head.members)),
+        needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),
         asks=[(standing, _describe_standing(visit, standing)) for standing in running],
         before=[(standing, _describe_standing(visit, standing)) for standing in standings if standing not in running][
             :_MAX_LATEST

@@ -257,3 +257,19 @@ async def test_pages_say_when_shares_are_missing(tmp_path: Path) -> None:
         for path in ("/rules?notice=3", "/assembly/shares", f"/us/{format_operation_id(cases.membership(DAN))}"):
             assert SHARES_NOTE in await hall.page(BEN, path), path
         assert "but it needs more shares." in await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
+
+
+async def test_a_member_without_shares_is_not_asked_to_agree(tmp_path: Path) -> None:
+    cases = found_owners()
+    cases.decide({"kind": "shares", "shares": [[cases.membership(EVA), 0]]}, ADA, BEN, CYD, DAN)
+    cases.epoch()
+    motion = cases.move(BEN, office_effect("Cook", cases.membership(BEN)))
+    text = cases.say(BEN, "proposal.open", {"title": 0, "text": 1}, texts=("A roof", "We mend it."))
+    async with open_pages(tmp_path / "home", cases) as hall:
+        for path in (f"/m/{format_operation_id(motion)}", f"/p/{format_operation_id(text)}"):
+            pages = [read_part(await hall.page(who, path)) for who in (DAN, EVA)]
+            assert [("Do you agree" in page, "You have no shares" in page) for page in pages] == [
+                (True, False),
+                (False, True),
+            ]
+        assert [format_operation_id(motion) in await hall.page(who) for who in (DAN, EVA)] == [True, False]
