@@ -57,6 +57,8 @@ def agree(c: Commune, who: str, on: bytes, _: int) -> None:
     motion = c.council.pending().motions.get(on)
     if motion is not None and getattr(motion.effect, "membership", None) == c.member(who):
         raise ImpossibleAction("it is about them")
+    if not c.has_vote(who):
+        raise ImpossibleAction("they have no shares")
     if on in c.council.talk.proposal_of:
         agree_to_version(c, who, find_asked(c, on))
     else:
@@ -248,7 +250,7 @@ class MotionsFeature(Feature):
                 c,
                 here,
                 group_twins(council).list_group(motion.id),
-                (set() if count.idle else count.yes) | self._list_voters(c, motion.effect.data(), motion.id),
+                count.done | self._list_voters(c, motion.effect.data(), motion.id),
             )
             what = f"a motion ({type(motion.effect).__name__.lower()})"
             yield ExpectedItem(
@@ -304,7 +306,7 @@ class MotionsFeature(Feature):
         box = c.council.box
         ballots = [box.ballots[id] for one in on for id in box.adopting.get(one, ())]
         answered |= {cast.voter for ballot in ballots for cast in ballot.casts.values()}
-        return frozenset(name for name in here if c.member(name) in answered)
+        return frozenset(name for name in here if c.member(name) in answered or not c.has_vote(name))
 
     def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for name, holders in c.council.head.offices.items():

@@ -39,7 +39,7 @@ def find_misleading_pages(c: Commune) -> list[str]:
     """
     proposals = sorted(c.council.talk.proposals.values(), key=lambda one: -len(one.versions))[:_MAX_PROPOSALS]
     choices = [choice for proposal in proposals for choice in list_choices(c, proposal)]
-    names = [name for name in c.staying() if has_phone(c, name)]
+    names = [name for name in c.staying() if has_phone(c, name) and c.has_vote(name)]
     names.sort(key=lambda name: sum(c.member(name) in choice.yes for choice in choices))
 
     async def read(home: Path) -> list[str]:
