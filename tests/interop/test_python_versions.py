@@ -38,20 +38,11 @@ def find_python(minor: int, folder: Path) -> str | Path:
 @pytest.mark.long
 @pytest.mark.parametrize("minor", [min(PYTHONS), max(PYTHONS)])
 def test_vectors_give_the_same_results_on_this_python(minor: int, tmp_path: Path) -> None:
-    run(find_python(minor, tmp_path / "conda"), "-m", "venv", "--without-pip", tmp_path / "venv")
+    run(find_python(minor, tmp_path / "conda"), "-m", "venv", tmp_path / "venv")
     python = tmp_path / "venv" / "bin" / "python"
     libraries = tomllib.loads((ROOT / "protocol" / "pyproject.toml").read_text())["project"]["dependencies"]
-    run(
-        sys.executable,
-        "-m",
-        "pip",
-        "--python",
-        python,
-        "install",
-        "--quiet",
-        *libraries,
-        f"pytest=={pytest.__version__}",
-    )
+    # The pip of an older Python may not run on this one.
+    run(python, "-m", "pip", "install", "--quiet", "--no-compile", *libraries, f"pytest=={pytest.__version__}")
     assert run(python, "--version").startswith(f"Python 3.{minor}.")
     # The lowest limit of digits and another order of sets must not change a result either.
     run(
