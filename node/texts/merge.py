@@ -15,7 +15,7 @@ from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.texts.three_way import Conflict, Piece, join_pieces, merge_texts
 
 _NUMBERED_LINE: Final = re.compile(
-    r"^[ \t]*+(?:#{1,3} )?(§ ?\d++\w?\.?|\d{1,3}(?:(?:\.\d{1,3})++\.?|[.)])|\(\d{1,3}\)|\(?[a-z]\))[ \t](.*)",
+    r"^[ \t]*+(?:#{1,3} )?(§ ?\d++\w?\.?|\d{1,3}(?:(?>(?:\.\d{1,3})+)\.?|[.)])|\(\d{1,3}\)|\(?[a-z]\))[ \t](.*)",
     re.MULTILINE,
 )
 

@@ -26,7 +26,7 @@ _UNSPACED: Final = "\u0e00-\u0eff\u0f00-\u0fff\u1000-\u109f\u1780-\u17ff\u3001-\
 """Scripts without spaces between words: Thai, Lao, Tibetan, Burmese, Khmer, Japanese and Chinese."""
 _COMBINING: Final = "".join(char for char in map(chr, range(0xE00, 0x1800)) if category(char) in ("Mn", "Mc"))
 _WORD_PATTERN: Final = re.compile(
-    rf"(?:(?:[.,;:!?]*+[^\s.,;:!?{_UNSPACED}]++)++|[.,;:!?]++|\S[{_COMBINING}\u3099\u309a]*+|\s)[^\S\n]*+"
+    rf"(?:(?>(?:[.,;:!?]*+[^\s.,;:!?{_UNSPACED}]++)+)|[.,;:!?]++|\S[{_COMBINING}\u3099\u309a]*+|\s)[^\S\n]*+"
 )
 """A word, the punctuation after it, a character of a script without spaces, or a line break, with the spaces after it.
 

@@ -179,6 +179,14 @@ def test_code_that_depends_on_the_version_of_python_is_found() -> None:
     assert found == dependent
 
 
+def test_no_pattern_repeats_a_group_possessively() -> None:
+    """Python before 3.11.5, as in Debian 12, matches `(?:x)++` wrongly. `(?>(?:x)+)` means the same."""
+    possessive = re.compile(r"(?<!\\)\)(?:[*+?]|\{[0-9,]+\})\+")
+    assert [bool(possessive.search(text)) for text in ("(?:a)++", "(a){2,}+", "(?>(?:a++)+)")] == [True, True, False]
+    files = find_files("cli.py", "node/**/*.py", "protocol/**/*.py")
+    assert [relative_path(path) for path in files if possessive.search(path.read_text())] == []
+
+
 def test_layers_import_downwards() -> None:
     upwards = []
     for path in find_files("protocol/*/**/*.py"):
