@@ -14,7 +14,8 @@ from tests.unit.log.test_reconciliation import NOTHING, VECTORS, full_frame, vec
 
 from .negentropy_reference import LARGEST_TIMESTAMP, Reference, ReferenceUnavailable, install
 
-pytestmark = [pytest.mark.oracle, pytest.mark.xdist_group("negentropy")]  # the reference is started once
+# In one group, the reference is started once.
+pytestmark = [pytest.mark.long, pytest.mark.oracle, pytest.mark.xdist_group("negentropy")]
 
 Pair = tuple[int, bytes]
 
@@ -81,24 +82,21 @@ def draw_item_sets(random: Random) -> tuple[list[Pair], list[Pair]]:
     return ours, theirs
 
 
-@pytest.mark.parametrize("seeds", [range(3), pytest.param(range(3, 200), marks=pytest.mark.long)], ids=["few", "many"])
-def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Reference, seeds: range) -> None:
-    for seed in seeds:
+def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Reference) -> None:
+    for seed in range(200):
         random = Random(seed)
         limits = (0, 0) if random.random() < 0.3 else (random.randint(MIN_FRAME, 8000), random.choice((0, MIN_FRAME)))
         exchange(reference, draw_item_sets(random), limits)
 
 
-@pytest.mark.parametrize("seeds", [range(3), pytest.param(range(3, 50), marks=pytest.mark.long)], ids=["few", "many"])
-def test_second_implementation_accepts_our_messages(reference: Reference, seeds: range) -> None:
-    for seed in seeds:
+def test_second_implementation_accepts_our_messages(reference: Reference) -> None:
+    for seed in range(50):
         random = Random(1000 + seed)
         limits = random.choice(((0, 0), (MIN_FRAME, 0), (6000, MIN_FRAME)))
         exchange(reference, draw_item_sets(random), limits, by="nostr-tools")
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_large_logs_are_reconciled_within_frame_limits(reference: Reference) -> None:
     random = Random(7)
     pool = sorted((number // 3, random.randbytes(32)) for number in range(50_000))

@@ -91,6 +91,7 @@ def test_invalid_permissions_and_key_files_are_refused(hall: Hall, tmp_path: Pat
         Program(tmp_path / "old.key", hall.home)
 
 
+@pytest.mark.long
 def test_refused_program_leaves_no_key_file(
     hall: Hall, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
