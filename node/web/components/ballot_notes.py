@@ -7,7 +7,6 @@ from node.api.messages.phrases import format_task
 from node.api.messages.vote_counts import ANSWER_LABELS
 from node.api.queries.proxies import find_present_member
 from node.i18n.languages import gettext_noop
-from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.kinds import Elect
@@ -18,7 +17,7 @@ from protocol.council.voting.ballot_terms import read_effect
 def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     """List the sentences that go with the form of a running ballot."""
     notes = [*hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id)]
-    effect, language = read_effect(ballot.body.effect), get_reader(visit).language
+    effect, language = read_effect(ballot.body.effect), visit.names.language
     if not isinstance(effect, Elect):
         return notes
     if not isinstance(ballot, ItemBallot):
