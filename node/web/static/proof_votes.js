@@ -76,6 +76,7 @@ async function chooseVotes(proof, operations, { barred = [], seats }) {
   insist(first.size === back.length && back.every(([member, asked, ...rest]) => !rest.length && named.includes(member) && members.includes(asked)));
   const shares = new Map((file.shares ?? []).map(([member, number]) => [hex(member), number]));
   const asked = file.voters?.map(hex) ?? members.filter((member) => shares.get(member) !== 0);
+  insist(asked.length === proof.record.people, "miscounted");
 
   const byPerson = new Map();
   for (const operation of operations) {

@@ -190,8 +190,13 @@ def test_teller_cannot_make_one_withdrawal_a_majority(new_phone, monkeypatch):
     leave_out(monkeypatch, *vote.casts)
     vote.finish(until="teller.precommit")
     vote.hall.run(2000)
-    forged = vote.forge(lambda file, record: record.update(people=1))
-    assert vote.check(certificate=forged).notice == "omitted"
+
+    def ask_only_one(file, record):
+        file["voters"] = [file["roll"][0][0]]
+        record.update(people=1, voters=digest(encode(file["voters"])))
+
+    assert vote.check(certificate=vote.forge(lambda _, record: record.update(people=1))).alarm == "miscounted"
+    assert vote.check(certificate=vote.forge(ask_only_one)).notice == "omitted"
 
 
 def test_empty_list_is_reported_although_the_copy_is_kept_incomplete(new_phone, monkeypatch):
@@ -321,6 +326,11 @@ def _deny_quorum(_, record):
     del record["result"]
 
 
+def _invent_people(file, record):
+    _deny_quorum(file, record)
+    record["people"] = 40
+
+
 def _let_lapse(file, record):
     record.update(outcome="lapsed", voted=0, counted=digest(encode([])))
     del record["result"]
@@ -333,7 +343,7 @@ TWO_THIRDS = {"rule": "majority-qualified/1", "settings": {"threshold": ["at_lea
 @pytest.mark.parametrize(
     ("edits", "vote"),
     [
-        ((_invent_totals, _reverse_result, _deny_quorum, _let_lapse), {}),
+        ((_invent_totals, _reverse_result, _deny_quorum, _invent_people, _let_lapse), {}),
         ((_reverse_result,), {"choices": ("yes", "no", "no", "yes")}),
         ((_reverse_result,), {"question": TWO_THIRDS}),
         ((_reverse_result,), {"question": {"rule": "majority-absolute/1"}, "choices": ("yes", "yes", "no")}),
