@@ -14,6 +14,8 @@ BALLOT_WITHDRAWN: Final = "it was withdrawn"
 """The reason for which a withdrawn secret ballot has no result, while its votes stay sealed."""
 BALLOT_NOT_NEEDED: Final = "the charter has this change already"
 """The reason for which a ballot on the charter has no result, if a later change of the charter included its own."""
+OFFICE_MISSPELLED: Final = "that office exists in another spelling"
+"""The reason for which members are not asked to agree to a motion that would make a second office of the same name."""
 
 REASONS: Final = {
     BALLOT_NOT_NEEDED: gettext_noop("it is already in force"),
@@ -32,6 +34,7 @@ REASONS: Final = {
     lapse_reasons.MEMBERSHIP_ENDED: gettext_noop("that person had already left"),
     lapse_reasons.NO_ONE_LEFT: gettext_noop("no one would be left"),
     lapse_reasons.CHOSEN_MEMBERS_LEFT: gettext_noop("those chosen have since left"),
+    OFFICE_MISSPELLED: gettext_noop("we already have that role, in another spelling"),
     lapse_reasons.OLD_KEY_REPLACED: gettext_noop("they have newer keys now"),
     lapse_reasons.NEW_KEYS_UNPROVEN: _INVALID_KEYS,
     lapse_reasons.NEW_KEYS_USED: _INVALID_KEYS,

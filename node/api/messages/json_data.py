@@ -80,6 +80,8 @@ def get_spelling(effect: Mapping[str, Any]) -> object:
 
     That is a name or a question as it was typed, or the id of an application for a seat. None for other changes.
     """
+    if effect["kind"] == "hand-up" and not effect["handed"]:
+        return None  # Only one spelling takes the subject back, and the others do no harm.
     return effect.get(_SPELLED_FIELDS.get(effect["kind"], ""))
 
 

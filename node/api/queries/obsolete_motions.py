@@ -3,10 +3,11 @@
 An example is a motion whose change was already made, or whose subject has since been changed in another way.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Final
 
+from node.api.messages.failure_reasons import OFFICE_MISSPELLED
 from node.api.messages.json_data import effect_data, is_same_effect
 from node.support.name_matching import normalized_name
 from protocol.council import lapse_reasons
@@ -71,7 +72,14 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
             break
         if effect["kind"] not in ("lapse", "decision") and _is_already_done(council, reason, effect, motion.effect):
             return lapse_reasons.SAME_DECIDED
+    if isinstance(motion.effect, Office) and _is_misspelled(motion.effect.office, _get_coming_state(council).offices):
+        return OFFICE_MISSPELLED
     return find_obsolete_reason(council, motion.effect, now) or _find_unreachable_reason(council, motion)
+
+
+def _is_misspelled(office: str, offices: Collection[str]) -> bool:
+    """Return whether a name looks like one of `offices`, but would make a second office and leave its holders."""
+    return office not in offices and normalized_name(office) in map(normalized_name, offices)
 
 
 def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:

@@ -10,6 +10,7 @@ from typing import Any
 
 from node.api.messages.json_data import build_effect_key, effect_data, get_spelling, is_same_effect
 from node.api.queries.cache import cached_by_motions
+from node.api.queries.obsolete_motions import find_superseded_reason
 from protocol.council.council import Council
 from protocol.council.epoch.record import Motion
 from protocol.council.federation.seats import find_applicant
@@ -92,6 +93,8 @@ def _group_alike(council: Council, motions: Iterable[Motion]) -> tuple[dict[byte
     alike, variants = dict[bytes, list[bytes]](), set[bytes]()
     for similar in (similar for similar in by_key.values() if len(similar) > 1):
         similar.sort(key=lambda pair: (-len(council.count(pair[0]).yes), format_operation_id(pair[0].id)))
+        if len({get_spelling(effect) for _, effect in similar}) > 1:  # No one is led to a motion that is of no use.
+            similar.sort(key=lambda pair: find_superseded_reason(council, pair[0]) is not None)
         firsts: list[tuple[dict[str, Any], list[bytes]]] = []
         for motion, effect in similar:
             found = (first for first in firsts if effect["kind"] != "mandate" or is_same_effect(first[0], effect))

@@ -119,6 +119,32 @@ async def test_members_are_led_to_one_spelling(tmp_path: Path, rules: str) -> No
         ]
 
 
+async def test_another_spelling_does_not_keep_a_holder_in_office(tmp_path: Path) -> None:
+    cases = found_five()
+    ada, dan = cases.membership(ADA), cases.membership(DAN)
+    cases.decide(office_effect("Cook", cases.membership(EVA)), ADA, BEN, CYD)
+    cases.epoch()
+    real = cases.move(BEN, office_effect("Cook", ada))
+    decoy = cases.decide(office_effect("Cook\u200b", ada), EVA, CYD)
+    async with open_pages(tmp_path / "home", cases) as hall:
+        service = hall.hall.service
+        council = service.councils[cases.council.id]
+        assert build_assent_plan(service, council, real, dan).assent == [format_operation_id(real)]
+        assert "Do you agree?" in await hall.page(DAN, f"/m/{format_operation_id(real)}")
+        assert "in another spelling" in await hall.page(DAN, f"/m/{format_operation_id(decoy)}")
+
+
+async def test_another_spelling_does_not_stop_members_from_taking_a_subject_back() -> None:
+    cases, parent = found_five(), bytes(32)
+    handed = {"kind": "hand-up", "parent": parent, "matter": "water", "handed": True}
+    for effect in ({"kind": "join", "parent": parent}, handed):
+        cases.decide(effect, ADA, BEN, CYD, DAN)
+        cases.epoch()
+    real = cases.move(BEN, {**handed, "handed": False})
+    cases.decide({**handed, "matter": "Water", "handed": False}, EVA, CYD)
+    assert not group_twins(cases.council).is_variant(real)
+
+
 async def test_members_are_led_to_one_application_of_a_council(tmp_path: Path) -> None:
     cases, (child, people) = found_five(), found_test_commune("Mill")
     decide(child, people, {"kind": "join", "parent": cases.council.id})
