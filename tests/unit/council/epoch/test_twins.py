@@ -129,6 +129,25 @@ def test_a_count_leaves_out_unaware_supporters_if_even_all_members_are_too_few()
     cases.expect("three knew of the decision", "office")
 
 
+def test_a_count_is_the_usual_one_if_its_supporters_knew_of_the_decision() -> None:
+    cases = found_five()
+    cases.decide(office_effect("Cook", cases.membership(ADA)), ADA, BEN, CYD, DAN, EVA)
+    cases.epoch()
+    motion = cases.decide(office_effect("Cook", cases.membership(EVA)), DAN, EVA)
+    count = cases.council.count(cases.council.pending().motions[motion])
+    assert (len(count.yes), count.needed, count.unaware) == (2, 3, frozenset())
+
+
+def test_a_late_assent_by_a_removed_member_does_not_strengthen_a_decision() -> None:
+    cases = found_five("folkmoot/3")
+    supporters = {cases.membership(who) for who in (ADA, BEN, CYD, DAN)}
+    motion = cases.decide(office_effect("Cook", cases.membership(ADA)), ADA, BEN, CYD, DAN)
+    cases.decide({"kind": "remove", "membership": cases.membership(EVA)}, ADA, BEN, CYD, DAN)
+    cases.assent(EVA, motion)
+    cases.expect("both are decided", "office", "remove")
+    assert [one.people for one in cases.council.head.history.settled.values() if one.motion == motion] == [supporters]
+
+
 def test_twins_keep_their_assents_while_their_rules_are_unknown() -> None:
     cases = found_five()
     move_apart(cases, cases.amend(rules=["folkmoot/99"]), ADA, BEN, CYD, DAN)
