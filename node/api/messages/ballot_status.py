@@ -431,7 +431,7 @@ def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
         text = language.gettext("This vote has no effect: no one was chosen who could do this.")
         return StatusText("nobody", text, ("see-count",), final)
     if result.idle and result.departed:
-        text = f"{language.gettext('No one is elected.')} {describe_departed_winners(result.departed, language)}"
+        text = language.gettext("No one is elected.") + " " + describe_departed_winners(result.departed, language)
         return StatusText("nobody", text, ("see-count",), (no_change, *final))
     if result.idle and result.lacks_shares:
         text = language.gettext("Most of those who voted want this, but it needs more shares.")

@@ -286,7 +286,7 @@ def is_short_of_shares(answer: MotionAnswer) -> bool:
 
 
 def _add_shares_note(text: str, answer: MotionAnswer, language: Language) -> str:
-    return f"{text} {language.gettext(SHARES_NOTE)}" if is_short_of_shares(answer) else text
+    return text + " " + language.gettext(SHARES_NOTE) if is_short_of_shares(answer) else text
 
 
 def describe_progress(count: MotionCount, language: Language) -> str:
@@ -295,7 +295,7 @@ def describe_progress(count: MotionCount, language: Language) -> str:
     if count.lacks_shares:
         return language.gettext("Enough of us agree, but this needs more shares.")
     text = language.gettext("Agreed so far: %(yes)s of %(needed)s needed.", yes=len(count.yes), needed=count.needed)
-    return text if shares is None or 2 * shares[0] > shares[1] else f"{text} {language.gettext(SHARES_NOTE)}"
+    return text if shares is None or 2 * shares[0] > shares[1] else text + " " + language.gettext(SHARES_NOTE)
 
 
 def format_tally(answer: MotionAnswer, of: str = "of", after: str = "") -> str:

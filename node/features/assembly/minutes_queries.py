@@ -177,7 +177,7 @@ def _build_item(
     without = frozenset(member for member in without if member in people or member in source.council.head.members)
     terms = describe_terms(status.item, source.names, language)
     if status.item.barred and not all(vote.secret for vote in status.votes):
-        terms = f"{terms} {language.gettext('They could only choose “Abstention”.')}"
+        terms += " " + language.gettext("They could only choose “Abstention”.")
     return ItemMinutes(
         status.place + 1,
         status.title,
@@ -237,9 +237,9 @@ def _list_texts(source: MinutesSource, status: ItemStatus) -> list[TextMinutes]:
         states = {get_vote_state(source.service, source.council, vote) for vote in votes}
         outcome = ""
         if "adopt" in effects:
-            outcome = language.gettext("The assembly adopted the following text.")
+            outcome = language.gettext("The assembly approved the following text.")
         elif states and states <= {"decided", "no quorum", "declined"}:
-            outcome = language.gettext("The assembly did not adopt the following text.")
+            outcome = language.gettext("The assembly did not approve the following text.")
         text = build_pinned_text(source.service, source.council, source.names, version)
         texts.append(TextMinutes(text, outcome, None if version == announced else find_text(source, announced)))
     return texts

@@ -107,7 +107,7 @@ async def test_all_papers_give_the_shares_that_a_further_round_needed(tmp_path: 
         assert not re.search(r"Approved\.|Adopted\.", report)
     assert "Those who voted hold 200 of 1,000 shares, but at least 250 were needed." in decided
     assert re.search(
-        r"did not adopt the following text.*50 euros.*did not adopt the following text.*Dov pays", papers.sheet
+        r"did not approve the following text.*50 euros.*did not approve the following text.*Dov pays", papers.sheet
     )
     assert "Dov (shares: 700)" in papers.sheet
 
