@@ -17,6 +17,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.hooks import FormDefaults
 from node.web.rendering import get_reader
 from node.web.visits import Visit
+from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.voting.ballot import Ballot
 from protocol.counting.elections import BudgetElection
 from protocol.counting.rules import COUNTING_RULES
@@ -100,8 +101,10 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
 def _list_repetitions(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:
     """Return a list with the link "Ask once more", which prefills the form to repeat a ballot in which too few voted.
 
-    The list is empty if the form cannot reproduce that ballot.
+    The list is empty if the form cannot reproduce that ballot. Only an assembly's chairs can repeat its votes.
     """
+    if isinstance(ballot, ItemBallot):
+        return []
     if ballot.adopts is not None:
         proposal = visit.council.talk.proposal_of[ballot.adopts]
         query = f"about={format_operation_id(proposal)}&text={format_operation_id(ballot.adopts)}"
