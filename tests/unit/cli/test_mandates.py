@@ -128,7 +128,8 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
 @pytest.mark.long
 def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: TwoComputers) -> None:
     """A council can let its delegate in the federation choose between some answers, or split its vote."""
-    valley.mandate("cleo")
+    # If Cleo had this very mandate already, the federation would have nothing to record.
+    valley.mandate("cleo", **{"for": "20d"})
     valley.asks("A roof?", runs="3m")  # The Mill's own result has to arrive before this deadline.
     valley.sign("vera", "ballot", "cast", "A roof", "no", "-c", "valley")
     valley.decide("mandate", "instruct", "A roof", "--allow", "yes", "--allow", "abstain")
