@@ -8,9 +8,11 @@ from pathlib import Path
 import pytest
 
 from node.hosting.wake_record import WakeRecord, load_wake_record
+from node.testing import node_at
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.clocks import Clock
 from tests.hosts import HostHome, host_council, load_ballot, make_voting_council
+from tests.small_assemblies import AssemblyCouncil
 from tests.small_councils import Person, World
 from tests.warm_moot import PreloadedMoot
 
@@ -59,6 +61,35 @@ async def test_a_vote_ends_in_time_though_its_room_was_killed(
         assert village_clock.wait_for(lambda: find_sleep(host, MILL)).count is None
     (instance,) = load_ballot(host.path / "rooms" / MILL, world, ballot).instances
     assert instance.agreement.decided is not None
+
+
+@pytest.mark.long
+@pytest.mark.trio
+async def test_a_sleeping_room_ends_the_votes_of_an_assembly_and_the_hold_of_its_texts(
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
+) -> None:
+    host, us = HostHome(tmp_path / "host"), AssemblyCouncil(clock=int(time.time() * 1000) - 16 * DAY)
+    world, text = us.world, us.world.proposal(BEN, "Dues", "Everyone pays 50 euros.")
+    election, dues = ("The board", "schulze-winning/1", None, "board", False), ("Dues", "special", text, None, False)
+    call = us.call(election, dues, after=16 * DAY - 600_000)
+    us.reach(call)
+    vote = us.open(call, 0, minutes=120)
+    ends, released = world.council.box.ballots[vote].body.deadline, world.council.assemblies[call].ends
+    await host_council(host, MILL, world)
+    with host.running(warm_moot):
+        ada = host.phone(MILL, ADA)
+        assert ada.sign_in() == 200
+        choice = {"ballot": vote, "revision": 0, "choice": [[0], [1]]}
+        ada.say(world.council.id, "ballot.cast", choice, (format_operation_id(vote),))
+        village_clock.pass_by(700)
+        for due in (ends, released):
+            assert village_clock.wait_for(lambda: find_sleep(host, MILL)).count == due
+            village_clock.reach(due - 60_000)
+            village_clock.wait_for(lambda: find_process(host, MILL))
+        assert village_clock.wait_for(lambda: find_sleep(host, MILL)).count is None
+    async with node_at(host.path / "rooms" / MILL) as node:
+        head = node.service.councils[world.council.id].head
+    assert (head.offices["board"], head.holds[call].held) == ((us.member(BEN),), False)
 
 
 @pytest.mark.trio

@@ -1,14 +1,16 @@
 """A program that only knows `folkmoot/5` reads the logs of a council that moves to `folkmoot/6`, and of its parent."""
 
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from node.serialization.log_export import LogHead, pack_log
-from tests.federations import deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
+from tests.federations import build_mandate, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
 from tests.homes import CommandResult
-from tests.small_councils import World
+from tests.small_councils import Teller, World
 from tests.vectors.council_histories import charter_change, decide
+from tests.vectors.share_rules import build_rekey
 
 from .earlier_releases import WITHOUT_SUGGESTIONS, Installation, extract_release
 
@@ -19,15 +21,35 @@ def test_earlier_program_stops_at_the_new_rules_and_still_follows_from_above(tmp
     parent = found_parent(rules=["folkmoot/5"])
     child, people = found_test_commune("Mill", rules=["folkmoot/5"])
     seat = seat_council(parent, child, people)
-    first = child.council.head.number + 1
     decide(child, people, charter_change(child, rules=["folkmoot/6"]))
     child.epoch()
     for who in people[:2]:
         child.move(who, {"kind": "hand-up", "parent": parent.council.id, "matter": "water", "handed": True})
     child.epoch()
-    deliver_epochs(parent, parent.founder.device_seed(), seat, epochs_from(child, first))
-    parent.epoch()
-    assert parent.council.head.seats[seat].number == first + 1
+
+    def decide_apart(effect: dict[str, Any]) -> None:
+        """Let two of the three members ask for a change without knowing of each other, and tell the parent."""
+        heads = tuple(child.council.heads())
+        for who in people[:2]:
+            child.insert(child.draft(who.device_seed(), "motion.move", {"effect": effect}, deps=heads))
+        record = child.epoch()
+        assert record is not None
+        assert [one["kind"] for one in record.effects] == [effect["kind"]]
+        known = parent.council.head.seats[seat].number
+        deliver_epochs(parent, parent.founder.device_seed(), seat, epochs_from(child, known + 1))
+        parent.epoch()
+
+    decide_apart(build_mandate(child, parent, people[0]))
+    assert people[0].device(5) in parent.council.head.members[seat].devices
+    decide_apart(build_rekey(child, people[2]))
+    decide_apart({"kind": "recall", "parent": parent.council.id, "person": people[0].key})
+    assert people[0].device(5) not in parent.council.head.members[seat].devices
+    fresh, replaced = Teller("new hall"), child.council.head.tellers_digest()
+    decide_apart({"kind": "tellers", "profile": "1", "replaces": replaced, "tellers": [fresh.keys(child.council.id)]})
+    child.tellers = (fresh,)
+    decide_apart(build_mandate(child, parent, people[1]))
+    assert people[1].device(5) in parent.council.head.members[seat].devices
+    assert parent.council.head.seats[seat].number == child.council.head.number
 
     old = Installation(tmp_path / "home", "ben", extract_release(WITHOUT_SUGGESTIONS, tmp_path / "program"))
 
