@@ -150,6 +150,13 @@ class PeopleNames:
             for membership, member in self._council.head.members.items()
         )
 
+    @cached_property
+    def _former_name_counts(self) -> Counter[str]:
+        """The number of people who have left under each name. Old minutes still have to tell them apart."""
+        branch, present = self._council.branch, self._council.head.members
+        former = {branch.persons.first(id): id for id, one in branch.people.items() if not (id in present or one.seat)}
+        return Counter(_normalize_appearance(self.own_name(id) or "") for id in former.values())
+
     def is_taken(self, name: str, person: bytes | None = None) -> bool:
         """Return whether a member or a person who asks to join has this name, or one that looks like it.
 
@@ -271,6 +278,7 @@ class PeopleNames:
                 for key, program in sorted(self._council.head.programs.items())
                 if program.membership == member.membership
             },
+            has_vote=member.has_vote,
         )
 
     def administrator(self, node: bytes) -> str | None:
@@ -344,8 +352,11 @@ class PeopleNames:
         head = self._council.head
         # A member who left and returned is the same person, under a new membership.
         has_left = member.membership not in head.members and member.person not in head.persons()
+        name = self._format_with_join_date(member) or self.format_name(member.person, own_name, asking=has_left)
+        if has_left and name == own_name and self._former_name_counts[_normalize_appearance(name)] > 1:
+            name = f"{name} ({short_key(format_did_key(member.person))})"
         return PersonAnswer(
-            name=self._format_with_join_date(member) or self.format_name(member.person, own_name, asking=has_left),
+            name=name,
             person=_format_member_key(member),
             membership=format_operation_id(member.membership),
             petname=self._petnames.get(member.person),

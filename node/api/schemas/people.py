@@ -42,6 +42,8 @@ class MemberAnswer(Answer, frozen=True):
     """True if the member is a council that is suspended. It is then not asked, and counts for no quorum."""
     programs: dict[str, list[str]] = msgspec.field(default_factory=dict)
     """The keys of the member's programs, each with the kinds of operations that it may write."""
+    has_vote: bool = True
+    """False for a person without shares, and for a council that is suspended."""
 
 
 class ConsequenceAnswer(Answer, frozen=True):

@@ -3,6 +3,7 @@
 from typing import Any, Final
 
 from litestar import Response, get
+from msgspec.structs import replace
 
 from node import hooks
 from node.api.messages.parent_council import describe_delegate
@@ -35,12 +36,16 @@ def show_members(visit: VisitDependency) -> Response[str]:
         for applicant in applicants
         if not applicant.refused and "motion.assent" in visit.get_actions(applicant.request.request).allowed
     ]
+    # People with the same name are told apart as on ballots, so that each can say which candidate they are.
+    members = [
+        replace(visit.names.member(one), name=visit.names.person(id).name) for id, one in council.head.members.items()
+    ]
     holders = visit.hall.storage.copy_holders.list_members(council, visit.hall.local.clock())
     return render_page(
         visit,
         "members.html",
         "us",
-        members=sorted(councils.list_members(visit.service, council), key=lambda member: member.name.casefold()),
+        members=sorted(members, key=lambda member: member.name.casefold()),
         most=_MAX_SHOWN,
         shared=sorted(shared, key=lambda item: (item.place, item.name.casefold())),
         needed=council.charter.thresholds["adoption"].needed(councils.count_voters(council)),

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
+from node.api.messages.people import short_key
 from node.api.queries.assent_operations import build_assent_plan
 from node.api.queries.ballots import is_open
 from node.api.queries.proposals import build_proposal_answer
@@ -15,9 +16,9 @@ from node.errors import Refused
 from node.pending.registry import list_pending_items
 from protocol.codec import decode
 from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.assembly.elections import build_election_choice
+from protocol.council.assembly.elections import build_election_choice, build_election_terms
 from protocol.council.voting.certificate import read_certificate
-from protocol.ids import format_operation_id
+from protocol.ids import format_did_key, format_operation_id
 from tests.attacks.councils import leave
 from tests.federations import decide
 from tests.homes import Home
@@ -92,6 +93,27 @@ async def test_run_off_needs_most_of_the_first_turnout_and_is_in_the_minutes(tmp
     assert "Round 2: Dov is elected. Dov: 2 yes, 1 no." in sheet
     assert "Cyd and Dov. No longer in this role: Ben. In this role after the election: Ada, Cyd" in sheet
     assert re.findall(r"I accept the election: (\w+)", sheet) == ["Cyd", "Dov"]
+
+
+@pytest.mark.trio
+async def test_candidates_with_one_name_stay_distinct_after_they_have_left(tmp_path: Path) -> None:
+    us, evas = AssemblyCouncil(), [Person("Eva", 1), Person("Eva", 2)]
+    for eva in evas:
+        admit_member(us.world, eva, EVERYONE)
+    call = us.call(("The board", "schulze-winning/1", None, "board", False))
+    us.reach(call)
+    labels = [f"Eva ({short_key(format_did_key(eva.key))})" for eva in evas]
+    terms = build_election_terms("board", [*zip(labels, map(us.member, evas), strict=True)], 1, "None of them")
+    vote = us.open(call, 0, **terms)
+    cast_in_ballot(us.world, vote, ADA, build_election_choice(2, [1]))
+    us.wait(3 * MINUTE)
+    async with open_pages(tmp_path, us.world) as hall:
+        assert f"{labels[1]} you" in await read(hall, evas[1], "/us")
+        for eva in evas:
+            leave(us.world, eva)
+        us.wait(1000)
+        sheet = await read(hall, DOV, f"{build_assembly_path(call)}/sheet")
+    assert f"{labels[1]} is elected. {labels[1]}: 1 yes, 0 no. {labels[0]}: 0 yes, 1 no." in sheet
 
 
 @pytest.mark.trio
