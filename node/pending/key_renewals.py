@@ -27,7 +27,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             )
             yield PendingItem(id, requests, can={"device.enrol": snapshot.members})
         elif key.person not in proposed_keys:  # Otherwise the motion itself is the pending item.
-            yield PendingItem(id, (ActionRequest("renewed", others, by=key.membership),), can={"motion.move": others})
+            asked = others & snapshot.voters
+            yield PendingItem(id, (ActionRequest("renewed", asked, by=key.membership),), can={"motion.move": asked})
 
 
 FEATURE: Final = Feature(

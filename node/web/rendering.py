@@ -18,6 +18,7 @@ from node.api.messages.assembly_rules import describe_share_majority
 from node.api.messages.mentions import MentionFinder, has_mention_sign
 from node.api.messages.objections import parse_objection
 from node.api.messages.reader_context import Reader, button_label, capitalize
+from node.api.queries.councils import count_voters
 from node.home.hosted_room import HostNotice
 from node.home.start_record import RESTORE_FACT, read_backup_time
 from node.hooks import Link, LinkPlace, PartPlace
@@ -206,6 +207,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         # Show the reader's own name without the suffix that distinguishes people with the same name.
         "me": replace(me, name=me.own_name or me.name),
         "people": len(visit.council.head.members),
+        "voter_count": count_voters(visit.council),
         "shares_note": describe_share_majority(visit.council, visit.hall.get_language(visit.browser)),
         "newcomer": visit.is_newcomer,
         "spot": spot,

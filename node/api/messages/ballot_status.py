@@ -276,6 +276,8 @@ def _describe_not_asked(ballot: BallotAnswer, reader: Reader) -> StatusText:
     if reader.me in ballot.voiceless:
         text = language.gettext("You represent a council that asks questions about decisions, and has no vote here.")
         return StatusText("voiceless", text)
+    if reader.me in ballot.without_shares:
+        return StatusText("not-asked", language.gettext("You have no shares, so you have no vote of your own."))
     if ballot.committee is None:
         return StatusText(
             "not-asked", language.gettext("This vote started before you joined. You can take part in the next one.")

@@ -317,6 +317,11 @@ def build_ballot_answer(
         proposal=None if body.proposal is None else format_operation_id(body.proposal),
         pins=[format_operation_id(pin) for pin in body.pins],
         pinned=[describe_version(service, council, pin) for pin in body.pins],
+        without_shares=[
+            format_operation_id(membership)
+            for membership, member in council.head.members.items()
+            if member.seat is None and not member.has_vote and membership not in ballot.roll
+        ],
         voiceless=[
             format_operation_id(membership)
             for membership, member in council.head.members.items()
@@ -468,6 +473,9 @@ def build_vote_draft(service: CouncilService, council: Council, ballot: Ballot, 
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
     if (void_reason := _find_void_reason(service, council, ballot)) is not None:
         raise Refused("ballot-committee", f"This vote will have no result: {describe_failure(void_reason)}.")
+    at_start = council.branch.links[ballot.epoch].members.get(Membership(voter))
+    if voter not in ballot.roll and at_start is not None and at_start.seat is None and not at_start.has_vote:
+        raise Refused("cast-roll", "Only those who had shares when the vote started can answer.")
     if voter not in ballot.roll and ballot.body.committee is not None:
         raise Refused(
             "cast-roll",

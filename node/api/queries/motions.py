@@ -153,4 +153,5 @@ def _build_assent(
         counts=counts,
         device="" if envelope is None else format_did_key(envelope.operation.author),
         ended=None if motion is None or counts else council.ended(motion, id),
+        withdrawn=motion is not None and id in motion.withdrawn,
     )

@@ -527,6 +527,8 @@ class BallotAnswer(BallotHead, frozen=True, kw_only=True):
     """The seal of the ballot's certificate, by which strangers know that it is from this council."""
     needed_turnout: str | msgspec.UnsetType = msgspec.UNSET
     """The least turnout of a vote at an assembly, such as `6 of the members`. Left out for other ballots."""
+    without_shares: list[str] = msgspec.field(default_factory=list)
+    """The memberships of the people who are not asked, and who have no shares."""
 
 
 class SettledAnswer(Answer, frozen=True):

@@ -53,6 +53,8 @@ class Assent(Answer, frozen=True):
 
     `decided`: the council decided something else. `voted`: the member voted against it.
     """
+    withdrawn: bool = False
+    """True if the member has withdrawn the agreement."""
 
 
 class Twin(Answer, frozen=True):

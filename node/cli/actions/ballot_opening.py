@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from node.api.schemas import CharterAnswer, CouncilAnswer, MemberAnswer
+from node.api.messages.rule_versions import join_english_names
+from node.api.schemas import CharterAnswer, CouncilAnswer, MemberAnswer, PersonAnswer
 from node.api.schemas.ballots import SettledAnswer
 from node.api.schemas.committees import CommitteeAnswer
 from node.api.schemas.votes import SecrecyAnswer
@@ -22,7 +23,7 @@ from node.cli.actions.consequences import warn_before_proposing
 from node.cli.actions.pledge_rounds import build_needs_question, set_pledge_secrecy
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers
-from node.cli.terminal.formatting import now_ms
+from node.cli.terminal.formatting import clean_text, now_ms, print_notes
 from node.cli.terminal.selection import pick_member
 from node.errors import Refused
 from node.parsing.durations import EVENING, format_duration, parse_deadline, parse_duration
@@ -74,6 +75,8 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
         question = asked["question"]
     elif asked["need"]:
         question = build_needs_question(charter, asked, len(roll))
+    elif asked["elect"] is not None and asked["rule"] is None and not settings and 0 < len(options) < _MAX_OPTIONS:
+        question = _build_election_question(options, asked["seats"], len(roll))
     else:
         question = parse_question(asked["rule"], options, asked["seats"], settings, len(roll))
     deadline = asked.get("at") or _compute_deadline(asked, 0)
@@ -98,6 +101,8 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
     petition = get_petition_threshold(parsed_effect, rules)
     if committee is not None:
         supports = []
+    elif not (signer.me.has_vote or signer.me.sits) and petition is None and rules.ballots.supporters <= 1:
+        raise Refused("ballot-supporters", "You have no shares, so you cannot start a vote. Ask someone who can.")
     elif petition is None:
         _check_opener(signer, charter)
         supports = list_supports(signer, charter, proposal)
@@ -133,6 +138,8 @@ def open_ballot(signer: Signer, title: str, text: str | None, asked: dict[str, A
     _wait_for_pending_changes(signer, None if committee is None else committee.committee)
     if committee is None:
         warn_before_proposing(signer, None if effect is None else effect_data(effect), by_vote=True)
+    if asked["elect"] is not None and effect is not None:
+        print_notes(_list_election_warnings(signer, question, effect["office"]))
 
     if asked["within"] is not None:
         # Ask for the passphrase before the deadline is computed, so that people have all of the time.
@@ -263,6 +270,38 @@ def _list_members_as_options(roll: list[MemberAnswer]) -> list[str]:
     return names
 
 
+def _build_election_question(candidates: Sequence[str], seats: int, people: int) -> "BallotQuestion":
+    """Build the question of an election in which a candidate needs more yes than no, as on the pages."""
+    from node.parsing.ballot_question import parse_question
+    from node.parsing.elections import NO_ONE
+    from protocol.council.assembly.elections import ELECTION_RULE
+
+    if seats > len(candidates):
+        raise Refused("ballot-election", "There are more seats than candidates. Add an --option, or lower --seats.")
+    return parse_question(ELECTION_RULE, [*candidates, NO_ONE], seats, [f"status_quo={NO_ONE}"], people)
+
+
+def _list_election_warnings(signer: Signer, question: "BallotQuestion", office: str) -> list[str]:
+    """List the warnings that an election would remove the holders of `office`, and that voters cannot reject anyone."""
+    from node.parsing.ballot_question import get_rule
+    from protocol.counting.sortition import Pool
+
+    warnings = []
+    if holders := _list_holders(signer, office):
+        names = join_english_names([clean_text(holder.name) for holder in holders])
+        warnings.append(f"The winners replace everyone who has this role now. Currently: {names}.")
+    if "status_quo" not in question.settings and get_rule(question).takes is not Pool:
+        warnings.append(
+            "With this counting method, a candidate can win although most voters reject them. In an election without --rule and --setting, a candidate needs more yes than no."
+        )
+    return warnings
+
+
+def _list_holders(signer: Signer, office: str) -> list[PersonAnswer]:
+    offices = signer.client.get(signer.path, CouncilAnswer, digest="false").offices
+    return next((one.members for one in offices if one.office == office), [])
+
+
 def _build_election_effect(signer: Signer, question: "BallotQuestion", office: str) -> dict[str, Any]:
     """Build the effect (the change that a decision makes) that gives an office to those who are elected."""
     from node.parsing.ballot_question import get_rule as rule_of
@@ -274,7 +313,7 @@ def _build_election_effect(signer: Signer, question: "BallotQuestion", office: s
     if rule.answers or rule.takes is BudgetElection:
         raise Refused(
             "ballot-election",
-            "An election needs a rule that chooses between people, such as stv-scottish, schulze-winning, approval or sortition, and one option for each person: --elect OFFICE --rule RULE --option WHO --option WHO",
+            "An election needs one option for each candidate: --elect OFFICE --option WHO --option WHO. With --rule, it needs a rule that chooses between people, such as stv-scottish, schulze-winning, approval or sortition.",
         )
     offices = [office.office for office in signer.client.get(signer.path, CouncilAnswer, digest="false").offices]
     office_name = " ".join(office.split())
@@ -331,8 +370,7 @@ def _check_opener(signer: Signer, charter: CharterAnswer) -> None:
     opener_office = charter.charter["ballots"].get("openers")
     if opener_office is None:
         return
-    offices = signer.client.get(signer.path, CouncilAnswer, digest="false").offices
-    holders = next((office.members for office in offices if office.office == opener_office), [])
+    holders = _list_holders(signer, opener_office)
     if holders and all(holder.membership != signer.me.membership for holder in holders):
         names = ", ".join(holder.name for holder in holders)
         raise Refused(
@@ -370,16 +408,15 @@ def _check_terms(
 def _build_member(answer: MemberAnswer) -> "Member":
     """Convert a member from the API into the protocol's `Member`, which `check_opening` needs to check a new ballot.
 
-    Fields that this check does not use, such as keys, are left empty.
+    Fields that this check does not use, such as keys, are left empty. It only asks whether a member has any shares.
     """
     from protocol.council.membership.roll import Member, SeatStatus
     from protocol.ids import Membership
     from protocol.ids import parse_operation_id as parse_operation
 
     seat = SeatStatus(0, b"", None, answer.suspended) if answer.sits else None
-    return Member(
-        Membership(parse_operation(answer.membership)), b"", answer.since, frozenset(), absent=answer.absent, seat=seat
-    )
+    membership, shares = Membership(parse_operation(answer.membership)), int(answer.sits or answer.has_vote)
+    return Member(membership, b"", answer.since, frozenset(), absent=answer.absent, seat=seat, shares=shares)
 
 
 def check_notice(notice: int, deadline: int) -> None:

@@ -126,13 +126,25 @@ def list_supports(signer: Signer, charter: CharterAnswer, proposal: ProposalAnsw
             f"The charter requires {needed} supporters for a vote, and they can support only a vote on a proposal. Create a proposal with 'moot propose', and name it with --proposal.",
         )
     supports = signer.client.get(f"{signer.path}/proposals/{proposal.proposal}/supports", list[SupportAnswer])
-    others = [support.support for support in supports if support.member.membership != signer.me.membership]
-    if len(others) + 1 < needed:
+    others = [one.support for one in filter_supports(signer, supports) if one.member.membership != signer.me.membership]
+    if len(others) + signer.me.has_vote < needed:
         raise Refused(
             "ballot-supporters",
-            f"The charter requires {needed} supporters for a vote. So far, it has {len(others) + 1}, including you. For others to support it: moot ballot support {short_id(proposal.proposal)}",
+            f"The charter requires {needed} supporters for a vote. {_describe_supporters(signer, len(others))} For others to support it: moot ballot support {short_id(proposal.proposal)}",
         )
     return others[:40]
+
+
+def filter_supports(signer: Signer, supports: list[SupportAnswer]) -> list[SupportAnswer]:
+    """Return the requests for a vote that count: those of members who have a vote themselves."""
+    voters = {member.membership for member in signer.roll if member.has_vote}
+    return [support for support in supports if support.member.membership in voters]
+
+
+def _describe_supporters(signer: Signer, others: int) -> str:
+    if signer.me.has_vote:
+        return f"So far, it has {others + 1}, including you."
+    return f"So far, it has {others}. You have no vote, so you do not count."
 
 
 def list_petition_assents(signer: Signer, effect: dict[str, Any], needed: int) -> list[str]:
@@ -151,10 +163,10 @@ def list_petition_assents(signer: Signer, effect: dict[str, Any], needed: int) -
         assent.member.membership: assent.assent for motion in matching for assent in motion.assents if assent.counts
     }
     assents.pop(signer.me.membership, None)
-    if len(assents) + 1 < needed:
+    if len(assents) + signer.me.has_vote < needed:
         command = f"moot assent {short_id(matching[0].motion)}" if matching else "moot mandate recall WHO"
         raise Refused(
             "ballot-petition",
-            f"The charter requires {needed} supporters for a vote on a recall. So far, it has {len(assents) + 1}, including you. For others to support it: {command}",
+            f"The charter requires {needed} supporters for a vote on a recall. {_describe_supporters(signer, len(assents))} For others to support it: {command}",
         )
-    return sorted(assents.values())[: needed - 1]
+    return sorted(assents.values())[: needed - signer.me.has_vote]

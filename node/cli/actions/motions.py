@@ -12,7 +12,7 @@ from node.api.messages.status import list_reasons
 from node.api.schemas import MotionAnswer
 from node.cli.actions.consequences import confirm_removal, describe_stray_teller, warn_before_proposing
 from node.cli.actions.signing import Signer
-from node.cli.actions.sole_decisions import check_not_alone
+from node.cli.actions.sole_decisions import check_not_alone, explain_missing_say
 from node.cli.actions.wait_for_effect import describe_motion_status, wait_for_motion
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import print_json, print_lines
@@ -118,9 +118,17 @@ def _check_council_joined(signer: Signer, answer: MotionAnswer) -> None:
 
 
 def list_own_assents(signer: Signer, answer: MotionAnswer) -> list[str]:
-    """Return the ids of the signer's assents (signatures in favour) to a motion, without those that no longer count."""
+    """Return the ids of the signer's assents (signatures in favour) to a motion, without those that no longer count.
+
+    Those of a signer without a say are listed until they end. Signing again would not help, and they count once the
+    signer gets shares.
+    """
+    has_no_say = explain_missing_say(signer, answer.effect) is not None
     return [
-        assent.assent for assent in answer.assents if assent.counts and assent.member.membership == signer.me.membership
+        assent.assent
+        for assent in answer.assents
+        if assent.member.membership == signer.me.membership
+        and (assent.counts or (has_no_say and not (assent.withdrawn or assent.ended)))
     ]
 
 
@@ -146,7 +154,9 @@ def wait_for_decision(
     answer = (
         before
         if before.state != "open"
-        else wait_for_motion(signer.client, signer.path, motion, seconds, assent_to_twins)
+        else wait_for_motion(
+            signer.client, signer.path, motion, seconds, assent_to_twins, explain_missing_say(signer, before.effect)
+        )
     )
     if answer.state == "effective" or answer.epoch is not None:
         return answer
@@ -253,7 +263,7 @@ def show_motion_status(signer: Signer, motion: str, params: Mapping[str, Any], n
     if signer.caller.as_json:
         print_json(answer)
     else:
-        print_lines(describe_motion_status(answer))
+        print_lines(describe_motion_status(answer, explain_missing_say(signer, answer.effect)))
         if next_step:
             print_lines(
                 next_step

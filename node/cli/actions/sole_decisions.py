@@ -104,6 +104,20 @@ def check_not_alone(signer: Signer, effect: Mapping[str, Any]) -> None:
     )
 
 
+def explain_missing_say(signer: Signer, effect: Mapping[str, Any] | None = None) -> str | None:
+    """Return a sentence on why the signer's agreement to a change does not count, or None if it does.
+
+    effect: the change as plain data, or None for a text.
+    """
+    if signer.seat is not None:
+        return None
+    if not signer.me.has_vote:
+        return "You have no shares, so your agreement does not count."
+    if effect is not None and _get_concerned_membership(effect) == signer.me.membership:
+        return "This is about you, so your agreement does not count."
+    return None
+
+
 def _get_concerned_membership(effect: Mapping[str, Any]) -> str | None:
     """Return the id of the membership that a decision concerns, or None.
 

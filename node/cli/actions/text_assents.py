@@ -13,6 +13,7 @@ from node.api.schemas import ProposalAnswer, Resolved, VersionAnswer
 from node.cli.actions.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
 from node.cli.actions.seen_versions import load_seen_versions
 from node.cli.actions.signing import Signer
+from node.cli.actions.sole_decisions import explain_missing_say
 from node.cli.actions.version_output import (
     describe_author,
     format_assent_command,
@@ -144,6 +145,8 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         lines.append("You agree to the text above, without the suggestions.")
     if agreed:
         lines.append("This replaces your agreement to the earlier text.")
+    if (no_say := explain_missing_say(signer)) is not None:
+        return confirm([*lines, no_say], "Agree anyway?")
     standing = proposal.standing
     decides = standing is not None and not standing.forming and len({*version.agree, me}) >= standing.needed
     return confirm(lines, "Your agreement decides this. Agree?" if decides else "Agree?")

@@ -92,11 +92,17 @@ def wait_until(
 
 
 def wait_for_motion(
-    client: Client, path: str, motion: str, seconds: float | None, meanwhile: Callable[[], None] = lambda: None
+    client: Client,
+    path: str,
+    motion: str,
+    seconds: float | None,
+    meanwhile: Callable[[], None] = lambda: None,
+    no_say: str | None = None,
 ) -> MotionAnswer:
     """Wait until a motion (a proposal that members decide by signing it) takes effect or lapses, and return it.
 
     meanwhile: called after each event while the motion is still open.
+    no_say: as in `describe_motion_status`.
     """
 
     def fetch_motion() -> MotionAnswer:
@@ -110,7 +116,9 @@ def wait_for_motion(
         return None
 
     def announce() -> None:
-        announce_wait(lambda: f"{describe_motion_status(fetch_motion())} {describe_offline_tellers(client, path)}")
+        announce_wait(
+            lambda: f"{describe_motion_status(fetch_motion(), no_say)} {describe_offline_tellers(client, path)}"
+        )
 
     council = path.rpartition("/")[2]
     return wait_until(client, council, poll, seconds, "the motion is still open", tell=announce, counted=True)
@@ -146,10 +154,12 @@ def wait_for_effect(client: Client, path: str, operation: str, seconds: float | 
     return wait_until(client, council, poll, seconds, "it has not taken effect yet", tell=announce, counted=True)
 
 
-def describe_motion_status(answer: MotionAnswer) -> str:
+def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> str:
     """Return a message that tells a member who has just agreed to a motion whether it is decided.
 
     If not, it says how many more members have to agree, what the motion waits for, or why it has lapsed.
+
+    no_say: the sentence on why this member's agreement does not count, if so.
     """
 
     proposed = clean_text(answer.words)
@@ -174,4 +184,5 @@ def describe_motion_status(answer: MotionAnswer) -> str:
     missing = answer.needed - answer.yes
     tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
     shares = f" They also need more than half of all shares, and hold {answer.shares} of {answer.all_shares}."
-    return f"You agreed to this: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed.{shares * is_short_of_shares(answer)}"
+    lead = "You agreed to this" if no_say is None else f"{no_say} The others are asked about this"
+    return f"{lead}: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed.{shares * is_short_of_shares(answer)}"

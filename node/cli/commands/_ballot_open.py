@@ -93,7 +93,9 @@ from node.errors import Refused
     help="If the vote passes, put a motion into effect. MOTION is the first characters of the motion's id.",
 )
 @click.option(
-    "--elect", metavar="OFFICE", help="Elect someone to a role, such as Treasurer. Add each candidate with --option."
+    "--elect",
+    metavar="OFFICE",
+    help="Elect someone to a role, such as Treasurer. Add each candidate with --option. Unless you use --rule or --setting, a candidate needs more yes than no. The winners replace everyone who has the role now.",
 )
 @click.option("--everybody", is_flag=True, help="Make every member a candidate, for example to choose one by lot.")
 @click.option("--committee", metavar="NAME", help="Restrict voting to the members of the committee called NAME.")
@@ -149,6 +151,9 @@ def open_(
     JSON: the BallotAnswer.
     """
 
+    from node.parsing.ballot_question import list_unaffordable
+    from node.parsing.elections import is_election
+
     if params["within"] is not None and params["deadline"] is not None:
         raise click.UsageError("Give the deadline with --in SPAN or with --deadline TIME, not both.")
     if params["secret"] and params["hidden"]:
@@ -183,12 +188,12 @@ def open_(
         print_lines(
             f"For secret votes, it is better to have three counting computers, one of which may be off: {REPLACE_TELLERS_COMMAND}"
         )
-    if params["rule"] is None and answer.question.options and not answer.drawn and not answer.question.round:
+    if is_election(answer.question):
+        print_lines("Members name everyone they want. A candidate needs more yes than no.")
+    elif params["rule"] is None and answer.question.options and not answer.drawn and not answer.question.round:
         print_lines(
             "Members choose all the options that they find acceptable. To let them rank the options instead, use --rule schulze-winning."
         )
-    from node.parsing.ballot_question import list_unaffordable
-
     for option in () if answer.question.round else list_unaffordable(answer.question.options, answer.question.settings):
         print_lines(f"{quoted_title(option)} costs more than the whole budget, so it cannot be chosen.")
     if answer.effect_words:

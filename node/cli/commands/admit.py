@@ -8,7 +8,7 @@ from node.api.schemas import MemberAnswer, MotionAnswer, RequestAnswer
 from node.cli.actions.group_admission import admit_applicants, assent_to_admissions
 from node.cli.actions.motions import wait_for_decision, withdraw_duplicate_assents
 from node.cli.actions.signing import connect_to_node, unlock_signer
-from node.cli.actions.sole_decisions import alone_option
+from node.cli.actions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.wait_for_effect import describe_motion_status, wait_until
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
 from node.cli.terminal.formatting import indent, one_line, print_json, print_lines, short_id
@@ -90,7 +90,7 @@ def command(
             withdraw_duplicate_assents(signer, answer)
             motions.append(answer)
             if not caller.as_json:
-                print_lines(describe_motion_status(answer))
+                print_lines(describe_motion_status(answer, explain_missing_say(signer)))
     if caller.as_json:
         print_json({"motions": motions})
     return None

@@ -86,7 +86,7 @@ def command(
     chosen = choose_version(signer, proposal, picked, what, version, yes)
     show_summary(signer, {}, yes=yes)
     show_motion_status(signer, _agree_to_text(signer, proposal, chosen), params)
-    if proposal.alternatives and not caller.as_json:
+    if proposal.alternatives and signer.me.has_vote and not caller.as_json:
         after = signer.client.get(path, ProposalAnswer, newest=0)
         if after.adopted == proposal.adopted and not (after.standing is not None and after.standing.final):
             show_rivals(signer, after, chosen.version.version, "You can agree to these too:")

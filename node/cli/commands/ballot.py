@@ -9,6 +9,7 @@ from node.api.messages import status
 from node.api.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
 from node.api.schemas.mandates import StandAnswer
+from node.cli.actions.ballot_subject import filter_supports
 from node.cli.actions.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
 from node.cli.actions.ballots import (
     pick_ballot,
@@ -216,9 +217,11 @@ def support(caller: CommandContext, proposal: str) -> None:
     needed = signer.client.get(f"{signer.path}/charter", CharterAnswer).charter["ballots"]["supporters"]
     if caller.as_json:
         return print_json({"proposal": answer.proposal, "supports": supports, "needed": needed})
-    title = one_line(answer.title or "")
-    print_lines(f"A vote on '{title}' has {len(supports)} of the {needed} supporters that the charter requires.")
-    if len(supports) >= needed:
+    title, count = one_line(answer.title or ""), len(filter_supports(signer, supports))
+    if not signer.me.has_vote:
+        print_lines("You have no vote, so your support does not count.")
+    print_lines(f"A vote on '{title}' has {count} of the {needed} supporters that the charter requires.")
+    if count >= needed:
         begins = describe_vote_start(answer)
         when = "" if begins is None else f" from {begins}"
         print_lines(

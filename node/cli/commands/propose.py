@@ -9,6 +9,7 @@ from node.cli.actions.matters import pick_matter
 from node.cli.actions.motions import propose_motion
 from node.cli.actions.proposals import sign_file_names
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.actions.sole_decisions import explain_missing_say
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import confirm
 from node.cli.terminal.context import CommandContext
@@ -17,7 +18,6 @@ from node.cli.terminal.formatting import indent, one_line, pluralize, print_json
 from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import command_argument
 from node.cli.terminal.text_options import matter_option, read_text_option, text_options
-from node.client import Client
 from node.errors import Refused
 
 
@@ -123,9 +123,10 @@ def command(
     if motion is None:
         share = signer.client.get(f"{signer.path}/charter", CharterAnswer).words["adoption"].replace("1/2", "half")
         label = command_argument(signer.client, signer.council.council, proposal, heading, "proposal")
-        print_lines(f"It is decided once {share} of the members agree. To agree: moot assent {label}")
+        next_step = explain_missing_say(signer) or f"To agree: moot assent {label}"
+        print_lines(f"It is decided once {share} of the members agree. {next_step}")
     else:
-        print_lines(_describe_progress(signer.client, signer.path, motion))
+        print_lines(_describe_progress(signer, motion))
 
 
 def _report_talk(signer: Signer, talk: str, title: str, files: tuple[str, ...]) -> None:
@@ -137,11 +138,11 @@ def _report_talk(signer: Signer, talk: str, title: str, files: tuple[str, ...]) 
     )
 
 
-def _describe_progress(client: Client, path: str, motion: str) -> str:
-
-    answer = client.get(f"{path}/motions/{motion}", MotionAnswer)
+def _describe_progress(signer: Signer, motion: str) -> str:
+    answer = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
     if answer.met and answer.waits:
         return f"Enough members agree, but it is not decided yet: {answer.waits}."
     if answer.met:
         return "Enough members agree. It is adopted as soon as the counting computer has received this."
-    return f"You agree. {pluralize(answer.needed - answer.yes, 'more member has', 'more members have')} to agree."
+    lead = explain_missing_say(signer) or "You agree."
+    return f"{lead} {pluralize(answer.needed - answer.yes, 'more member has', 'more members have')} to agree."

@@ -4,6 +4,7 @@ from litestar import Response, get
 
 from node import hooks
 from node.api.messages.assembly_rules import describe_share_risk
+from node.api.queries.councils import count_voters
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
 from protocol.ids import Membership, parse_operation_id
@@ -27,7 +28,7 @@ def show_shares(visit: VisitDependency) -> Response[str]:
         total=sum(shares for _, shares, _ in people),
         warning=describe_share_risk(visit.council, get_reader(visit).language),
         usual=visit.council.charter.shares,
-        needed=visit.council.charter.thresholds["charter"].needed(len(members)),
+        needed=visit.council.charter.thresholds["charter"].needed(count_voters(visit.council)),
     )
 
 

@@ -21,6 +21,7 @@ from markupsafe import Markup
 from node import hooks
 from node.api.messages.audience_language import without_petnames
 from node.api.messages.reader_context import Reader
+from node.api.queries.councils import count_voters
 from node.api.queries.event_stream import wait_for_event
 from node.api.schemas import Accepted
 from node.api.streaming import build_event_stream
@@ -273,7 +274,7 @@ def show_screen_wall(hall: HallDependency, request: BrowserRequest) -> Response[
     visit, meeting = screen
     context: dict[str, Any] = {
         "council": " ".join(visit.council.charter.name.split()),
-        "people": len(visit.council.head.members),
+        "people": count_voters(visit.council),
     }
     return render_public_page(
         hall,

@@ -54,7 +54,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             yield unconfirmed.build_item(snapshot, requests, confirmers)
             continue
         can_elect = (
-            snapshot.members
+            snapshot.voters
             if unconfirmed.needs_common_yes and not confirmers and not unconfirmed.denied_by
             else NO_MEMBERS
         )

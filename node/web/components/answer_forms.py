@@ -10,6 +10,7 @@ from node.api.messages.attachments import list_ballot_files
 from node.api.messages.objections import list_objections
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots, councils
+from node.api.queries.councils import count_voters
 from node.api.queries.proposal_status import find_proposed_matter
 from node.api.queries.proposals import build_proposal_answer
 from node.api.queries.seats import is_common_council
@@ -104,6 +105,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
     context = {
         "it": details,
         "text": version,
+        "voter_count": count_voters(visit.council),
         "decides": is_decisive,
         "unheard": describe_silent_members(visit, details.proposal),
     }

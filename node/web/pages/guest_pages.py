@@ -21,6 +21,7 @@ from node.api.messages.vote_counts import ANSWER_LABELS, describe_count_chart
 from node.api.queries import ballots, proposals
 from node.api.queries.ballot_results import find_certificate
 from node.api.queries.ballot_texts import build_pinned_text
+from node.api.queries.councils import count_voters
 from node.api.queries.impersonal_items import (
     is_impersonal_ballot,
     is_impersonal_proposal,
@@ -138,7 +139,7 @@ def _describe_proposal(proposal: ProposalAnswer, guest: Guest) -> str:
     if (reservation := proposal.standing.assembly) is not None:
         is_rejected = proposal.standing.voted is not None
         return status.describe_reservation(reservation, guest.reader, is_rejected=is_rejected, for_guests=True).words
-    agree, people = len(proposal.standing.agree), proposal.standing.people
+    agree, people = len(proposal.standing.agree), count_voters(guest.council)
     return guest.reader.language.gettext("%(yes)s of %(people)s agree.", yes=agree, people=people)
 
 

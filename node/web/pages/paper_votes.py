@@ -110,6 +110,7 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
         "us",
         who=visit.names.person(member),
         papers=papers,
+        voter_has_no_shares=not visit.council.head.members[member].has_vote,
         yeses=[
             _build_paper_assent(visit, item, member)
             for item in list_inbox_items(

@@ -15,6 +15,7 @@ from node.api.messages.motion_details import format_short_question
 from node.api.messages.reader_context import StatusText, capitalize
 from node.api.queries import ballots, motions, proposals
 from node.api.queries.comments import get_comment_subject
+from node.api.queries.councils import count_voters
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.rules_and_tasks import is_rule
@@ -189,7 +190,7 @@ def _build_motion_row(visit: Visit, id: bytes, page: str) -> _Row:
     missing = 0 if status.is_short_of_shares(motion) else motion.needed - motion.yes
     text = _describe_support(visit, status.describe_motion_status(motion, reader), missing)
     title = title or capitalize(motion.words, reader.language)
-    return _Row(title, text, f"{visit.path}/{page}", motion.yes, len(council.head.members), motion.needed)
+    return _Row(title, text, f"{visit.path}/{page}", motion.yes, count_voters(council), motion.needed)
 
 
 def _list_proposals(visit: Visit, discussed: Mapping[bytes, int]) -> Iterator[_OpenItem]:
@@ -266,7 +267,7 @@ def _build_proposal_row(visit: Visit, proposal: Proposal, standings: ProposalSta
     if text != state.words:
         text = reader.language.join_parts([reader.language.gettext("Proposal"), text])
     # A vote has a row of its own, and no one can agree to a text that waits for an assembly.
-    people = line.standing.people if line.standing.ballot is None and line.standing.assembly is None else 0
+    people = count_voters(visit.council) if line.standing.ballot is None and line.standing.assembly is None else 0
     suggestions = len(_list_open_suggestions(visit.council, proposal))
     return _Row(line.title, text, f"{visit.path}/p/{line.proposal}", agree, people, needed, suggestions)
 
@@ -282,7 +283,7 @@ def _build_change_row(visit: Visit, proposal: Proposal, standings: ProposalStatu
     )
     for wording in standings.list_open_alternatives(proposal)[:1]:
         if standings.find_ballot(proposal, wording) is None:
-            people = len(council.head.members)
+            people = count_voters(council)
             return row._replace(answered=wording.agree, people=people, needed=standings.get_needed(wording))
     return row
 

@@ -3,6 +3,7 @@
 from litestar import Response, get
 
 from node.api.messages.motion_details import preview_assent_count
+from node.api.queries.councils import count_voters
 from node.api.queries.group_moves import has_lost_its_server
 from node.web.components.tellers import (
     build_teller_change,
@@ -39,7 +40,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         else preview_assent_count(council, build_teller_change(local, council)).needed
         if is_eligible
         else 0,
-        of=len(council.head.members),
+        of=len(council.head.members) if since else count_voters(council),
         asked=find_teller_motion(visit),
         person=council.head.members[visit.me].seat is None,
         alone=len(council.head.members) == 1,

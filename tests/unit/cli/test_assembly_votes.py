@@ -12,9 +12,11 @@ from node.parsing.dates import today
 from node.run import read_clock
 from node.storage.store import Store
 from protocol.ids import format_operation_id
+from tests.federations import decide
 from tests.homes import CHEAP, PASSPHRASE, Home, run_in_thread
 from tests.proof_checker import check_files
 from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.small_councils import Person
 from tests.unit.features.test_assembly_pages import appoint_proxy
 from tests.unit.features.test_assembly_rounds import elect
 from tests.vectors.council_histories import cast_in_ballot
@@ -58,6 +60,35 @@ def test_nothing_is_signed_that_the_assembly_rules_out(tmp_path: Path) -> None:
         home.sign("ballot", "cast", public, "abstain")
         home.sign("ballot", "cast", "The board", "Cyd")
         assert "more yes than no" in home.moot("ballot", "show", ticked).out
+
+
+def test_member_without_shares_is_told_that_nothing_they_sign_counts(tmp_path: Path) -> None:
+    us = AssemblyCouncil(counts="shares", clock=read_clock() - 10 * MINUTE)
+    world = us.world
+    decide(world, (ADA, BEN, CYD, DOV), {"kind": "shares", "shares": [[us.member(BEN), 0]]})
+    motion = format_operation_id(world.move(CYD, {"kind": "office", "office": "Cook", "members": [us.member(CYD)]}))
+    world.request(world.invite(ADA), Person("Fay"))
+    terms = {"question": {"rule": "majority-simple/1"}, "title": 0, "deadline": world.clock + DAY}
+    world.say(ADA, "ballot.open", {"epoch": world.council.head.digest, **terms}, texts=("A stove?",))
+    home = build_home(tmp_path, us)
+    with run_in_thread(tmp_path) as running:
+        for words in (("assent", motion), ("admit", "--all"), ("propose", "A lift", "--text", "Now.", "--move")):
+            said = home.sign(*words).out
+            assert ("your agreement does not count" in said, "You agree" in said) == (True, False), said
+        assert "has 0 of the 1 supporters" in home.sign("ballot", "support", "A lift").out
+        rows = running.node.service.councils[world.council.id].dag.rows
+        signed = len(rows)
+        for words, reason in (
+            (("ballot", "open", "A roof?"), "You have no shares"),
+            (("ballot", "cast", "A stove?", "yes"), "Only those who had shares"),
+            (("assent", motion, "--wait", "--seconds", "0.01"), "still open"),
+            (("admit", "--all", "--wait", "--seconds", "0.01"), "still open"),
+        ):
+            done = home.moot(*words, passphrase=PASSPHRASE)
+            assert (done.code, reason in done.err) == (1, True), done.err
+        assert len(rows) == signed, "waiting does not sign again and again"
+        home.sign("assent", motion, "--withdraw")
+        assert home.moot("assent", motion, "--withdraw", passphrase=PASSPHRASE).code == 1
 
 
 def test_minutes_and_traces_cover_rounds_proxies_and_secret_votes(tmp_path: Path) -> None:

@@ -40,6 +40,24 @@ def test_an_election_fills_an_office(hall: Hall, tmp_path: Path) -> None:
     assert "Chosen: ben" in hall.look("certificate", "verify", str(proof)).out
 
 
+def test_by_default_a_candidate_needs_more_yes_than_no(hall: Hall) -> None:
+    motion = hall.sign("ana", "motion", "office", "Board", "ana", "--json").json
+    hall.sign("ben", "assent", motion["motion"], *WAIT)
+    opened = hall.sign(
+        "ben", "ballot", "open", "Who leads?", "--elect", "board", "--option", "ben", "--in", "5m", *WAIT
+    )
+    assert "The winners replace everyone who has this role now. Currently: ana." in opened.err
+    assert "although most voters reject them" not in opened.err
+    for who, choice in (("ana", "none"), ("ben", "ben"), ("cleo", "none")):
+        hall.sign(who, "ballot", "cast", "Who leads?", choice)
+    assert "ben" not in hall.ballot("Who leads?", "final")["result"]["elected"]
+    assert get_office_holders(hall)["Board"] == ["ana"]
+    ranked = ("--elect", "Cook", "--rule", "irv", "--option", "ana", "--option", "ben", "--dry-run")
+    assert "although most voters reject them" in hall.look("ballot", "open", "Who cooks?", *ranked).err
+    motion = hall.sign("ana", "motion", "office", "Board", "--json").json
+    hall.sign("ben", "assent", motion["motion"], *WAIT)
+
+
 def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
     hall.sign("ana", "motion", "office", "Keys", "cleo", "ana")
     motion = hall.look("motion", "list", "--json").json["motions"][0]
@@ -145,6 +163,7 @@ def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
     ("words", "why"),
     [
         (("--elect", "Chair"), "needs a rule that chooses"),
+        (("--elect", "Chair", "--option", "ana", "--seats", "2"), "more seats than candidates"),
         (("--elect", "Chair", "--rule", "irv", "--option", "ana", "--option", "Zoe"), "No member is called 'Zoe'"),
         (("--elect", "Chair", "--rule", "irv", "--option", "ana", "--option", "an"), "same member"),
         (("--elect", " ", "--rule", "irv", "--option", "ana"), "1 to 80 characters"),

@@ -13,11 +13,13 @@ from node.api.queries.motions import list_motions
 from node.api.queries.twins import group_twins
 from node.home.keystore import NodeKeys
 from node.pending.registry import list_pending_items
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.delegate_federations import read_part
 from tests.federations import decide, found_test_commune, submit_application
 from tests.page_client import open_pages
 from tests.small_councils import Person, seed
+from tests.vectors.council_histories import PunctualWitness, run_tellers
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, adoption_effect, office_effect
 from tests.vectors.share_rules import build_rekey, found_owners
 from tests.vectors.twin_rules import found_five, move_apart
@@ -291,7 +293,13 @@ async def test_a_member_without_shares_is_not_asked_to_agree(tmp_path: Path) -> 
     cases.epoch()
     motion = cases.move(BEN, office_effect("Cook", cases.membership(BEN)))
     text = cases.say(BEN, "proposal.open", {"title": 0, "text": 1}, texts=("A roof", "We mend it."))
+    terms = {"question": {"rule": "majority-simple/1"}, "title": 0, "deadline": cases.clock + 86_400_000}
+    ballot = cases.say(BEN, "ballot.open", {"epoch": cases.council.head.digest, **terms}, texts=("A stove?",))
+    run_tellers(cases, [TellerTasks(cases.council, cases.teller.seed, PunctualWitness())], 1)
     async with open_pages(tmp_path / "home", cases) as hall:
+        for path in (f"/b/{format_operation_id(ballot)}", "/new?what=proposal"):
+            assert ["You have no shares" in await hall.page(who, path) for who in (DAN, EVA)] == [False, True]
+        assert "1 of 4 agree." in await hall.page(DAN, "/proposals")
         for path in (f"/m/{format_operation_id(motion)}", f"/p/{format_operation_id(text)}"):
             pages = [read_part(await hall.page(who, path)) for who in (DAN, EVA)]
             assert [("Do you agree" in page, "You have no shares" in page) for page in pages] == [
