@@ -296,8 +296,15 @@ async def test_a_member_without_shares_is_not_asked_to_agree(tmp_path: Path) -> 
     terms = {"question": {"rule": "majority-simple/1"}, "title": 0, "deadline": cases.clock + 86_400_000}
     ballot = cases.say(BEN, "ballot.open", {"epoch": cases.council.head.digest, **terms}, texts=("A stove?",))
     run_tellers(cases, [TellerTasks(cases.council, cases.teller.seed, PunctualWitness())], 1)
+    called = cases.say(BEN, "meet.call", {"at": cases.clock})
+    cases.say(BEN, "meet.hold", {"on": called, "begun": cases.clock}, (called,))
+    meeting = f"/meet/{format_operation_id(called)}"
     async with open_pages(tmp_path / "home", cases) as hall:
-        for path in (f"/b/{format_operation_id(ballot)}", "/new?what=proposal"):
+        for gesture in ({"does": "lead"}, {"does": "point", "what": format_operation_id(motion)}):
+            assert (await hall.post(BEN, f"{meeting}/live", gesture))[0] == 200
+        for who in (DAN, EVA):
+            await hall.post(who, f"{meeting}/live", {"does": "come", "what": "room"})
+        for path in (f"/b/{format_operation_id(ballot)}", "/new?what=proposal", meeting):
             assert ["You have no shares" in await hall.page(who, path) for who in (DAN, EVA)] == [False, True]
         assert "1 of 4 agree." in await hall.page(DAN, "/proposals")
         for path in (f"/m/{format_operation_id(motion)}", f"/p/{format_operation_id(text)}"):
