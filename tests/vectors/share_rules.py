@@ -123,6 +123,9 @@ def _add_ballot_cases(cases: RuleCases) -> None:
     ballot = cases.ask(build_rekey(cases, ADA))
     cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (BEN, CYD, DAN)])
     cases.expect("7.10: in a ballot, new keys still need the threshold of the others", "decision")
+    ballot = cases.ask(build_rekey(cases, ADA))
+    cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (ADA, BEN, CYD, DAN)])
+    cases.expect("7.10: a yes with the old keys does not stand in for another member's", "decision")
     vote(build_rekey(cases, ADA), **others)
     cases.expect("7.10: all others can give new keys in a ballot, with the shares of those who voted", "rekey")
 

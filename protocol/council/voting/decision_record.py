@@ -336,19 +336,21 @@ def find_due_effect(
     matter = get_matter(effect)
     if matter in MAJORITY_MATTERS or (matter == "admission" and terms.profile.f == 0):
         in_favour = sum(1 for cast in casts if cast.choice in _IN_FAVOUR)
-        if in_favour < _count_needed_people(terms, effect, matter):
+        voted = [cast.voter for cast in casts] if voters is None else voters
+        if in_favour < _count_needed_people(terms, effect, matter, voted):
             return None
     return None if lacks_shares(terms, effect, casts, voters) else effect
 
 
-def _count_needed_people(terms: BallotTerms, effect: object, matter: str) -> int:
+def _count_needed_people(terms: BallotTerms, effect: object, matter: str, voted: Collection[bytes]) -> int:
     """Return how many of the people whom a ballot asks have to be in favour to meet the charter's threshold."""
     charter, people = terms.charter, len(terms.roll)
     if charter.behaviour.removals_count_the_member and isinstance(effect, Remove):
         return max(compute_removal_threshold(charter, people), people // 2 + 1)
     if isinstance(effect, REKEYING_EFFECTS) and needs_share_majority(charter, effect):
         # A ballot is the only way for a large owner to get new keys, so it must not need her own vote.
-        others = people - ((effect.membership if isinstance(effect, Rekey) else effect.seat) in terms.roll)
+        concerned = effect.membership if isinstance(effect, Rekey) else effect.seat
+        others = people - (concerned in terms.roll and concerned not in voted)
         return compute_threshold(charter, matter, others, terms.roll.values(), removes=False)[1]
     return charter.thresholds[matter].needed(people)
 
