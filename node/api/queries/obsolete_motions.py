@@ -9,6 +9,7 @@ from typing import Final
 
 from node.api.messages.failure_reasons import OFFICE_MISSPELLED
 from node.api.messages.json_data import effect_data, is_same_effect
+from node.api.messages.phrases import TASKS
 from node.support.name_matching import normalized_name
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
@@ -78,8 +79,11 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
 
 
 def _is_misspelled(office: str, offices: Collection[str]) -> bool:
-    """Return whether a name looks like one of `offices`, but would make a second office and leave its holders."""
-    return office not in offices and normalized_name(office) in map(normalized_name, offices)
+    """Return whether a name looks like one of `offices`, but would make a second office and leave its holders.
+
+    The program knows some offices, such as the treasurer's, by one spelling only. That one is always right.
+    """
+    return office not in (*offices, *TASKS) and normalized_name(office) in map(normalized_name, offices)
 
 
 def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:

@@ -195,6 +195,8 @@ async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path:
         recount = f"{build_assembly_path(call)}/minutes?item=0&without={format_operation_id(us.member(BEN))}"
         assert "Without Ben: 1 yes, 0 no. Too few took part" in plain_page_text(await hall.page(ADA, recount))
         assert "Second vote. Needed: 1" in page
+        own_page = await hall.page(ADA, f"/b/{format_operation_id(first)}")
+        assert ("Nothing was decided." in own_page, "Ask once more" in own_page) == (True, False)
         (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
         council = hall.node.service.councils[us.world.council.id]
         certificate = decode(bytes.fromhex(draft["body"]), 1 << 16)["again"]

@@ -125,14 +125,16 @@ async def test_another_spelling_does_not_keep_a_holder_in_office(tmp_path: Path)
     cases = found_five()
     ada, dan = cases.membership(ADA), cases.membership(DAN)
     cases.decide(office_effect("Cook", cases.membership(EVA)), ADA, BEN, CYD)
+    cases.decide(office_effect("Treasurer", ada), ADA, BEN, CYD)
     cases.epoch()
-    real = cases.move(BEN, office_effect("Cook", ada))
+    real, of_fund = (cases.move(BEN, office_effect(name, ada)) for name in ("Cook", "treasurer"))
     decoy = cases.decide(office_effect("Cook\u200b", ada), EVA, CYD)
     async with open_pages(tmp_path / "home", cases) as hall:
         service = hall.hall.service
         council = service.councils[cases.council.id]
         assert build_assent_plan(service, council, real, dan).assent == [format_operation_id(real)]
         assert "Do you agree?" in await hall.page(DAN, f"/m/{format_operation_id(real)}")
+        assert "Do you agree?" in await hall.page(DAN, f"/m/{format_operation_id(of_fund)}")
         assert "in another spelling" in await hall.page(DAN, f"/m/{format_operation_id(decoy)}")
 
 
