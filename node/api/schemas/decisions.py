@@ -54,7 +54,7 @@ class Assent(Answer, frozen=True):
     `decided`: the council decided something else. `voted`: the member voted against it.
     """
     withdrawn: bool = False
-    """True if the member has withdrawn the agreement."""
+    """True if the member has withdrawn the agreement, or a decision or vote has ended it."""
 
 
 class Twin(Answer, frozen=True):
