@@ -151,6 +151,7 @@ def use_clock(clock: Clock | None = None) -> Iterator[Clock]:
         "time_ns": clock.wall,
         "time": lambda: clock.wall() / 1e9,
         "clock_gettime_ns": clock.since_start,  # If only the wall clock jumped, it would seem to have been set.
+        "monotonic_ns": lambda: clock.since_start(time.CLOCK_MONOTONIC),  # Or the computer would seem to have slept.
     }
     with mock.patch.multiple(time, **patches):
         yield clock
