@@ -15,16 +15,28 @@ function openDatabase() {
 }
 
 // Run one transaction, and return the results of the requests that `begin` returns.
+// If someone leaves a page during a transaction, Safari can keep it open, and later pages wait for it for ever.
 async function transact(mode, begin) {
-  const database = await openDatabase();
+  const database = await openDatabase(), ended = new AbortController();
   try {
     return await new Promise((resolve, reject) => {
       const transaction = database.transaction(RECORDS, mode), requests = begin(transaction.objectStore(RECORDS));
+      if (mode === "readonly") transaction.commit();
+      else addEventListener("pagehide", () => abandon(transaction), { signal: ended.signal });
       transaction.oncomplete = () => resolve(requests.map(({ result }) => result));
       transaction.onabort = () => reject(transaction.error?.name === "QuotaExceededError" ? new Error("full") : transaction.error);
     });
   } finally {
+    ended.abort();
     database.close();
+  }
+}
+
+function abandon(transaction) {
+  try {
+    transaction.abort();
+  } catch (error) {
+    if (error.name !== "InvalidStateError") throw error;  // it is committed already
   }
 }
 
