@@ -28,7 +28,7 @@ function setEnd({ elements: { until, sort } }) {
 // "What do we do?" for ideas; `data-day` and `data-open` have the words of such questions in the page's language.
 // Fields that the member has set are left alone.
 let suggested = "", isKindPicked = false;
-addEventListener("input", ({ target: { form, name, value } }) => {
+function suggestAnswers({ form, name, value }) {
   if (form?.dataset.act !== "quick" || name !== "title") return;
   const { answers, sort } = form.elements;
   if (answers.value !== suggested || (isKindPicked && sort.value !== "words")) return;
@@ -37,7 +37,10 @@ addEventListener("input", ({ target: { form, name, value } }) => {
   const has = (pattern) => new RegExp(`(^|\\P{L})(${pattern})(?!\\p{L})`, "iu").test(value);
   sort.value = suggested ? "words" : has(form.dataset.day) ? "days" : has(form.dataset.open) ? "ideas" : "yes";
   setEnd(form);
-});
+}
+addEventListener("input", ({ target }) => suggestAnswers(target));
+// On a slow phone, the question can be there before this script.
+for (const field of document.querySelectorAll("[data-act=quick] [name=title]")) if (field.value !== field.defaultValue) suggestAnswers(field);
 addEventListener("change", ({ target: { form, name } }) => {
   if (form?.dataset.act !== "quick" || name !== "sort") return;
   isKindPicked = true;
