@@ -6,7 +6,7 @@ import { Agreement, firstOf } from "./agreement.mjs";
 import { limitsOf } from "./assemblies.mjs";
 import { charterDigest, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
-import { matterOf, removes } from "./compose.mjs";
+import { matterOf, minAssents, removes } from "./compose.mjs";
 import { isTicked, roundOf } from "./convened.mjs";
 import { fraction, sum, times, written } from "./fraction.mjs";
 import { protects, sharesOf, votersOf } from "./holdings.mjs";
@@ -424,6 +424,11 @@ export class Ballot {
       const yes = (opened ?? this.counted(number, value)).filter((cast) => isFor(cast.choice)).length;
       const { size } = this.terms(number, value).roll;
       if (effect.kind === "remove" && isPrompt(this.charter)) return removes(this.charter, yes, size) && 2 * yes > size ? effect : null;
+      if (["rekey", "believe"].includes(effect.kind) && protects(this.charter, effect.kind, matter)) {
+        const concerned = hex(effect.membership ?? effect.seat);
+        const isSilent = this.terms(number, value).roll.has(concerned) && this.counted(number, value).every(({ voter }) => voter !== concerned);
+        return meets(this.charter.thresholds[matter], yes, size - Number(isSilent)) && yes >= minAssents(this, matter, size) ? effect : null;
+      }
       if (!meets(this.charter.thresholds[matter], yes, size)) return null;
     }
     return effect;

@@ -105,3 +105,9 @@ export const agendaData = ({ results, holds }, call) => {
   const hold = holds.get(call);
   return [rows.sort(([a], [b]) => a - b), hold === undefined ? null : [hold.epoch, hold.keys.map(unhex), hold.held]];
 };
+
+/** Return an assembly's `adopt` with the version that it replaces by now, unless an assembly has reserved the proposal. */
+export const withReplaced = (state, effect) => {
+  const current = state.adopted.get(hex(effect.proposal));
+  return current === undefined || state.reserved.has(hex(effect.proposal)) ? effect : { ...effect, replaces: unhex(current.version) };
+};

@@ -6,7 +6,7 @@ import { encode } from "./cbor.mjs";
 import { ASSEMBLY, isInTurn, isLasting, isPrompt, isSixth } from "./charter.mjs";
 import { committeesOf, resolve } from "./committees.mjs";
 import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
-import { addResult, isOnAgenda, takeNotice, whyNoResult, withWinners } from "./convened.mjs";
+import { addResult, isOnAgenda, takeNotice, whyNoResult, withReplaced, withWinners } from "./convened.mjs";
 import { apply, lapsing, stands } from "./effects.mjs";
 import { endorse } from "./endorsing.mjs";
 import { inOrder } from "./order.mjs";
@@ -320,7 +320,8 @@ class Sequence {
     const { round } = decision;
     const isRound = round !== null && decision.opened >= state.replaced;
     const why = isRound ? whyNoResult(state, round) : null;
-    const due = isRound && decision.effect?.kind === "office" ? withWinners(state, round, decision.effect) : decision.effect;
+    const kind = isRound ? decision.effect?.kind : null;
+    const due = kind === "office" ? withWinners(state, round, decision.effect) : kind === "adopt" ? withReplaced(state, decision.effect) : decision.effect;
     const outcome = why === null ? this.outcome(id, { ...decision, effect: due }) : { kind: "lapse", why };
     const effect = isRound && why === null ? addResult(state, decision, outcome) : outcome;
     const keeps = effect.kind === "decision" && decision.kept !== null && !this.isLate(decision, decision.kept);
