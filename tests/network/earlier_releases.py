@@ -131,7 +131,9 @@ def wait_for_agreement(world: World, epoch: int, *nodes: NodeProcess) -> int:
     timer, states = Event(), []
     for _ in range(10 * GUARD):
         states = [node.ask("GET", f"/v1/councils/{format_operation_id(world.council.id)}") for node in nodes]
-        if all(state["epoch"] == epoch for state in states) and len({state["state_digest"] for state in states}) == 1:
+        # The digest leaves out operations without effect.
+        held = {(state["state_digest"], state["operations"]) for state in states}
+        if all(state["epoch"] == epoch for state in states) and len(held) == 1:
             operations = states[0]["operations"]
             assert isinstance(operations, int)
             return operations

@@ -188,6 +188,8 @@ def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp
         bill.get_by_label("What was it?").fill("supper")
         bill.get_by_role("button", name="Record it").click()
         expect(ben.get_by_text("You paid €30.00.")).to_be_visible()
+        signed = f"signed {format_operation_id(hall.world.council.id)}"
+        wait_until(ben, f"() => ({KEPT})('{signed}')")  # The page can be updated before the phone has noted the entry.
         ben.goto(f"{hall.path}/us")
         wait_until(ben, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind.startsWith('book.'))")
         expect(ben.get_by_text("This phone’s copy is from")).to_be_visible()
@@ -210,7 +212,6 @@ def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp
             screen.get_by_role("button", name="It is gone for good: start counting").click()
             wait_until_done(screen, "It is gone for good: start counting")
             ben.goto(f"{hall.path}/money")
-            signed = f"signed {format_operation_id(hall.world.council.id)}"
             wait_until(ben, f"async () => (await ({KEPT})('{signed}')).every(({{ done }}) => done)")
             ben.goto(f"{hall.path}/money")
             expect(ben.get_by_text("You paid €30.00.")).to_have_count(1)

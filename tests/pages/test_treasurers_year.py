@@ -127,6 +127,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
             page.get_by_label("Which currency?").select_option("EUR")
         press_button(page, "Record it")
         expect(page.get_by_text(f"{home}: €{cents / 100:.2f}")).to_be_visible()
+        expect(page.get_by_label("Which household?")).to_have_value("")  # The list can be updated before the form.
 
     # The first file: a payer who names a home and pays the expected amount is recognized at once.
     house.passes()
