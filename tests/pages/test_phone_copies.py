@@ -56,9 +56,10 @@ def test_copy_outlasts_updates_refusals_and_the_server_but_not_a_revocation(brow
         # An empty server at the same address refuses everyone.
         cleo.context.clear_cookies()
         cleo.route("**/session", lambda route: route.fulfill(json={"rule": "stranger", "message": "Unknown"}))
-        with cleo.expect_response("**/copy/end") as refusal:
+        with cleo.expect_response("**/copy/end"):
             cleo.goto(hall.path)
-        refusal.value.finished()
+        # Nothing shows when the page has handled that answer, so ask once more and wait for the outcome.
+        cleo.evaluate("() => import(STATIC + '/copy_requests.js').then((it) => it.deleteRemovedCopies())")
         assert cleo.evaluate(COUNT_COPIES) == 1
         cleo.unroute_all()
         phones.aside(cleo)
