@@ -8,7 +8,7 @@ from node.support.hook_registry import find_feature_packages
 from tests.life.feature_registry import FEATURES, list_deeds
 from tests.life.stories import _do, parse_steps, usual_start
 
-FILE_READERS = ("count", "invitation_list", "spreadsheets")
+FILE_READERS = ("count", "invitation_list")
 """The folders that only read files, and have no operations of their own."""
 PLUGINS = "node.features.plugins"
 """The feature that does nothing unless a plug-in is installed."""

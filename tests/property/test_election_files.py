@@ -9,12 +9,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.errors import Refused
-from node.features.count.elections import ElectionFile, read_abif, read_blt, read_cvotes, read_pabulib, read_preflib
-from node.features.count.elections.counting import count_file
-from node.features.count.elections.tables.election import read_table
-from node.features.spreadsheets.text_tables import parse_rows
+from node.features.count.counting import count_file
+from node.file_formats.elections import ElectionFile, read_abif, read_blt, read_cvotes, read_pabulib, read_preflib
+from node.file_formats.elections.tables.election import read_table
+from node.file_formats.spreadsheets.text_tables import parse_rows
 from node.parsing.counting_rules import find_rule
-from node.support.text_files import load_lines
+from node.support.text_files import load_bytes, split_lines
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
 from tests.strategies import letters
@@ -197,7 +197,7 @@ def test_any_bytes_are_read_or_refused(tmp_path_factory: pytest.TempPathFactory,
     path: Path = tmp_path_factory.getbasetemp() / "any.blt"
     path.write_bytes(data)
     try:
-        lines, _ = load_lines(path)
+        lines, _ = split_lines(load_bytes(path))
     except Malformed:
         return
     read_and_count(read_blt, lines)

@@ -26,7 +26,7 @@ CORE_OPERATIONS = {
 
 def find_core_files(*extensions: str) -> list[Path]:
     files = [path for extension in extensions for path in find_files(f"node/**/*.{extension}")]
-    return [path for path in files if not {"features", "vendor"} & {*path.relative_to(ROOT).parts}]
+    return [path for path in files if not {"features", "file_formats", "vendor"} & {*path.relative_to(ROOT).parts}]
 
 
 def find_mentions(files: Iterable[Path], pattern: str, names: Iterable[str]) -> list[str]:
@@ -45,7 +45,9 @@ def is_everyday(name: str) -> bool:
     """Return whether a module, or something in it, belongs to a feature or to an everyday subject."""
     if name.startswith("protocol.council.operations."):
         return name.split(".")[3] not in CORE_OPERATIONS
-    return name.startswith(("node.features", "protocol.council.household", "protocol.council.accounting"))
+    return name.startswith(
+        ("node.features", "node.file_formats", "protocol.council.household", "protocol.council.accounting")
+    )
 
 
 def test_core_imports_no_everyday_code() -> None:

@@ -15,8 +15,7 @@ from node import hooks
 from node.features.accounts import earlier_debts_messages as words
 from node.features.accounts.amounts import find_usual_currency, guess_currency, list_currencies
 from node.features.accounts.imported_lines_queries import build_imported_marks
-from node.features.accounts.importers.expense_app_file import ImportedBalances, read_expense_file
-from node.features.accounts.importers.opening_debts import (
+from node.features.accounts.opening_debts import (
     OPENING_DEBT_HEADING,
     OpeningDebt,
     find_member_by_name,
@@ -24,7 +23,8 @@ from node.features.accounts.importers.opening_debts import (
 )
 from node.features.accounts.schemas import MAX_BANK_FILE_SIZE
 from node.features.accounts.table_headings_messages import list_all_headings
-from node.features.spreadsheets.messages import describe_file_error
+from node.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
+from node.file_formats.spreadsheets.messages import describe_file_error
 from node.parsing.dates import today
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency

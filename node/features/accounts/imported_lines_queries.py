@@ -1,6 +1,6 @@
 """List the bank payments and earlier debts that were already imported from files, so that none is recorded twice."""
 
-from node.features.accounts.importers.opening_debts import OPENING_DEBT_HEADING
+from node.features.accounts.opening_debts import OPENING_DEBT_HEADING
 from node.features.accounts.schemas import MarksAnswer
 from protocol.council.council import Council
 

@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from node.features.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
+from node.file_formats.accounts.column_titles import ENGLISH_TITLES, ColumnTitles
 from node.i18n.languages import Language, list_languages, load_language
 
 

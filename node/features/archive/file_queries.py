@@ -6,7 +6,7 @@ from weakref import WeakKeyDictionary
 
 from node.api.messages.attachments import attachment_text
 from node.councils.council_service import CouncilService
-from node.features.archive.importers.entry import FileLabel, parse_page
+from node.file_formats.archives.entry import FileLabel, parse_page
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import format_operation_id

@@ -19,10 +19,10 @@ from msgspec import structs
 from node.api.messages.attachments import attachment_text
 from node.councils.council_service import CouncilService
 from node.features.archive.file_queries import ArchiveFiles, KeptFile
-from node.features.archive.importers.entry import FILE_TYPES, ArchiveEntry, FileLabel, parse_page, split_pages
-from node.features.archive.importers.source import Source, SourceFile
 from node.features.archive.queries import has_posts
 from node.features.archive.removal_queries import DraftPage, draft_removal
+from node.file_formats.archives.entry import FILE_TYPES, ArchiveEntry, FileLabel, parse_page, split_pages
+from node.file_formats.archives.source import Source, SourceFile
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import Membership, format_operation_id

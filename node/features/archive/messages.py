@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from node import hooks
-from node.features.archive.importers.entry import ArchivedPost
-from node.features.archive.importers.source import Source, SourceFile
+from node.file_formats.archives.entry import ArchivedPost
+from node.file_formats.archives.source import Source, SourceFile
 from node.hooks import OperationTexts
 from node.i18n.languages import Language, gettext_noop
 

@@ -12,8 +12,6 @@ from markupsafe import Markup
 
 from node import hooks
 from node.features.archive.file_queries import ArchiveFiles
-from node.features.archive.importers.entry import FILE_TYPES, ArchivedPost
-from node.features.archive.importers.pdf_text import split_aligned
 from node.features.archive.messages import describe_post, list_notes
 from node.features.archive.queries import (
     ENTRIES_PER_PAGE,
@@ -26,6 +24,8 @@ from node.features.archive.queries import (
     sort_entries,
 )
 from node.features.archive.removal_queries import DraftPage, draft_removal
+from node.file_formats.archives.entry import FILE_TYPES, ArchivedPost
+from node.file_formats.archives.pdf_text import split_aligned
 from node.hooks import Link, LinkPlace, SharedItem
 from node.texts.invisible import reveal_controls
 from node.web.attachments import SANDBOX_HEADERS

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from node.api.messages.attachments import attachment_text, title_text
 from node.councils.council_service import CouncilService
-from node.features.archive.importers.entry import ArchiveEntry, parse_page
+from node.file_formats.archives.entry import ArchiveEntry, parse_page
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 

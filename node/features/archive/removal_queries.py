@@ -7,8 +7,8 @@ from msgspec import structs
 
 from node.councils.council_service import CouncilService
 from node.features.archive.file_queries import ArchiveFiles
-from node.features.archive.importers.entry import ArchivedPost, ArchiveEntry
 from node.features.archive.queries import read_page
+from node.file_formats.archives.entry import ArchivedPost, ArchiveEntry
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
 from protocol.ids import format_operation_id

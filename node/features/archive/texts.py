@@ -6,7 +6,7 @@ from typing import Final
 
 from node import hooks
 from node.api.messages.attachments import attachment_text
-from node.features.archive.importers.entry import format_plain_text, parse_page
+from node.file_formats.archives.entry import format_plain_text, parse_page
 from node.hooks import ImportedTexts, MemberTexts, TextSource
 from node.web.member_texts import find_body
 from node.web.rendering import get_reader

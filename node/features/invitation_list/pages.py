@@ -13,14 +13,8 @@ from litestar.params import JSONBody, RawBody
 from node import hooks
 from node.api.queries.invitations import list_sent_invitations
 from node.errors import Refused
-from node.features.archive.importers.people import (
-    MemberTable,
-    clean_name,
-    is_plain_list,
-    list_names,
-    read_member_tables,
-)
-from node.features.spreadsheets.messages import describe_file_error
+from node.file_formats.archives.people import MemberTable, clean_name, is_plain_list, list_names, read_member_tables
+from node.file_formats.spreadsheets.messages import describe_file_error
 from node.hooks import Link, LinkPlace
 from node.i18n.languages import gettext_noop
 from node.support.name_matching import normalized_name

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from fractions import Fraction
 from typing import Final, Literal
 
-from node.features.accounts.importers.balances import find_currency
 from node.features.order.headings import guess_column_kind, rank_price_heading
+from node.file_formats.accounts.balances import find_currency
 from node.support.text_files import normalize_digits
 
 DiscountKind = Literal["percent", "share", "amount", "none"]

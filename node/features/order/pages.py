@@ -26,7 +26,7 @@ from node.features.order.delivery import OrderedArticle, compute_cost, list_deli
 from node.features.order.price_list import parse_price_list
 from node.features.order.purchase_messages import FILE_TYPES, build_purchase_file, describe_ordered_packs
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
-from node.features.spreadsheets.messages import describe_file_error
+from node.file_formats.spreadsheets.messages import describe_file_error
 from node.hooks import SharedItem
 from node.i18n.languages import Language
 from node.parsing.dates import today

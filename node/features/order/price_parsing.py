@@ -9,7 +9,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 from typing import Final, NamedTuple
 
-from node.features.accounts.importers.expense_headings import TOTAL_WORDS
 from node.features.order.discounts import (
     DiscountKind,
     add_surcharge,
@@ -31,9 +30,10 @@ from node.features.order.headings import (
     guess_column_kind,
     rank_price_heading,
 )
-from node.features.spreadsheets.amounts import AmountReader
-from node.features.spreadsheets.text_tables import Row
-from node.features.spreadsheets.word_matching import normalize_words
+from node.file_formats.accounts.expense_headings import TOTAL_WORDS
+from node.file_formats.spreadsheets.amounts import AmountReader
+from node.file_formats.spreadsheets.text_tables import Row
+from node.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import normalize_digits
 from protocol.errors import Malformed
 

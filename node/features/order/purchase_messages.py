@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import Final
 
 from node.features.order.schemas import OrderAnswer
-from node.features.spreadsheets.writing import Cell, write_csv, write_xlsx
+from node.file_formats.spreadsheets.writing import Cell, write_csv, write_xlsx
 from node.i18n.languages import Language
 from protocol.council.units import get_decimal_places
 

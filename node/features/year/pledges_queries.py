@@ -14,12 +14,12 @@ from node.api.queries.ballot_results import find_counted_votes, list_pledge_tota
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.pledges_between_councils import find_pledge_question
 from node.councils.council_service import CouncilService
-from node.features.accounts.importers.bank_statement import Payment
-from node.features.accounts.importers.payment_matching import CounterAccount
+from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import DueAnswer
-from node.features.spreadsheets.word_matching import normalize_words
 from node.features.year.queries import get_last_contributions, list_contribution_requests
+from node.file_formats.accounts.bank_statement import Payment
+from node.file_formats.spreadsheets.word_matching import normalize_words
 from protocol.council.accounting.accounts import HOUSEHOLD_ACCOUNT
 from protocol.council.council import Council
 from protocol.council.units import get_decimal_places

@@ -13,8 +13,8 @@ from node.documents.trace_text import TraceSummary, TraceSummaryStep
 from node.features.count.charts import draw_svg, draw_text_chart
 from node.features.count.charts.budget import format_money, list_project_lines
 from node.features.count.charts.stages import list_stages
-from node.features.count.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
-from node.features.count.elections.counting import CountedElection, count_file
+from node.features.count.counting import CountedElection, count_file
+from node.file_formats.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
 from node.parsing.counting_rules import find_rule
 from node.support.text_width import measure_width
 from protocol.counting.elections import BudgetElection, Project

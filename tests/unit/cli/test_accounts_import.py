@@ -5,7 +5,7 @@ The accounts can also be exported to a file.
 
 from pathlib import Path
 
-from node.features.spreadsheets.workbook import read_sheets
+from node.file_formats.spreadsheets.workbook import read_sheets
 from tests.homes import two_members
 
 HELPED = "who helped;whom;hours\nAna;Benny;3\nBenny;Ana;0,5\nZoe;Ana;1\n"

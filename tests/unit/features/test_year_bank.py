@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 
 from node.api.messages.people import PeopleNames
-from node.features.accounts.importers.bank_file import mark_payments, read_bank_file
 from node.features.accounts.schemas import BankAnswer
-from node.features.spreadsheets.messages import ERROR_TEXTS, describe_file_error
 from node.features.year.bank_queries import compare_statement
 from node.features.year.routes import compare_bank_file
+from node.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from node.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_error
 from node.i18n.languages import load_language
 from protocol.codec import encode
 from protocol.errors import Malformed
@@ -74,8 +74,8 @@ async def test_dollar_sign_is_read_as_the_currency_of_the_accounts(tmp_path: Pat
 def test_every_file_error_has_a_message_for_the_pages() -> None:
     sources = [
         path.read_text()
-        for folder in ("accounts", "spreadsheets")
-        for path in (ROOT / "node" / "features" / folder).rglob("*.py")
+        for folder in ("features/accounts", "file_formats/accounts", "file_formats/spreadsheets")
+        for path in (ROOT / "node" / folder).rglob("*.py")
     ]
     rules = {rule for text in sources for rule in re.findall(r'"((?:bank|brought|file|table|workbook)\.\w+)"', text)}
     assert rules

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 from protocol.counting.elections import BudgetElection
 from protocol.counting.irv import RunOffRound
 from protocol.counting.schulze import SchulzeRound

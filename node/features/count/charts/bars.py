@@ -15,7 +15,7 @@ from node.charts.svg import (
     mix_colour,
     shorten_to_width,
 )
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 from protocol.counting.approval import SumRound
 from protocol.counting.majority_judgement import JudgementRound
 

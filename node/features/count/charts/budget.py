@@ -15,7 +15,7 @@ from node.charts.svg import (
     mix_colour,
     shorten_to_width,
 )
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 from protocol.counting.elections import BudgetElection, Weight
 from protocol.counting.equal_shares import Purchase, Shortfall
 from protocol.counting.equal_shares_completions import AddedProject, RaisedShares

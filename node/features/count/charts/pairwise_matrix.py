@@ -13,7 +13,7 @@ from node.charts.svg import (
     mix_colour,
     shorten_to_width,
 )
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 from protocol.counting.schulze import SchulzeRound
 
 _NAME_SIZE = 15.0

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 from protocol.counting.irv import RunOffRound
 from protocol.counting.stv import VOTE_UNIT, Stage
 

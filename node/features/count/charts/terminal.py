@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from fractions import Fraction
 
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 from node.support.text_width import measure_width, pad_text
 from protocol.counting.approval import SumRound
 from protocol.counting.elections import BudgetElection

@@ -16,7 +16,7 @@ from node.charts.svg import (
     shorten_to_width,
     wrap_to_width,
 )
-from node.features.count.elections.counting import CountedElection
+from node.features.count.counting import CountedElection
 
 from .stages import CountStage, list_stages
 
