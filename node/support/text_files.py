@@ -46,14 +46,6 @@ German and French versions of Excel end a cell at a semicolon, even within quota
 """
 
 
-def load_lines(path: Path) -> tuple[list[str], tuple[str, ...]]:
-    """Return the lines of a text file, without line ends, and notes for the user on how they were read.
-
-    Raises `Malformed` if it is not a text, and `OSError` if it cannot be read.
-    """
-    return split_lines(load_bytes(path))
-
-
 def load_bytes(path: Path) -> bytes:
     """Return the content of a file. Raises `Malformed` if it is empty or too large."""
     with path.open("rb") as file:

@@ -75,7 +75,6 @@ class _Topic:
         self.validator = validator
         self.send, receive = trio.open_memory_channel[tuple[PeerKey, bytes]](_MAX_UNREAD)
         self.subscription = Subscription(receive)
-        self.dropped = 0
 
 
 class TopicGossip:
@@ -144,10 +143,6 @@ class TopicGossip:
         await self._pubsub.wait_for_subscription(encode_peer_id(peer), topic, timeout=math.inf)
         await self._router.wait_for_mesh(encode_peer_id(peer), topic, timeout=math.inf)
 
-    def count_dropped(self, topic: str) -> int:
-        """Return how many messages of a topic were dropped because this node did not read them in time."""
-        return self._topics[topic].dropped
-
     async def _deliver(self, message: rpc_pb2.Message) -> bool:
         """Validate and deliver a message. Return False if it must not be passed on. Never raises."""
         try:
@@ -170,7 +165,7 @@ class TopicGossip:
             try:
                 topic.send.send_nowait((publisher, message.data))
             except trio.WouldBlock:
-                topic.dropped += 1
+                pass  # The reader is too slow. `Subscription` promises no delivery.
             except trio.ClosedResourceError:
                 pass  # This node unsubscribed while the message was being validated.
         return True

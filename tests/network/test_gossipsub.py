@@ -189,13 +189,13 @@ async def test_one_publisher_is_not_limited_to_ten_a_second() -> None:
             assert [(await anext(theirs))[1] for _ in range(30)] == [bytes([number]) for number in range(30)]
 
 
-async def test_messages_for_a_slow_reader_are_dropped_and_counted() -> None:
+async def test_messages_for_a_slow_reader_are_dropped() -> None:
     async with run_host_pair(gossip=True) as (server, client):
         _, theirs = await subscribe_all(server, client)
         gossip = get_gossip(client)
-        assert gossip.count_dropped(TOPIC) == 0
         send = gossip._topics[TOPIC].send
-        for _ in range(int(send.statistics().max_buffer_size)):
+        capacity = int(send.statistics().max_buffer_size)
+        for _ in range(capacity):
             send.send_nowait((server.peer, b"waiting"))
         done = trio.Event()
 
@@ -208,8 +208,9 @@ async def test_messages_for_a_slow_reader_are_dropped_and_counted() -> None:
         await server.publish(TOPIC, b"too much")
         await server.publish(TOPIC, b"last")
         await done.wait()
-        assert gossip.count_dropped(TOPIC) == 1
-        assert await anext(theirs) == (server.peer, b"waiting")
+        assert {await anext(theirs) for _ in range(capacity)} == {(server.peer, b"waiting")}
+        await server.publish(TOPIC, b"later")
+        assert await anext(theirs) == (server.peer, b"later")
 
 
 async def test_largest_message_arrives_and_a_larger_one_cannot_be_published() -> None:

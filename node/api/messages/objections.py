@@ -9,11 +9,8 @@ from collections.abc import Iterable
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import attachment_text
-from node.api.messages.current_text import find_current_text
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
-from protocol.council.discussion.proposals import Proposal
 
 OBJECTION_SIGN: Final = "✗"
 
@@ -69,37 +66,3 @@ def _load_objections(service: CouncilService, council: Council) -> dict[bytes, l
                 objections[remarks[id].on].append(id)
         cache[council.id] = size, dict(objections)
     return cache[council.id][1]
-
-
-def has_objected(service: CouncilService, council: Council, membership: bytes, operation: bytes) -> bool:
-    """Return whether a member has written an objection (a comment that begins with `✗`) to an operation.
-
-    operation: the id of the operation, such as a motion.
-    """
-    return membership in list_objections(service, council, [operation])
-
-
-def find_earlier_objection(
-    service: CouncilService, council: Council, membership: bytes | None, proposal: Proposal
-) -> tuple[bytes, str] | None:
-    """Return a member's objection to an earlier version of a proposal, if the member has not reacted to the latest.
-
-    The result is the id of the version and the text of the comment. None if there is no such objection, or if the
-    member has written or commented on the latest version.
-    """
-    talk, latest, objections = (
-        council.talk,
-        {find_current_text(council, proposal).version.id},
-        _load_objections(service, council),
-    )
-    if not any(version in objections for version in proposal.versions):
-        return None
-    if any(proposal.versions[version].author == membership for version in latest):
-        return None
-    if any(talk.remarks[id].author == membership for version in latest for id in talk.thread.get(version, ())):
-        return None
-    for version in reversed(proposal.ordered()):
-        for id in objections.get(version.id, ()):
-            if talk.remarks[id].author == membership:
-                return version.id, attachment_text(service, council, id, talk.remarks[id].text) or ""
-    return None

@@ -125,10 +125,7 @@ def status_texts(language: Language) -> list[str]:
     sentences += [status.format_inbox_headline("Nina", number, language) for number in range(3)]
     sentences += [status.describe_pending_item(answer, reader).words for answer, *_ in told.TURNS]
     sentences += [status.describe_news(answer, reader) for answer, _ in told.NEWS]
-    sentences += [
-        status.describe_ballot_status(told.make_ballot(), reader, kept=True).words,
-        *status.describe_offline_page(reader, told.NOW),
-    ]
+    sentences += [status.describe_ballot_status(told.make_ballot(), reader, kept=True).words]
     return sentences + [status.button_label(deed, language) for deed in status.ACTION_LABELS]
 
 
