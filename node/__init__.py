@@ -2,3 +2,9 @@
 
 The rules of councils are in `protocol/`, which needs none of these.
 """
+
+import sys
+
+from node._moved import OldPaths
+
+sys.meta_path.append(OldPaths())

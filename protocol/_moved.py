@@ -6,7 +6,6 @@ Programs that use `folkmoot_protocol` import by these paths, so never remove any
 import sys  # noqa: TID251  # the import system is part of this module's job; it reads nothing else of the process
 from collections.abc import Sequence
 from importlib import import_module  # noqa: TID251  # as above
-from importlib.abc import Loader, MetaPathFinder  # noqa: TID251  # as above
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader  # noqa: TID251  # as above
 from types import ModuleType
 
@@ -699,7 +698,7 @@ name.
 """
 
 
-class OldPaths(MetaPathFinder, Loader):
+class OldPaths:
     """An import hook that keeps old imports from `package` working after modules were moved or their contents renamed.
 
     `MOVED` and `RENAMED` list the former paths and names.
@@ -722,7 +721,7 @@ class OldPaths(MetaPathFinder, Loader):
             return None
         relative = fullname.removeprefix(self._prefix)
         if relative in MOVED:
-            return ModuleSpec(fullname, self)
+            return ModuleSpec(fullname, self)  # type: ignore[arg-type]  # `importlib.abc` is slow to import
         if relative in RENAMED:
             spec = PathFinder.find_spec(fullname, path)
             assert spec is not None
@@ -730,6 +729,9 @@ class OldPaths(MetaPathFinder, Loader):
             spec.loader = _AliasLoader(fullname, spec.loader.path)
             return spec
         return None
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        """Let Python create the empty module."""
 
     def exec_module(self, module: ModuleType) -> None:
         """Import a moved module from its new path, and register it in `sys.modules` under its old path.

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final, get_type_hints
 
 import node.web
-from node.signer import ID_TYPES
+from node.client.signer import ID_TYPES
 from node.web.static_files import find_static_file
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 from protocol.log.operation import PART

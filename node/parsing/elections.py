@@ -10,8 +10,8 @@ from typing import Any, ClassVar, Final, NamedTuple
 
 from protocol.council.assembly.elections import ELECTION_RULE, is_election_choice, is_yes_no_election
 from protocol.council.operations.assemblies import OpenItem
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import OpenBallot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.tellers.ballot_question import BallotQuestion
 
 NO_ONE: Final = "No one"

@@ -33,9 +33,9 @@ from node.pending.feature import (
     Responsibility,
 )
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import ElectDelegates, Mandated
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.ids import format_operation_id, parse_did_key, parse_operation_id
 
 _NO_DELEGATE: Final = gettext_noop(

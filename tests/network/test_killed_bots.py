@@ -33,7 +33,7 @@ _LAUNCHER = """
 import os, runpy, signal, sys
 file = sys.argv[1]
 if file.endswith(".py"):
-    import node.program
+    import node.client.program
 while sys.stdin.readline():
     if (bot := os.fork()) == 0:
         runpy.run_path(file) if file.endswith(".py") else os.execvp("node", ["node", file])

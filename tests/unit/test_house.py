@@ -315,7 +315,7 @@ def test_all_is_the_public_api() -> None:
         tree = parse_file(path)
         names = read_exports(tree)
         inside = relative_path(path).startswith("node/") and relative_path(path) not in (
-            "node/client.py",
+            "node/client/__init__.py",
             "node/testing.py",
         )
         if names is None:

@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 
 from node.client import Client
+from node.client.program import Program
 from node.home.config import load_config
 from node.home.recovery_words import seed_to_words
-from node.program import Program
 from node.testing import hall_at
 from protocol.ids import format_operation_id
 from scripts.npm import assemble
@@ -55,7 +55,7 @@ def test_the_enrol_script_accepts_recovery_words_as_printed(tmp_path: Path) -> N
 
 _READY = {
     "py": """
-from node.program import Program
+from node.client.program import Program
 events = Program.events
 def announce(bot):
     for event in events(bot):

@@ -14,8 +14,9 @@ from protocol.council.epoch.record import EpochState
 from protocol.council.epoch.teller_owners import list_owned_tellers
 from protocol.council.epoch.transition import predict_lapse
 from protocol.council.member_classes import divide_roll
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Admit, Adopt
-from protocol.council.voting.ballot_terms import filter_voters, read_effect
+from protocol.council.voting.ballot_terms import filter_voters
 from protocol.council.voting.consequences import MAX_TEXT_PINNING
 
 

@@ -3,14 +3,16 @@
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from math import perm
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
-from node.api.messages.people import PeopleNames
 from node.api.schemas.ballots import QuestionAnswer
 from node.i18n.languages import Language
-from protocol.council.epoch.branch import BranchEpoch
 from protocol.counting.elections import QuestionElection, RankedElection, ScoreElection
 from protocol.counting.rules import COUNTING_RULES
+
+if TYPE_CHECKING:
+    from node.api.messages.people import PeopleNames
+    from protocol.council.epoch.branch import BranchEpoch
 
 _SMALL_GROUP: Final = 10
 """The number of voters below which members are warned that a unanimous result shows how each of them voted."""
@@ -18,7 +20,7 @@ _MAX_NAMED_OWNERS: Final = 3
 """The largest number of people sharing a computer who are named."""
 
 
-def list_teller_administrators(names: PeopleNames, epoch: BranchEpoch, tellers: Iterable[bytes]) -> list[str]:
+def list_teller_administrators(names: "PeopleNames", epoch: "BranchEpoch", tellers: Iterable[bytes]) -> list[str]:
     """Return the name of each teller's administrator, sorted. The name is empty if no member registered the node.
 
     The administrator is the longest-standing member who has registered the teller's node as their own. If two of them

@@ -5,8 +5,8 @@ from typing import Any
 
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import encode_normalized_effect
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Admit, Adopt
-from protocol.council.voting.ballot_terms import read_effect
 
 
 class PriorVotes:

@@ -52,12 +52,12 @@ from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import is_about_people
 from protocol.council.epoch.agenda_effects import complete_adoption
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.committees import find_committee_lapse_reason
 from protocol.council.operations.kinds import Adopt, CharterChange
 from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end, has_conflicting_values
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.council.voting.certificate import build_certificate
 from protocol.council.voting.close_attempt import CloseAttempt
 from protocol.ids import Membership, format_did_key, format_node_key, format_operation_id

@@ -11,9 +11,9 @@ from node.api.schemas.news import DecidedAnswer
 from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.federation.adopted_texts import EndorsementResult
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.ids import format_operation_id
 
 

@@ -14,9 +14,9 @@ from node.councils.council_service import CouncilService
 from protocol.council.council import Council
 from protocol.council.federation.matters import list_bound_seats
 from protocol.council.federation.seat_votes import InstructionCompliance
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_close import CastVote

@@ -17,6 +17,7 @@ from protocol.council.epoch.record import EpochState, Motion
 from protocol.council.epoch.transition import predict_lapse
 from protocol.council.federation.mandates import list_eligible_delegates
 from protocol.council.federation.seats import find_applicant
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.base import Body
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
 from protocol.council.operations.kinds import (
@@ -43,7 +44,7 @@ from protocol.council.operations.seats import (
     SeatChild,
     Suspend,
 )
-from protocol.council.voting.ballot_terms import filter_voters, read_effect
+from protocol.council.voting.ballot_terms import filter_voters
 
 _PREDICTABLE_EFFECTS: Final = (Remove, Rekey, Erase, Adopt, TellersChange, Office, Form, Reform, Dissolve, Overrule)
 """Kinds of proposed changes that stay impossible once they have become so, unless there is a new motion.

@@ -13,10 +13,10 @@ from node.documents.instruction_text import describe_instruction
 from node.parsing.pledges import get_ballot_question
 from protocol.council.council import Council
 from protocol.council.epoch.record import GoverningOperation
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Move
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.instruction import apply_instruction

@@ -14,8 +14,8 @@ from node.cli.actions.ballots import list_running_ballots, quoted_title
 from node.cli.actions.motions import assent_to_motions
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
+from node.client.signer import cast_vote
 from node.errors import Refused
-from node.signer import cast_vote
 
 
 @dataclass(frozen=True, slots=True)

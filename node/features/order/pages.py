@@ -10,15 +10,9 @@ from litestar.params import FromPath, FromQuery, JSONBody, RawBody
 
 from node import hooks
 from node.errors import Refused
-from node.features.accounts.amounts import (
-    UnclearAmount,
-    find_usual_currency,
-    format_amount,
-    guess_currency,
-    list_currencies,
-    parse_amount,
-)
+from node.features.accounts.amounts import UnclearAmount, format_amount, guess_currency, list_currencies, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
+from node.features.accounts.usual_currency import find_usual_currency
 from node.features.order import messages as told
 from node.features.order import queries
 from node.features.order.articles import MAX_ARTICLES, ArticleInput, ArticleProblem, format_article, parse_articles

@@ -4,17 +4,19 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import date, timedelta
 from itertools import groupby
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from node import hooks
 from node.api.messages.failure_reasons import PAGE_OUTDATED
-from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.features.accounts.amounts_messages import format_duration
 from node.features.rota.schemas import DidAnswer, FaultAnswer, NextShiftsAnswer, ShiftAnswer, TaskAnswer
 from node.hooks import OperationTexts
 from node.i18n.languages import Language, gettext_noop
 from protocol.ids import parse_operation_id
+
+if TYPE_CHECKING:
+    from node.api.messages.people import PeopleNames
 
 TASK_KINDS: Final = {
     "heavy": gettext_noop("hard"),
@@ -112,7 +114,7 @@ def describe_next_turn(own_shifts: Sequence[ShiftAnswer], today: date, reader: R
     )
 
 
-def describe_shift_counts(answer: NextShiftsAnswer, names: PeopleNames, reader: Reader) -> str:
+def describe_shift_counts(answer: NextShiftsAnswer, names: "PeopleNames", reader: Reader) -> str:
     """Describe how many shifts everyone has in a proposed list of shifts: `Ana 7, Ben 7, Cleo 4`."""
     counts = Counter(index for _, _, *assignees in answer.shifts for index in assignees)
     language = reader.language
@@ -121,7 +123,7 @@ def describe_shift_counts(answer: NextShiftsAnswer, names: PeopleNames, reader: 
     return language.join_parts([f"{labels[index]} {language.number(counts[index])}" for index in order])
 
 
-def describe_first_shifts(answer: NextShiftsAnswer, names: PeopleNames, reader: Reader) -> str:
+def describe_first_shifts(answer: NextShiftsAnswer, names: "PeopleNames", reader: Reader) -> str:
     """Describe when a proposed list of shifts begins, and who does what on that day.
 
     An example is `It begins on Thursday 24 December. Cooking: Ana`.

@@ -9,9 +9,9 @@ from node.api.queries.proxies import find_present_member
 from node.i18n.languages import gettext_noop
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 
 
 def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:

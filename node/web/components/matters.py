@@ -12,10 +12,10 @@ from node.api.queries.matters import group_seats_by_matter, group_texts_by_matte
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Adopt
 from protocol.council.operations.seats import HandUp
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import read_effect
 
 _MAX_TITLES: Final = 3
 MAX_NAMES: Final = 8

@@ -13,9 +13,9 @@ from ...log.operation import Envelope, decode_envelope
 from ..charter import Charter
 from ..epoch.signatures import unpack_signatures
 from ..operations.assemblies import CallAssembly, ConfirmCall, ConveneAssembly, GiveProxy, OpenItem
+from ..operations.ballot_effects import read_effect
 from ..operations.ballots import Certify
 from ..operations.kinds import Adopt, parse_body
-from ..voting.ballot_terms import read_effect
 from ..voting.decision_record import decision_message, read_decision
 from .agenda import AgendaItem, check_item, check_item_terms, read_agenda
 from .assemblies import check_second_call

@@ -11,9 +11,9 @@ from ..epoch.agenda_state import ItemRound
 from ..epoch.record import Decision
 from ..membership.persons import Persons
 from ..operations.assemblies import OpenItem
+from ..operations.ballot_effects import read_effect
 from ..operations.kinds import Adopt, Elect
 from ..voting.ballot_operation import CouncilLookup
-from ..voting.ballot_terms import read_effect
 from ..voting.consequences import find_failed_election
 from ..voting.decision_record import read_decision
 from .agenda import TOO_MANY_SEATS

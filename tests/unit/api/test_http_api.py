@@ -554,7 +554,7 @@ def test_another_program_on_the_port_is_detected(tmp_path: Path) -> None:
 
 
 def test_a_request_on_a_closing_connection_is_repeated_if_safe(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.client._IDLE_SECONDS", float("inf"))  # independent of this computer's speed
+    monkeypatch.setattr("node.client.connection._IDLE_SECONDS", float("inf"))  # independent of this computer's speed
     home = Home(tmp_path / "home")
     ensure_token(home.config.token_path)
     methods: list[bytes] = []

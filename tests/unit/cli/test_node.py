@@ -15,7 +15,6 @@ from pathlib import Path
 
 import pytest
 
-from node import client
 from node.api.schemas import CouncilLine
 from node.api.server import open_listener
 from node.api.token_auth import ensure_token
@@ -202,7 +201,7 @@ def test_stopping_a_frozen_node_times_out(tmp_path: Path, monkeypatch: pytest.Mo
     os.kill(process, signal.SIGSTOP)
     try:
         with monkeypatch.context() as patch:
-            patch.setattr(client, "_STOP_SECONDS", 0.0)
+            patch.setattr("node.client.connection._STOP_SECONDS", 0.0)
             done = home.moot("node", "stop")
     finally:
         os.kill(process, signal.SIGCONT)

@@ -9,8 +9,8 @@ from unittest import mock
 import pytest
 
 import cli
+from node.client.program import Program
 from node.errors import Refused
-from node.program import Program
 from node.testing import Hall, hall_at
 from tests.warm_moot import PreloadedMoot
 

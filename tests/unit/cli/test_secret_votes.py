@@ -7,7 +7,7 @@ from unittest import mock
 import pytest
 
 from node.api.schemas.votes import SealingAnswer
-from node.signer import _seal_choice
+from node.client.signer import _seal_choice
 from protocol.council.operations.ballots import CastBody
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
 from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
@@ -97,7 +97,7 @@ def test_an_unencrypted_vote_in_a_secret_ballot_is_not_sent(hall: Hall) -> None:
     although it does not count.
     """
     ballot = hall.open("ana", "Sealed?", "--secret", "--in", "5m")
-    with mock.patch("node.signer._build_vote", lambda draft, id, choice, attached, why: CastBody(id, 0, choice)):
+    with mock.patch("node.client.signer._build_vote", lambda draft, id, choice, attached, why: CastBody(id, 0, choice)):
         done = hall.moot("ben", "ballot", "cast", ballot, "yes")
     assert done.code == 1
     assert "nothing was sent" in done.err

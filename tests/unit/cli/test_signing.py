@@ -4,7 +4,7 @@ import ast
 
 from msgspec.structs import fields
 
-from node.signer import build_body
+from node.client.signer import build_body
 from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.kinds import OPERATION_KINDS, Amend, ReplacementOffer
 from protocol.ids import format_operation_id

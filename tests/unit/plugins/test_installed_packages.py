@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from node.client.program import Program
 from node.demo.village import DemoNetwork, Home, free_ports
 from node.errors import Refused
 from node.home.config import load_config
-from node.program import Program
 from scripts.feature.create import create_plugin
 from tests.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip, use_plugins, write_guide_example, write_plugin
 from tests.page_client import open_pages

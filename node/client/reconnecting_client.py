@@ -7,7 +7,7 @@ from contextlib import closing
 from functools import partial
 from typing import Any, Final, TypeVar
 
-from node.client import Client, Event
+from node.client.connection import Client, Event
 from node.errors import Refused
 from node.home.config import Config
 

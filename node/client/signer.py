@@ -14,7 +14,7 @@ from node.api.schemas import Accepted, CouncilLine, DraftAnswer, DraftAsked, Mem
 from node.api.schemas.maintenance import BundleTaken
 from node.api.schemas.mandates import VoiceAnswer
 from node.api.schemas.votes import CastDraft, SealingAnswer
-from node.client import Client
+from node.client.connection import Client
 from node.errors import Refused
 from protocol.errors import Malformed, Misuse
 
