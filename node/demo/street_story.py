@@ -33,6 +33,8 @@ class StreetStory:
     began: float = field(default_factory=time.monotonic)
     facts: dict[str, Any] = field(default_factory=dict)
     council: str = ""
+    pace: float = 0.0
+    """The seconds that a command that signs needs on this computer."""
 
     def _narrate(self, line: str) -> None:
         self.tell(f"{time.monotonic() - self.began:6.1f} s  {line}")
@@ -139,8 +141,10 @@ class StreetStory:
 
     def _adopt_proposal(self) -> None:
         village = self.village
+        started = time.time()  # Ballot deadlines use the wall clock.
         for name in ("Ana", "Cleo"):
             village[name].moot("assent", TITLE)
+        self.pace = (time.time() - started) / 2
         self._narrate(
             "Ana and Cleo agree with the new text. Two of four are not enough: the rules require more than half."
         )
@@ -155,9 +159,7 @@ class StreetStory:
         """Play the chapter in which the neighbours vote in a ballot, and Ben verifies the signed result offline."""
         village = self.village
         cleo = village["Cleo"]
-        started = time.time()  # Ballot deadlines use the wall clock.
-        cleo.moot("remind")
-        seconds = math.ceil(10 + 15 * (time.time() - started))  # A slow computer needs longer to vote.
+        seconds = math.ceil(10 + 15 * self.pace)  # A slow computer needs longer to vote.
         options = [word for name in PEOPLE for word in ("--option", name)]
         opened = cleo.moot(
             "ballot",
