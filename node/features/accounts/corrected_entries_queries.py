@@ -1,11 +1,15 @@
 """Find corrections in the accounts. A wrong entry is cancelled by an entry with the opposite amounts, at most once."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from typing import TypeVar
 
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
 from protocol.council.accounting.book import Book, SignedEntry
+from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
+
+T = TypeVar("T")
 
 
 def is_entry_active(book: Book, entry: SignedEntry[Entry]) -> bool:
@@ -54,3 +58,24 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
             corrected[original] = reversal
             reversals.add(reversal)
     return corrected
+
+
+def cached_by_standing_entry(compute: Callable[[SignedEntry[Entry]], T | None]) -> Callable[[Council], list[T]]:
+    """Decorate a function as `cached_by_entry` does, but leave out withdrawn and corrected entries, and reversals.
+
+    Use it for suggestions from earlier entries, so that a mistake that was undone is not suggested again.
+    """
+
+    @cached_by_entry
+    def select_active(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, T] | None:
+        value = compute(entry)
+        return (entry.id, value) if value is not None and is_entry_active(book, entry) else None
+
+    @cached_sum(select_active, list_corrected_entries)
+    def list_standing(active: list[tuple[bytes, T]], corrected: dict[bytes, bytes]) -> list[T]:
+        values = dict(active)
+        for id in (*corrected, *corrected.values()):
+            values.pop(id, None)
+        return list(values.values())
+
+    return list_standing

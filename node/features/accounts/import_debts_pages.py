@@ -14,6 +14,7 @@ from litestar.params import FromPath, RawBody
 from node import hooks
 from node.features.accounts import earlier_debts_messages as words
 from node.features.accounts.amounts import guess_currency, list_currencies
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.imported_lines_queries import build_imported_marks
 from node.features.accounts.opening_debts import (
     OPENING_DEBT_HEADING,
@@ -23,7 +24,6 @@ from node.features.accounts.opening_debts import (
 )
 from node.features.accounts.schemas import MAX_BANK_FILE_SIZE
 from node.features.accounts.table_headings_messages import list_all_headings
-from node.features.accounts.usual_currency import find_usual_currency
 from node.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
 from node.file_formats.spreadsheets.messages import describe_file_error
 from node.parsing.dates import today

@@ -12,7 +12,7 @@ from node import hooks
 from node.errors import Refused
 from node.features.accounts.amounts import UnclearAmount, format_amount, guess_currency, list_currencies, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
-from node.features.accounts.usual_currency import find_usual_currency
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.order import messages as told
 from node.features.order import queries
 from node.features.order.articles import MAX_ARTICLES, ArticleInput, ArticleProblem, format_article, parse_articles

@@ -14,7 +14,7 @@ from node import hooks
 from node.errors import Refused
 from node.features.accounts.amounts import UnclearAmount, guess_currency, list_currencies, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error, format_duration
-from node.features.accounts.usual_currency import find_usual_currency
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.till import surplus_messages as words
 from node.features.till import surplus_queries as views
 from node.features.till.surplus_schemas import AgreedAnswer, EffortAnswer, HeavyAnswer

@@ -9,10 +9,10 @@ from litestar.params import RawBody
 from node import hooks
 from node.features.accounts.amounts import format_amount, guess_currency, list_currencies
 from node.features.accounts.common_fund import TILL
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankLineAnswer
-from node.features.accounts.usual_currency import find_usual_currency
 from node.features.year import bank_messages as words
 from node.features.year.bank_queries import list_account_names
 from node.features.year.routes import compare_bank_file

@@ -9,7 +9,7 @@ from datetime import timedelta
 from typing import Final
 
 from node import hooks
-from node.features.accounts.usual_currency import find_usual_currency
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.messages import DUPLICATES_WARNING
 from node.features.year.pledges_queries import get_next_contributions, list_contributors, list_pledges

@@ -6,15 +6,16 @@ from pathlib import Path
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.schemas import BankAnswer
-from node.features.year.bank_queries import compare_statement
+from node.features.year.bank_queries import compare_statement, list_account_names
 from node.features.year.routes import compare_bank_file
 from node.file_formats.accounts.bank_file import mark_payments, read_bank_file
 from node.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_error
 from node.i18n.languages import load_language
 from protocol.codec import encode
 from protocol.errors import Malformed
-from tests.account_entries import write_entry
+from tests.account_entries import confirm_entries, write_entry
 from tests.page_client import open_pages
 from tests.pages.halls import admit_member
 from tests.small_councils import Person, World
@@ -69,6 +70,36 @@ async def test_dollar_sign_is_read_as_the_currency_of_the_accounts(tmp_path: Pat
             await compare()
         write_entry(world, ADA, (None, 5000), (("home", "flat 07"), -5000), unit="AUD")
         assert [one.unit for one in (await compare()).lines] == ["AUD", "AUD"]
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("undo", ["reverse", "withdraw"])
+async def test_an_undone_entry_suggests_no_currency_or_account(tmp_path: Path, undo: str) -> None:
+    world = World(named=True)
+    admit_member(world, BEN, [ADA])
+    async with open_pages(tmp_path / "hall", world) as house:
+
+        async def suggest():
+            await house.hears()
+            service = house.node.service
+            council = service.get_council(world.council.id)
+            answer = compare_statement(service, council, PeopleNames(service, council), read_bank_file(MAY), "bank")
+            return (
+                find_usual_currency(council),
+                find_usual_currency(council, place=b"bank"),
+                list_account_names(council, "home"),
+                bool(answer.lines[0].account or answer.lines[0].guess),
+            )
+
+        author = ADA if undo == "reverse" else BEN  # Only the treasurer's entry counts at once.
+        entry = write_entry(world, author, (("place", "bank"), -700), (("home", "flat 07"), 700), unit="AUD")
+        assert await suggest() == ("AUD", "AUD", ["flat 07"], True)
+        if undo == "reverse":
+            back = (("place", "bank"), 700), (("home", "flat 07"), -700)
+            write_entry(world, ADA, *back, unit="AUD", needs=(entry,), on=entry)
+        else:
+            confirm_entries(world, BEN, entry, no=True)
+        assert await suggest() == (None, None, [], False)
 
 
 def test_every_file_error_has_a_message_for_the_pages() -> None:

@@ -1,12 +1,12 @@
-"""Find the currency that a council, a member or a place uses most."""
+"""Find the currency that a council or a member usually uses."""
 
 from collections import Counter
 from itertools import chain
 from typing import Final
 
-from node.features.accounts.derived_values import cached_by_entry, cached_sum
+from node.features.accounts.corrected_entries_queries import cached_by_standing_entry
+from node.features.accounts.derived_values import cached_sum
 from protocol.council.accounting.accounts import PLACE_ACCOUNT
-from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -20,7 +20,7 @@ def find_usual_currency(council: Council, me: bytes | None = None, place: bytes 
     """Return the currency to assume where none is given, or None if there are no accounting entries yet.
 
     It is the currency that the member uses most, so that one bill on a holiday does not change it. Members with few
-    entries get the currency that is most common in all entries.
+    entries get the currency that is most common in all entries. Entries that were undone are ignored.
 
     me: the member's membership; None to count the entries of all members.
     place: a place where money is kept, such as the bank. If it has any entries, only those count.
@@ -44,13 +44,13 @@ def _count_currencies(counts: Counter[tuple[bytes, str]], owner: bytes | None = 
     return units
 
 
-@cached_by_entry
-def _find_entry_currency(_: Book, entry: SignedEntry[Entry]) -> tuple[bytes, str] | None:
+@cached_by_standing_entry
+def _find_entry_currency(entry: SignedEntry[Entry]) -> tuple[bytes, str] | None:
     return (entry.author, entry.body.unit) if is_money(entry.body.unit) else None
 
 
-@cached_by_entry
-def _list_place_currencies(_: Book, entry: SignedEntry[Entry]) -> list[tuple[bytes, str]] | None:
+@cached_by_standing_entry
+def _list_place_currencies(entry: SignedEntry[Entry]) -> list[tuple[bytes, str]] | None:
     places = {name for kind, name, _ in entry.body.lines if kind == PLACE_ACCOUNT}
     return [(name, entry.body.unit) for name in places] or None
 
