@@ -2,8 +2,7 @@
 
 It reads jobs from its standard input until that ends, and writes one byte for each signature to its standard output, in
 order: 1 if it is valid. A job has the arguments of `verify_many`, encoded with `marshal`, after four bytes of length,
-most significant first. Both sides run the same Python. The program loads little else, so it starts in a hundredth of a
-second.
+most significant first. Both sides run the same Python. The program loads little else, so it starts quickly.
 """
 
 import gc

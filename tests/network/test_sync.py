@@ -4,6 +4,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+import msgspec
 import pytest
 import trio
 
@@ -12,10 +13,10 @@ from node.p2p.join_requests import JOIN_PROTOCOL
 from node.p2p.retry_interval import RetryIntervals
 from node.p2p.sync import CROWDED
 from node.p2p.sync_initiator import SyncInitiator
-from node.p2p.sync_messages import MAX_JOIN, encode_frame
+from node.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
 from node.p2p.sync_session import SYNC_PROTOCOL
 from node.run import Node
-from node.testing import QUICK, connected, settled
+from node.testing import LOOPBACK, QUICK, connected, settled
 from node.transport import Stream
 from protocol.council.charter import KNOWN_RULES, Charter
 from protocol.errors import Refusal
@@ -66,6 +67,23 @@ async def test_a_fresh_node_gets_everything(tmp_path: Path) -> None:
             assert [e.encode() for e in ben.service.list_envelopes(world.council.id)] == [
                 e.encode() for e in ada.service.list_envelopes(world.council.id)
             ]
+
+
+async def test_a_second_core_verifies_from_the_first_frame_of_a_long_log(tmp_path: Path) -> None:
+    world = council_of(ADA, BEN)
+    envelopes = all_envelopes(world)
+    settings = msgspec.structs.replace(LOOPBACK, examiners=1)
+    with trio.fail_after(GUARD):
+        async with run_node_of(tmp_path, ADA) as ada, run_node_of(tmp_path, BEN, settings=settings) as ben:
+            await submit(ben, envelopes)
+            await connect_pairs((ada, ben))
+            for ahead, has_workers in ((1999, False), (2000, True)):
+                async with await ada.host.open(BEN.node, SYNC_PROTOCOL) as stream:
+                    await stream.send(encode_frame(Hello(world.council.id, len(envelopes) + ahead, 0, ())))
+                    await stream.receive(MAX_FRAME)
+                    await stream.send(encode_frame(Operations((envelopes[0],))))
+                    assert await stream.receive(MAX_FRAME) == encode_frame(Acknowledgement(1))
+                assert ben.service._examining.has_workers == has_workers
 
 
 async def test_nodes_sync_after_a_partition(tmp_path: Path) -> None:

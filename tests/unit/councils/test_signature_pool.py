@@ -90,6 +90,15 @@ async def test_worker_gives_the_same_results_as_the_main_process() -> None:
         assert len(pool.worker_pids) == 1
 
 
+async def test_worker_does_not_import_slow_modules() -> None:
+    python, *arguments = module._build_worker_command()
+    # Without `-S`, installed packages could import anything at the start.
+    worker = await trio.run_process([python, "-S", "-X", "importtime", *arguments], capture_stderr=True)
+    imported = set(worker.stderr.decode().split())
+    assert "protocol.ed25519" in imported
+    assert imported.isdisjoint({"importlib.abc", "pathlib", "msgspec", "trio"})
+
+
 async def test_an_empty_batch_of_signatures_needs_no_check() -> None:
     async with run_pool() as pool:
         assert not await pool.wait_for_result(pool.submit([]))
