@@ -29,7 +29,6 @@ from node.storage.metadata import NodeMetadata
 from protocol.log.operation import MAX_INLINE, Content
 
 _MAX_GAP: Final = 4
-_ROWS_PER_HASH: Final = 1000
 _MAX_CACHED_BYTES: Final = 256  # Enough for a title or a name.
 _MAX_CACHED_TEXTS: Final = 20_000
 _MAX_TEXT_BYTES: Final = 16 * 1024  # Anything longer is a photograph or a document, not a comment.
@@ -269,17 +268,15 @@ class Store(NodeMetadata):
         until: the council's number -> the last row that is included.
         """
         hashers = {council: sha256() for council in until}
+        encode = msgspec.msgpack.Encoder().encode
         with self._translate_errors():
             cursor = self._db.execute(
                 "select row, council, id, raw from operations where row <= ? order by row", (max(until.values()),)
             )
-            while rows := cursor.fetchmany(_ROWS_PER_HASH):
-                # Operations never depend on other councils, so their relative order across councils does not matter.
-                for council in hashers.keys() & {row[1] for row in rows}:
-                    council_rows = [row for row in rows if row[1] == council and row[0] <= until[council]]
-                    hashers[council].update(
-                        b"".join([part for row in council_rows for part in (row[0].to_bytes(8, "big"), *row[2:])])
-                    )
+            for saved in cursor:
+                row, council, _, _ = saved
+                if row <= until.get(council, -1):
+                    hashers[council].update(encode(saved))
         return {council: hasher.digest() for council, hasher in hashers.items()}
 
     def load_raw(self, row: int) -> bytes:

@@ -53,6 +53,19 @@ def test_operations_are_loaded_in_the_order_of_saving(store: Store) -> None:
     assert store.load_council_numbers() == {COUNCIL: saved[0].council}
 
 
+@pytest.mark.parametrize("change", ["row = 0", "council = 3", "id = x'00'", "raw = x'0002'", "raw = 7"])
+def test_digest_covers_every_column_of_its_council_up_to_the_last_row(store: Store, change: str) -> None:
+    rows = [(row, council, b"id", b"\x00\x01") for row, council in enumerate((1, 2, 1, 3, 2), 1)]
+    store.save(StoreBatch(operations=rows))
+    before = store.compute_digests({1: 1}) | store.compute_digests({2: 5})
+    assert store.compute_digests({1: 1, 2: 5}) == before
+    with closing(sqlite3.connect(store.path, isolation_level=None)) as db:
+        db.execute(f"update operations set {change} where row = 2")
+    after = store.compute_digests({1: 1, 2: 5})
+    assert after[1] == before[1]
+    assert after[2] != before[2]
+
+
 def test_loading_a_missing_row_raises_an_error(store: Store) -> None:
     with pytest.raises(StoreFailed, match="another program has changed the file"):
         store.load_raw(99)
