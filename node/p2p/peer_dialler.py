@@ -63,13 +63,16 @@ def list_dial_targets(peer: bytes, route: PeerRoute, own_addresses: Sequence[str
 
     own_addresses: this node's multiaddrs.
     """
+    addresses = route.list_addresses()
+    if not addresses:
+        return []
     own = [parse_address(text) for text in own_addresses]
     own_sockets = {(address.host, address.port) for address in own if address.kind.startswith("ip")}
     own_networks = {address.host.rpartition(".")[0] for address in own if address.kind == "ip4"}
     claimed = route.list_claimed_addresses()
     typed = {text for source in ("settings", "person", "roll", "ticket") for text in route.addresses.get(source, ())}
     ranked = []
-    for text in route.list_addresses():
+    for text in addresses:
         try:
             address = replace(parse_address(text), peer=peer)
         except Malformed as error:  # Older versions saved invalid addresses.

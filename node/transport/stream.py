@@ -94,19 +94,14 @@ class Stream:
         if self._broken:
             raise StreamReset("The stream is over.")
         try:
-            with trio.fail_after(_PATIENCE if timeout is None else timeout):
-                has_data = await self._fill_buffer(1)
-            if not has_data:
+            if not await self._fill_buffer(1, _PATIENCE if timeout is None else timeout):
                 self._peer_finished = True
                 return None
-            with trio.fail_after(_PATIENCE):
-                is_complete = await self._fill_buffer(4)
+            is_complete = await self._fill_buffer(4, _PATIENCE)
             length = int.from_bytes(self._buffer[:4], "big")
             if is_complete and length > limit:
                 raise FrameRejected(f"A frame of {length} bytes is over the limit of {limit} bytes.")
-            with trio.fail_after(_compute_timeout(length)):
-                is_complete = is_complete and await self._fill_buffer(4 + length)
-            if not is_complete:
+            if not (is_complete and await self._fill_buffer(4 + length, _compute_timeout(length))):
                 raise FrameRejected("The stream ended within a frame.")
         except trio.TooSlowError:
             await self.reset()
@@ -179,13 +174,19 @@ class Stream:
         if not self.is_over:
             await self.reset()
 
-    async def _fill_buffer(self, size: int) -> bool:
-        """Read until at least `size` bytes are in the buffer. Return False if the peer finished before that."""
-        while len(self._buffer) < size:
-            data = await self._channel.read(max(_READ_SIZE, size - len(self._buffer)))
-            if not data:
-                return False
-            self._buffer += data
+    async def _fill_buffer(self, size: int, timeout: float) -> bool:
+        """Read until at least `size` bytes are in the buffer. Return False if the peer finished before that.
+
+        Raise `trio.TooSlowError` after `timeout` seconds.
+        """
+        if len(self._buffer) >= size:
+            return True  # Most frames arrive in one piece, and setting a time limit costs more than reading them.
+        with trio.fail_after(timeout):
+            while len(self._buffer) < size:
+                data = await self._channel.read(max(_READ_SIZE, size - len(self._buffer)))
+                if not data:
+                    return False
+                self._buffer += data
         return True
 
 
