@@ -24,7 +24,7 @@ from node.parsing.ballot_question import describe_terms, get_rule
 from node.parsing.choice import format_choice
 from node.parsing.elections import is_election
 from node.parsing.member_classes import describe_weights
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.charter import TELLER_PROFILES, UnknownRules, parse_charter
 from protocol.council.operations.assemblies import CallAssembly, CastProxy, OpenItem
 from protocol.council.operations.ballots import CastBody, OpenBallot
@@ -35,7 +35,7 @@ from protocol.counting.sortition import Pool
 from protocol.errors import Malformed
 from protocol.ids import digest, format_did_key, format_operation_id
 from protocol.log.operation import decode_envelope
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.secret_votes import decode_secret_choice
 
 _FORMAT: Final = "folkmoot certificate, readable"

@@ -6,7 +6,8 @@ from typing import Any
 
 from node.parsing.choice import format_choice
 from protocol.light_client.instruction import Instruction
-from protocol.tellers.ballot_question import BallotQuestion, check_choice
+from protocol.tellers.ballot_question import check_choice
+from protocol.tellers.question_fields import BallotQuestion
 
 
 def describe_instruction(question: BallotQuestion, instruction: Instruction) -> str:

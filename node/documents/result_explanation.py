@@ -19,7 +19,7 @@ from protocol.counting.elections import (
 )
 from protocol.counting.sortition import Pool
 from protocol.counting.stv import format_votes
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.question_fields import BallotQuestion
 
 Data = Mapping[str, Any]
 

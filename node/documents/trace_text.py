@@ -12,14 +12,15 @@ import msgspec
 
 from node.documents.result_explanation import describe_outcome, format_result
 from node.parsing.choice import format_choice
-from node.parsing.elections import TickedElection, opens_election
+from node.parsing.elections import TickedElection
+from node.parsing.opened_ballots import opens_election
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.trace import TraceStep, VerifiedTrace
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 

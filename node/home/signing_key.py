@@ -3,8 +3,6 @@
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 
-from protocol.keys import OPERATION_DOMAIN, derive_public_key, sign
-
 if TYPE_CHECKING:
     from protocol.log.operation import Draft, Envelope
 
@@ -29,15 +27,20 @@ class SeedKey:
     @property
     def public(self) -> bytes:
         """The public key, 32 bytes."""
+        from protocol.keys import derive_public_key
+
         return derive_public_key(self.seed)
 
     def sign(self, domain: bytes, message: bytes) -> bytes:
         """Return the 64-byte signature over `domain + message`."""
+        from protocol.keys import sign
+
         return sign(self.seed, domain, message)
 
 
 def sign_draft(draft: "Draft", key: SigningKey) -> "Envelope":
     """Return the finished operation, signed with `key`, which is its author's."""
+    from protocol.keys import OPERATION_DOMAIN
     from protocol.log.operation import Envelope, decode_header
 
     header = draft.header()

@@ -20,7 +20,8 @@ from protocol.counting.elections import (
 )
 from protocol.counting.rules import COUNTING_RULES, CountingRule
 from protocol.counting.sortition import Pool
-from protocol.tellers.ballot_question import BallotQuestion, check_question
+from protocol.tellers.ballot_question import check_question
+from protocol.tellers.question_fields import BallotQuestion
 
 _DEFAULT_PEOPLE: Final = 25
 """The number of voters that `describe_answer_format` assumes if it is not given."""

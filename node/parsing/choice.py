@@ -13,7 +13,8 @@ from node.support.name_matching import list_spellings, normalized_name
 from protocol.council.assembly.elections import build_election_choice
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.sortition import Pool
-from protocol.tellers.ballot_question import BallotQuestion, check_choice
+from protocol.tellers.ballot_question import check_choice
+from protocol.tellers.question_fields import BallotQuestion
 
 _BLANK_WORDS = ("", "none", "nobody", "nothing")
 

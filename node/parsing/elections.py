@@ -8,11 +8,7 @@ from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from typing import Any, ClassVar, Final, NamedTuple
 
-from protocol.council.assembly.elections import ELECTION_RULE, is_election_choice, is_yes_no_election
-from protocol.council.operations.assemblies import OpenItem
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.ballots import OpenBallot
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.question_fields import BallotQuestion
 
 NO_ONE: Final = "No one"
 """The name of the last option outside assemblies, which tells such an election from one in which voters rank."""
@@ -32,14 +28,6 @@ class CandidateVotes(NamedTuple):
     no: Fraction
 
 
-def opens_election(body: OpenBallot) -> bool:
-    """Return whether a ballot fills an office by ticks."""
-    if body.question.rule != ELECTION_RULE or len(body.question.options) < 2:
-        return False
-    is_ticked = isinstance(body, OpenItem) or body.question.options[-1] == NO_ONE
-    return is_ticked and is_yes_no_election(body.question, read_effect(body.effect))
-
-
 def is_election(question: object) -> bool:
     """Return whether a question is a `TickedElection`, or the API's answer about one."""
     return getattr(question, "election", False)
@@ -50,6 +38,8 @@ def read_ticks(choice: Sequence[Sequence[int]], options: int) -> list[int] | Non
 
     options: their number, with the one for no one.
     """
+    from protocol.council.assembly.elections import is_election_choice
+
     return sorted(set(choice[0]) - {options - 1}) if choice and is_election_choice(options - 1, choice) else None
 
 

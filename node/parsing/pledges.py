@@ -17,12 +17,8 @@ from fractions import Fraction
 from itertools import accumulate
 from typing import Any, ClassVar, Final, NamedTuple, Protocol
 
-from node.parsing.elections import TickedElection, is_election, opens_election
-from protocol.council.charter import Charter
-from protocol.council.operations.annotations import is_valid_date
-from protocol.council.operations.ballots import OpenBallot
-from protocol.tellers.ballot_question import BallotQuestion
-from protocol.tellers.secret_votes import MAX_GRADE
+from node.parsing.elections import TickedElection, is_election
+from protocol.tellers.question_fields import BallotQuestion
 
 MARK_NAMES: Final = ("Easy", "More, if that is not enough", "Still more, at most")
 """The labels of the three marks of a vote: the first amount, and two increases.
@@ -166,6 +162,8 @@ def _compute_mark_value(needed: int, people: int) -> int:
 
     people: how many members are asked.
     """
+    from protocol.tellers.secret_votes import MAX_GRADE
+
     worths = accumulate(range(60), lambda worth, step: worth * (2 if step % 2 else 5), initial=1)
     return next(worth for worth in worths if worth * MAX_GRADE * max(people, 1) >= _MIN_AVERAGE_MULTIPLE * needed)
 
@@ -216,12 +214,14 @@ def build_pledge_question(
     shares: the total number of shares, if some members take two.
     days: the first and the last day, if it asks for hours.
     """
+    from protocol.tellers.secret_votes import MAX_GRADE
+
     largest = max(whole for _, whole in needs)
     valued_needs = [(name, whole, _compute_mark_value(whole, people) if secret else 1) for name, whole in needs]
     return _build_question(valued_needs, MAX_GRADE if secret else largest, shares, days)
 
 
-def _parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
+def parse_pledge_settings(question: QuestionLike) -> PledgeQuestion | None:
     """Read the amounts of money or hours for which a ballot asks members to pledge, from its question's settings.
 
     Return None unless the question is exactly as `build_pledge_question` writes it. The opener of a ballot may have
@@ -250,6 +250,8 @@ def _parse_days(setting: Any) -> tuple[date, date] | None:
 
     Return its first and last day, or None unless `setting` is a list of two valid dates in order.
     """
+    from protocol.council.operations.annotations import is_valid_date
+
     if not isinstance(setting, list) or len(setting) != 2 or not all(isinstance(day, str) for day in setting):
         return None
     if not all(map(is_valid_date, setting)) or setting[0] > setting[1]:
@@ -257,28 +259,12 @@ def _parse_days(setting: Any) -> tuple[date, date] | None:
     return date.fromisoformat(setting[0]), date.fromisoformat(setting[1])
 
 
-def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:
-    """Return a ballot's question, as a `TickedElection` or a `PledgeRound` if it is one.
-
-    A ballot with any other effect is never a `PledgeRound`, so that an election cannot be disguised as one. Nor is a
-    ballot whose votes have weights or are counted by classes, since the amounts would be multiplied.
-    """
-    question = body.question
-    if opens_election(body):
-        return TickedElection(question.rule, question.options, question.seats, question.settings)
-    has_effect = body.effect is not None or body.endorses is not None
-    is_weighted = bool(body.weights) or body.classes is not None or charter.ballots.classes is not None
-    if has_effect or is_weighted or _parse_pledge_settings(question) is None:
-        return question
-    return PledgeRound(question.rule, question.options, question.seats, question.settings)
-
-
 def read_pledge_question(question: QuestionLike) -> PledgeQuestion | None:
     """Return the amounts for which a ballot asks members to pledge, or None if its question is not a `PledgeRound`.
 
     question: a ballot's question, or its representation in the API.
     """
-    return _parse_pledge_settings(question) if getattr(question, "round", False) else None
+    return parse_pledge_settings(question) if getattr(question, "round", False) else None
 
 
 def restore_question(question: QuestionLike) -> BallotQuestion:

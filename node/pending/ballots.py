@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from node.api.messages.attachments import signed_at
-from node.api.messages.elections import build_shown_question
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.proxies import is_barred, list_represented_voters
 from node.api.queries.seat_votes import build_seat_vote

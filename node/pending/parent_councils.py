@@ -22,7 +22,7 @@ from node.api.schemas.ballots import SeatVote
 from node.api.schemas.mandates import MandateAnswer
 from node.i18n.languages import gettext_noop
 from node.parsing.ballot_question import describe_answer_format
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from node.pending.feature import (
     NO_MEMBERS,
     ActionRequest,

@@ -10,7 +10,7 @@ from typing import Annotated, Any, Literal
 
 import msgspec
 
-from ..counting.weights import compute_person_weights
+from ..counting.class_weights import compute_person_weights
 from ..errors import Malformed
 from ..ids import Membership, format_operation_id
 from ..text import is_blank

@@ -10,11 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from fractions import Fraction
 from typing import Generic, TypeVar
 
 from ..errors import Malformed
-from ..text import quote
+from .class_weights import compute_person_weights
 from .elections import (
     ApprovalElection,
     BudgetElection,
@@ -81,28 +80,6 @@ def equalize_votes(election: ElectionT) -> ElectionT:
         answers = tuple((1, answer) for _, answer in election.ballots)
         return replace(election, ballots=answers, roll=election.people)
     return replace(election, ballots=tuple((1, ballot) for _, ballot in election.ballots))
-
-
-def compute_person_weights(people: Mapping[str, int], shares: Mapping[str, Fraction]) -> dict[str, Fraction]:
-    """Map each class of voters, such as workers, to the weight of one person's vote that gives the class its share.
-
-    The weight is the class's share times the number of all eligible voters, divided by the number in the class. So the
-    average weight is 1. A class only has its full share if all its people vote.
-
-    ``people``: the number of eligible voters in each class.
-    ``shares``: each class's fraction of all votes, adding up to 1.
-    """
-    if set(people) != set(shares):
-        unmatched = sorted(set(people) ^ set(shares))
-        raise Malformed(
-            "classes.names", f"The class {quote(unmatched[0])} has people but no share, or a share but no people."
-        )
-    if any(share <= 0 for share in shares.values()) or sum(shares.values()) != 1:
-        raise Malformed("classes.shares", "The shares of the classes must be above 0 and add up to exactly 1.")
-    if any(count < 1 for count in people.values()):
-        raise Malformed("classes.empty", "A class without members has a share; give it to the others.")
-    roll = sum(people.values())
-    return {name: shares[name] * roll / people[name] for name in sorted(people)}
 
 
 def count_in_each_class(

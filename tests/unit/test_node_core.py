@@ -18,8 +18,8 @@ from tests.unit.test_rooms import list_imports
 pytestmark = pytest.mark.xdist_group("house")
 
 CORE_OPERATIONS = {
-    "annotations", "assemblies", "ballots", "base", "committees", "kinds", "members", "proposals", "reviews", "seats",
-    "talks",
+    "annotations", "assemblies", "ballot_effects", "ballots", "base", "committees", "kinds", "members", "proposals",
+    "reviews", "seats", "talks",
 }  # fmt: skip
 """The modules of protocol/council/operations/ that belong to the core. All others are about everyday subjects."""
 

@@ -13,7 +13,7 @@ from node.api.messages.seats import describe_seat_motion
 from node.api.messages.vote_counts import format_choice
 from node.councils.council_service import CouncilService
 from node.documents.instruction_text import describe_instruction
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
@@ -34,7 +34,8 @@ from protocol.council.operations.reviews import Answer, Ask, Stay
 from protocol.council.operations.seats import ElectDelegates, Instruct
 from protocol.ids import format_did_key
 from protocol.light_client.instruction import Instruction, apply_instruction
-from protocol.tellers.ballot_question import BallotQuestion, check_choice
+from protocol.tellers.ballot_question import check_choice
+from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 

@@ -7,8 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 from node.api.schemas.ballots import QuestionAnswer
 from node.i18n.languages import Language
-from protocol.counting.elections import QuestionElection, RankedElection, ScoreElection
-from protocol.counting.rules import COUNTING_RULES
 
 if TYPE_CHECKING:
     from node.api.messages.people import PeopleNames
@@ -257,6 +255,9 @@ def _count_possible_answers(question: QuestionAnswer) -> int:
 
     It is 8, for example, if voters can approve any of three options.
     """
+    from protocol.counting.elections import QuestionElection, RankedElection, ScoreElection
+    from protocol.counting.rules import COUNTING_RULES
+
     election_type, options = COUNTING_RULES[question.rule].takes, len(question.options)
     if election_type is QuestionElection:
         return len(question.answers)

@@ -7,19 +7,10 @@ from typing import Any, Final
 from node.api.messages.budget_results import get_money_left
 from node.api.messages.pledges import format_amounts
 from node.api.schemas.ballots import QuestionAnswer
-from node.documents.result_explanation import get_median_marks, list_tied_options
 from node.i18n.languages import Language, gettext_noop
 from node.parsing.elections import is_election, read_ticks
 from node.parsing.pledges import read_pledge_question, restore_question
-from protocol.counting.elections import (
-    ApprovalElection,
-    BudgetElection,
-    QuestionElection,
-    RankedElection,
-    ScoreElection,
-)
-from protocol.counting.rules import COUNTING_RULES
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.question_fields import BallotQuestion
 
 ANSWER_LABELS: Final = {
     "yes": gettext_noop("Yes"),
@@ -34,6 +25,9 @@ ANSWER_LABELS: Final = {
 
 def format_choice(question: QuestionAnswer | BallotQuestion, choice: Any, language: Language) -> str:
     """Format a member's vote as translated text with the options' names, such as `Ali, then Mei` for a ranking."""
+    from protocol.counting.elections import BudgetElection, QuestionElection, RankedElection, ScoreElection
+    from protocol.counting.rules import COUNTING_RULES
+
     rule, options = COUNTING_RULES[question.rule], question.options
     if (pledge_question := read_pledge_question(question)) is not None:
         return format_amounts(pledge_question, choice, language)
@@ -89,6 +83,10 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
 
     result: the count as plain data; None if there is none.
     """
+    from node.documents.result_explanation import get_median_marks, list_tied_options
+    from protocol.counting.elections import ApprovalElection, BudgetElection, QuestionElection, ScoreElection
+    from protocol.counting.rules import COUNTING_RULES
+
     rounds = (result or {}).get("rounds") or [{}]
     if result is None or "refused" in result or "digest" in rounds[0]:
         return None

@@ -9,12 +9,12 @@ import msgspec
 from node.api.messages.attachments import attachment_text, describe_version, load_title
 from node.api.messages.ballot_events import describe_withdrawal
 from node.api.messages.committees import format_committee_name
-from node.api.messages.elections import build_shown_question
 from node.api.messages.failure_reasons import BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
 from node.api.messages.json_data import effect_data
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.messages.secret_ballots import list_secrecy_notes
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.ballot_results import build_ballot_result, build_result_line, find_certificate
 from node.api.queries.ballot_texts import build_pinned_texts
@@ -46,7 +46,8 @@ from node.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.parsing.ballot_question import describe_answer_format, describe_terms, get_rule
 from node.parsing.durations import format_duration
 from node.parsing.elections import is_election
-from node.parsing.pledges import get_ballot_question, read_pledge_question
+from node.parsing.opened_ballots import get_ballot_question
+from node.parsing.pledges import read_pledge_question
 from protocol.council import lapse_reasons
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council

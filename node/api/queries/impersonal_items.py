@@ -13,7 +13,8 @@ from node.api.queries.decisions import list_decisions
 from node.api.queries.proposals import list_open_proposals
 from node.api.schemas.news import DecidedAnswer
 from node.councils.council_service import CouncilService
-from node.parsing.pledges import get_ballot_question, read_pledge_question
+from node.parsing.opened_ballots import get_ballot_question
+from node.parsing.pledges import read_pledge_question
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.voting.ballot import Ballot

@@ -5,7 +5,8 @@ from node.api.messages.pledges import list_current_pledges
 from node.api.queries.ballot_results import build_result_line
 from node.api.queries.ballots import find_ballot_title
 from node.councils.council_service import CouncilService
-from node.parsing.pledges import PledgeQuestion, get_ballot_question, read_pledge_question
+from node.parsing.opened_ballots import get_ballot_question
+from node.parsing.pledges import PledgeQuestion, read_pledge_question
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 

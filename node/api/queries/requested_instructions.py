@@ -10,7 +10,7 @@ from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import WordAnswer
 from node.councils.council_service import CouncilService
 from node.documents.instruction_text import describe_instruction
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.council import Council
 from protocol.council.epoch.record import GoverningOperation
 from protocol.council.operations.ballot_effects import read_effect

@@ -16,7 +16,7 @@ from node.api.schemas.ballots import SeatVote, SeatWish
 from node.councils.council_service import CouncilService
 from node.documents.instruction_text import describe_instruction, describe_split, quote_choice
 from node.parsing.choice import format_choice
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import InstructionCompliance, SplitChoice
 from protocol.council.voting.ballot import Ballot

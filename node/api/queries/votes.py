@@ -4,9 +4,9 @@ from collections.abc import Container, Iterator
 from typing import Any, Literal
 
 from node.api.messages.attachments import attachment_text
-from node.api.messages.elections import build_shown_question
 from node.api.messages.paper_votes import find_helper
 from node.api.messages.people import PeopleNames, short_key
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballot_results import build_ballot_result, find_counted_votes
 from node.api.queries.proxies import list_represented_voters
 from node.api.queries.seat_votes import build_seat_vote, find_delegate_key

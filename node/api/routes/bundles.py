@@ -20,7 +20,7 @@ from node.councils.council_service import CouncilService
 from node.councils.submission_result import Accepted, AlreadyStored, WaitingForDependencies
 from node.councils.submission_result import Outcome as Came
 from node.errors import Refused
-from node.serialization import bundles
+from node.serialization import bundle_packing, bundles
 from protocol.codec import decode
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id, parse_operation_id
@@ -59,8 +59,10 @@ async def bundle(local: NodeDependency, council: FromPath[str], have: FromQuery[
     await local.carrier.carry_now(target.id)
     return build_stream(
         stream_in_chunks(
-            bundles.pack_bundle(
-                local.service, target, bundles.list_missing(target, [parse_operation_id(id) for id in _split_ids(have)])
+            bundle_packing.pack_bundle(
+                local.service,
+                target,
+                bundle_packing.list_missing(target, [parse_operation_id(id) for id in _split_ids(have)]),
             )
         ),
         media_type=_CBOR_SEQUENCE,
@@ -90,11 +92,11 @@ def slip(
             [bundles.pack_join_requests(parse_operation_id(council), join_requests)], media_type=_CBOR_SEQUENCE
         )
     target = local.get_council(council)
-    chosen = bundles.add_dependencies(local.service, target, ids, min(room, bundles.MAX_SLIP_FILE_BYTES))
+    chosen = bundle_packing.add_dependencies(local.service, target, ids, min(room, bundles.MAX_SLIP_FILE_BYTES))
     envelopes = [local.service.find_envelope(target.id, id) for id in ids]
     authors = {envelope.operation.author for envelope in envelopes if envelope is not None}
     return build_stream(
-        stream_in_chunks(bundles.pack_bundle(local.service, target, chosen, authors)), media_type=_CBOR_SEQUENCE
+        stream_in_chunks(bundle_packing.pack_bundle(local.service, target, chosen, authors)), media_type=_CBOR_SEQUENCE
     )
 
 

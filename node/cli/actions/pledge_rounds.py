@@ -13,8 +13,7 @@ from node.api.schemas.ballots import BallotAnswer, BallotLine
 from node.api.schemas.votes import SecrecyAnswer
 from node.cli.actions.signing import Signer
 from node.errors import Refused
-from protocol.secret_ballots.threshold_encryption import MIN_VOTES
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.question_fields import BallotQuestion
 
 _CONFLICTING_OPTIONS: Final = (
     "rule",
@@ -55,6 +54,8 @@ def set_pledge_secrecy(signer: Signer, params: Mapping[str, Any], roll: Sequence
 
     roll: the members who are asked.
     """
+    from protocol.secret_ballots.threshold_encryption import MIN_VOTES
+
     if not params["need"] or params["openly"] or params["hidden"] or params["secret"]:
         return dict(params)
     if any(member.sits for member in roll):

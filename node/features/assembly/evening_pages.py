@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from node import hooks
 from node.api.messages.ballot_status import describe_extension
-from node.api.messages.elections import build_shown_question
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries import proxies
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.ballots import build_ballot_line, build_vote_draft

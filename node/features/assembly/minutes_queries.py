@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from node.api.messages.count_rounds import describe_count
-from node.api.messages.elections import build_shown_question
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.messages.shown_question import build_shown_question
 from node.api.messages.status import describe_ballot_status
 from node.api.messages.vote_counts import format_choice
 from node.api.queries.ballot_results import build_result_line, find_counted_votes, find_epoch_effect
@@ -32,7 +32,7 @@ from node.features.assembly.round_queries import get_vote_state, list_office_cha
 from node.features.assembly.share_messages import add_shares, count_answers, describe_share_changes, format_counts
 from node.i18n.languages import Language
 from node.parsing.dates import today
-from node.parsing.elections import opens_election
+from node.parsing.opened_ballots import opens_election
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.charter_rules import AssemblyRules
 from protocol.council.assembly.item_ballot import ItemBallot

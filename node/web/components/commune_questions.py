@@ -15,7 +15,7 @@ from node.api.queries.binding_decisions import get_endorsement_title
 from node.api.queries.delegate_votes import DelegateVote, asks_member_councils, list_delegate_votes
 from node.hooks import CommuneQuestion
 from node.i18n.languages import Language, gettext_noop
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.federation.seat_votes import SplitChoice

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.elections import build_shown_question
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries import ballots
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.proposal_status import ProposalStatuses

@@ -35,7 +35,7 @@ from node.api.queries.seats import build_seats, find_seat
 from node.api.schemas.ballots import BallotAnswer, QuestionAnswer, VoterAnswer
 from node.api.schemas.mandates import MandateAnswer, StandAnswer, TellingAnswer
 from node.i18n.languages import Language
-from node.parsing.pledges import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.decision_path import build_decision_path
 from node.web.components.matters import describe_scope_for_commune, get_ballot_matter

@@ -19,7 +19,9 @@ __all__ = [
     "RevokeDevice",
     "RevokeNode",
     "are_program_kinds",
+    "leave_message",
     "program_message",
+    "revocation_message",
 ]
 
 _FORBIDDEN_PREFIXES: Final = (
@@ -143,3 +145,19 @@ MEMBER_KINDS: Final[dict[str, type[Body]]] = {
     "node.enrol": EnrolNode,
     "node.revoke": RevokeNode,
 }
+
+
+def leave_message(council: bytes, membership: bytes) -> bytes:
+    """Return the message that a person signs, with `LEAVE_DOMAIN`, to leave the council.
+
+    membership: the person's membership id.
+    """
+    return council + membership
+
+
+def revocation_message(council: bytes, membership: bytes, device: bytes) -> bytes:
+    """Return the message that a person signs, with `REVOCATION_DOMAIN`, to revoke a device.
+
+    membership: the membership id of the device's owner.
+    """
+    return council + membership + device

@@ -13,7 +13,8 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.councils.orphaned_operations import BUNDLE_PATTERN, OrphanSubmitter
+from node.councils.orphaned_operations import OrphanSubmitter
+from node.councils.waiting_bundles import BUNDLE_PATTERN
 from node.errors import Refused
 from node.home.config import Config
 from node.home.keystore import NodeKeys

@@ -14,11 +14,11 @@ from node.documents.result_explanation import describe_outcome, explain_rounds, 
 from node.errors import Refused
 from node.parsing.ballot_question import describe_answer_format, describe_terms
 from node.parsing.choice import format_choice, parse_choice
+from node.parsing.opened_ballots import get_ballot_question
 from node.parsing.pledges import (
     PledgeRound,
     PledgeTotal,
     build_pledge_question,
-    get_ballot_question,
     list_gaps_without_largest,
     read_pledge_question,
     restore_question,

@@ -8,7 +8,8 @@ import pytest
 from node.documents.certificate_file import describe_certificate, read_certificate_file, to_json
 from node.errors import Refused
 from node.parsing.choice import format_choice, parse_choice
-from node.parsing.elections import NO_ONE, TickedElection, opens_election
+from node.parsing.elections import NO_ONE, TickedElection
+from node.parsing.opened_ballots import opens_election
 from protocol.council.assembly.elections import build_election_terms
 from protocol.council.voting.certificate import build_certificate
 from protocol.ids import format_operation_id
