@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from node.client import Client
     from node.councils.council_service import CouncilService
     from node.councils.operation_observers import OperationObserver
+    from node.councils.visitor_view import CouncilSource
     from node.demo.hosted_phone import HostedPhone
     from node.demo.people import Neighbour, OperationBatch
     from node.home.config import Config
@@ -337,22 +338,22 @@ def describe_office_duty(office: str, holders: int, /) -> str | None:
 
 
 @function_hook("queries")
-def preload_data(service: CouncilService, council: Council, /) -> Iterator[None]:
+def preload_data(service: CouncilSource, council: Council, /) -> Iterator[None]:
     """Read what the feature's pages need from the disk before anyone asks, yielding after each small step."""
 
 
 @list_hook("queries")
-def list_news(service: CouncilService, council: Council, since: int, /) -> Iterable[NewsAnswer]:
+def list_news(service: CouncilSource, council: Council, since: int, /) -> Iterable[NewsAnswer]:
     """List what happened after `since`, for the home page, the API and `moot`."""
 
 
 @list_hook("queries")
-def list_own_requests(service: CouncilService, person: bytes, /) -> Iterable[str]:
+def list_own_requests(service: CouncilSource, person: bytes, /) -> Iterable[str]:
     """List the ids of questions to a person alone, for notifications."""
 
 
 @find_hook("queries")
-def find_carried_data(service: CouncilService, council: Council, version: bytes, /) -> bool | None:
+def find_carried_data(service: CouncilSource, council: Council, version: bytes, /) -> bool | None:
     """Return True if adopting this version of a proposal puts data of the feature into effect.
 
     Such a text gets no suggestions.
@@ -535,7 +536,7 @@ def show_entry(visit: Visit, id: bytes, /) -> Response[str] | None:
 
 @list_hook("calendar")
 def list_events(
-    service: CouncilService, council: Council, me: Membership, language: Language, /
+    service: CouncilSource, council: Council, me: Membership, language: Language, /
 ) -> Iterable[CalendarEvent]:
     """List a member's dates, for their calendar."""
 

@@ -8,6 +8,7 @@ the program itself could request that.
 import msgspec
 
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 
 _FACT_PREFIX = "program "
 
@@ -24,7 +25,7 @@ def limit_program(service: CouncilService, key: bytes, kinds: list[str]) -> list
     return allowed
 
 
-def find_program_limit(service: CouncilService, key: bytes) -> list[str] | None:
+def find_program_limit(service: CouncilSource, key: bytes) -> list[str] | None:
     """Return the kinds of operations that this node lets a program, such as a script, sign on behalf of a member.
 
     None if there is no limit.

@@ -11,6 +11,7 @@ import trio
 
 from node.councils.council_service import CouncilService
 from node.councils.submission_result import Rejected
+from node.councils.visitor_view import CouncilSource
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.ids import Membership
@@ -39,14 +40,14 @@ class ScheduledReturn(NamedTuple):
         return decode_envelope(self.envelope).operation
 
 
-def list_scheduled_returns(service: CouncilService) -> list[ScheduledReturn]:
+def list_scheduled_returns(service: CouncilSource) -> list[ScheduledReturn]:
     """Return the signed `member.return` operations that this node will submit to end its members' absences."""
     raw = service.load_fact(_FACT_NAME)
     # Earlier programs saved a third value.
     return [] if raw is None else [ScheduledReturn(*fields[:2]) for fields in decode(raw, _MAX_BYTES)]
 
 
-def find_return_time(service: CouncilService, council: Council, who: Membership) -> int | None:
+def find_return_time(service: CouncilSource, council: Council, who: Membership) -> int | None:
     """Return when this node will end the absence of the member `who`, in ms since 1970, or None if that is not planned.
 
     A scheduled return is ignored if the device that signed it has been revoked.

@@ -7,7 +7,7 @@ parts come from the traces that `node.federation.decision_delivery` has written 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
 from protocol.council.federation.trace_legs import LoadEnvelope, build_first_leg, build_next_leg
@@ -52,7 +52,7 @@ class _TraceEnd:
         return self.own is not None, self.member, len(self.legs)
 
 
-def trace_decision(service: CouncilService, council: Council, ballot: Ballot, person: bytes | None) -> Trace:
+def trace_decision(service: CouncilSource, council: Council, ballot: Ballot, person: bytes | None) -> Trace:
     """Trace a ballot's result down to a person's own vote, or as far as the logs on this node go.
 
     Raises `Refused` if the ballot has no certified result.
@@ -65,7 +65,7 @@ def trace_decision(service: CouncilService, council: Council, ballot: Ballot, pe
     return _trace_to_person(service, [leg], person)
 
 
-def extend_trace(service: CouncilService, trace: Trace, person: bytes | None) -> Trace:
+def extend_trace(service: CouncilSource, trace: Trace, person: bytes | None) -> Trace:
     """Continue a trace downwards, through the member councils whose logs are on this node, towards a person's vote.
 
     A trace proves how a ballot's result followed from the decisions of member councils. Raises `Refused` if it is not
@@ -81,7 +81,7 @@ def extend_trace(service: CouncilService, trace: Trace, person: bytes | None) ->
 
 
 def list_delivered_traces(
-    service: CouncilService, council: Council
+    service: CouncilSource, council: Council
 ) -> Iterator[tuple[bytes, Trace, VerifiedTrace, TraceLeg]]:
     """Yield the valid proofs (traces) of higher councils' decisions that are stored in a council's log.
 
@@ -111,7 +111,7 @@ def list_delivered_traces(
                 yield ballot, trace, verified, leg
 
 
-def list_parent_decisions(service: CouncilService) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
+def list_parent_decisions(service: CouncilSource) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
     """Return the decisions of parent councils that were delivered to this node's councils.
 
     They are given as ballot -> (the longest trace, what it proves). A trace is the chain of decisions that leads from a
@@ -125,7 +125,7 @@ def list_parent_decisions(service: CouncilService) -> dict[bytes, tuple[Trace, V
     return decisions
 
 
-def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -> Iterator[TracePath]:
+def list_trace_paths(service: CouncilSource, council: Council, ballot: bytes) -> Iterator[TracePath]:
     """Yield each chain of decisions (trace) that leads from a ballot's result down to the decision of `council`.
 
     Each item is `(legs, step)`. `legs` has one proof for each council, from the one that held the ballot down to
@@ -144,7 +144,7 @@ def list_trace_paths(service: CouncilService, council: Council, ballot: bytes) -
             yield (*trace.legs, leg), _follow_leg(verified.steps[-1], leg)
 
 
-def list_counted_operations(service: CouncilService, council: Council, step: TraceStep) -> list[Envelope]:
+def list_counted_operations(service: CouncilSource, council: Council, step: TraceStep) -> list[Envelope]:
     """Return the votes, or signatures under a motion, that counted in one decision of a council.
 
     Votes of member councils are left out, as are operations that are not on this node.
@@ -155,7 +155,7 @@ def list_counted_operations(service: CouncilService, council: Council, step: Tra
     return [envelope for envelope in envelopes if envelope is not None]
 
 
-def build_operation_loader(service: CouncilService, council: Council) -> LoadEnvelope:
+def build_operation_loader(service: CouncilSource, council: Council) -> LoadEnvelope:
     """Return a function that returns a council's operation, given its id. The operation has to be on this node."""
 
     def load(id: bytes) -> Envelope:
@@ -166,7 +166,7 @@ def build_operation_loader(service: CouncilService, council: Council) -> LoadEnv
     return load
 
 
-def _list_known_operations(service: CouncilService, step: TraceStep, included_vote: bytes | None) -> list[Envelope]:
+def _list_known_operations(service: CouncilSource, step: TraceStep, included_vote: bytes | None) -> list[Envelope]:
     """Return the envelopes of the votes that counted in a council's decision and are on this node.
 
     step: the part of a trace (the chain of decisions down to a person's vote) that describes the decision.
@@ -185,7 +185,7 @@ def _follow_leg(above: TraceStep | None, leg: TraceLeg) -> TraceStep:
 
 
 def _trace_to_person(
-    service: CouncilService, legs: Sequence[TraceLeg], person: bytes | None, included_vote: bytes | None = None
+    service: CouncilSource, legs: Sequence[TraceLeg], person: bytes | None, included_vote: bytes | None = None
 ) -> Trace:
     verified = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
     assert isinstance(verified, VerifiedTrace), verified
@@ -194,7 +194,7 @@ def _trace_to_person(
 
 
 def _list_ends(
-    service: CouncilService,
+    service: CouncilSource,
     legs: tuple[TraceLeg, ...],
     steps: tuple[TraceStep, ...],
     person: bytes | None,
@@ -233,7 +233,7 @@ def _find_membership(council: Council, person: bytes) -> Membership | None:
     return None
 
 
-def _find_own_operation(service: CouncilService, council: Council, step: TraceStep, member: Membership) -> bytes | None:
+def _find_own_operation(service: CouncilSource, council: Council, step: TraceStep, member: Membership) -> bytes | None:
     """Return the encoded envelope of the member's vote or assent that counted in a decision, or None.
 
     step: the verified decision of this council.

@@ -12,6 +12,7 @@ from typing import Annotated, Final
 import msgspec
 
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.p2p.peer_connections import PeerConnections
 from node.transport import Host, Stream
 from protocol.codec import decode, encode
@@ -52,13 +53,13 @@ def save_move_origin(service: CouncilService, council: bytes, nodes: list[tuple[
     service.save_fact(_FACT_NAME, msgspec.json.encode(_Origin(council, nodes)))
 
 
-def _load_origin(service: CouncilService) -> _Origin | None:
+def _load_origin(service: CouncilSource) -> _Origin | None:
     saved = service.load_fact(_FACT_NAME)
     origin = None if saved is None else msgspec.json.decode(saved, type=_Origin)
     return origin if origin is not None and origin.council in service.councils else None
 
 
-def list_former_servers(service: CouncilService) -> set[bytes]:
+def list_former_servers(service: CouncilSource) -> set[bytes]:
     """Return a set with the node key of the server that hosted a council before it moved to this node.
 
     Empty if no council has moved yet.

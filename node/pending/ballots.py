@@ -10,7 +10,7 @@ from node.api.queries.proxies import is_barred, list_represented_voters
 from node.api.queries.seat_votes import build_seat_vote
 from node.api.queries.strongly_affected import list_unseen_annotations
 from node.api.queries.votes import list_revoked_devices
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
 from node.parsing.ballot_question import describe_answer_format
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, MemberSet, PendingItem
@@ -44,7 +44,7 @@ def list_allowed_openers(council: Council) -> MemberSet:
 
 
 def build_vote_requests(
-    service: CouncilService, council: Council, ballot: Ballot, *voters: bytes
+    service: CouncilSource, council: Council, ballot: Ballot, *voters: bytes
 ) -> dict[bytes, ActionRequest]:
     """Map the voters from whom an open ballot still needs something to the request that they see.
 
@@ -70,7 +70,7 @@ class _VoterStatus(NamedTuple):
 
 
 def _get_voter_statuses(
-    service: CouncilService, council: Council, ballot: Ballot, *voters: bytes
+    service: CouncilSource, council: Council, ballot: Ballot, *voters: bytes
 ) -> dict[bytes, _VoterStatus]:
     roll, statuses = ballot.roll, dict[bytes, _VoterStatus]()
     revoked = list_revoked_devices(council, ballot) if ballot.casts else set()

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 from node.api.messages.people import PeopleNames
 from node.api.schemas.pending import Section
 from node.api.schemas.people import PersonAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.parsing.dates import next_day_start, today
 from protocol.council.council import Council
 from protocol.ids import Membership
@@ -34,7 +34,7 @@ class CouncilSnapshot:
     """
 
     def __init__(
-        self, service: CouncilService, council: Council, zone: tzinfo | None = None, me: Membership | None = None
+        self, service: CouncilSource, council: Council, zone: tzinfo | None = None, me: Membership | None = None
     ) -> None:
         self.service, self.council, self.zone, self.me = service, council, zone, me
         self.now = service.clock()

@@ -11,7 +11,7 @@ from typing import Final
 from node.api.messages.people import PeopleNames
 from node.api.schemas import PersonAnswer
 from node.api.schemas.pending import TurnAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.pending.feature import ActionRequest, PendingItem
 from node.pending.registry import find_open_requests, load_item_kinds
 from protocol.council.council import Council
@@ -22,7 +22,7 @@ _URGENT_PERIOD_MS: Final = 86_400_000
 
 
 def list_inbox_items(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     me: bytes | None,
     seen: int = 0,
@@ -59,7 +59,7 @@ def list_inbox_items(
     return [entry for entry in entries if first_by_page.get(entry.page, entry) is entry]
 
 
-def list_votes_to_cast(service: CouncilService, council: Council, me: bytes) -> list[TurnAnswer]:
+def list_votes_to_cast(service: CouncilSource, council: Council, me: bytes) -> list[TurnAnswer]:
     """List the inbox items that ask the member `me` to cast a vote, the earliest deadline first."""
     entries = list_inbox_items(
         service, council, me, only=[name for name, kind in load_item_kinds().items() if kind.vote]

@@ -4,7 +4,7 @@ from datetime import tzinfo
 from typing import NamedTuple
 
 from node.api.messages.people import PeopleNames
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
 from node.pending.feature import Debt, QuickAnswer
 from node.pending.registry import list_debts, list_pending_items, list_responsibilities
@@ -33,7 +33,7 @@ class UnsettledItem(NamedTuple):
 
 
 def list_unsettled_items(
-    service: CouncilService, council: Council, names: PeopleNames, me: Membership, zone: tzinfo | None = None
+    service: CouncilSource, council: Council, names: PeopleNames, me: Membership, zone: tzinfo | None = None
 ) -> list[UnsettledItem]:
     """List what the member `me` should settle before leaving the council, each item described in a sentence.
 
@@ -56,7 +56,7 @@ def _build_debt_item(names: PeopleNames, debt: Debt, me: bytes) -> UnsettledItem
     return UnsettledItem(text, debt.page)
 
 
-def list_forfeited_votes(service: CouncilService, council: Council, me: Membership) -> list[str]:
+def list_forfeited_votes(service: CouncilSource, council: Council, me: Membership) -> list[str]:
     """List the titles of the open ballots and proposals in which the member `me` would lose their say by leaving.
 
     These are the ballots in which they can vote, and the texts towards which their consent counts.

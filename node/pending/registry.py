@@ -17,7 +17,7 @@ import node.pending
 from node import hooks
 from node.api.messages.audience_language import audience_language
 from node.api.schemas.pending import TurnAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.pending.feature import CouncilSnapshot, Debt, Feature, ItemKind, PendingItem, Responsibility
 from protocol.council.council import Council
 from protocol.ids import Membership
@@ -94,9 +94,7 @@ def load_item_kinds() -> Mapping[str, ItemKind]:
     return {name: kind for feature in load_features().values() for name, kind in feature.item_kinds.items()}
 
 
-def list_pending_items(
-    service: CouncilService, council: Council, zone: tzinfo | None = None
-) -> tuple[PendingItem, ...]:
+def list_pending_items(service: CouncilSource, council: Council, zone: tzinfo | None = None) -> tuple[PendingItem, ...]:
     """List all pending items of a council: the votes, questions and tasks that members have to or can act on.
 
     zone: the time zone in which days begin; None for the computer's own.
@@ -104,7 +102,7 @@ def list_pending_items(
     return _load_items(service, council, zone).open
 
 
-def find_next_change(service: CouncilService, council: Council, zone: tzinfo | None = None) -> int:
+def find_next_change(service: CouncilSource, council: Council, zone: tzinfo | None = None) -> int:
     """Return the next time (ms) at which the pending items may change just because time passes.
 
     This is midnight at the latest.
@@ -113,7 +111,7 @@ def find_next_change(service: CouncilService, council: Council, zone: tzinfo | N
 
 
 def get_member_actions(
-    service: CouncilService, council: Council, id: str, me: bytes, zone: tzinfo | None = None
+    service: CouncilSource, council: Council, id: str, me: bytes, zone: tzinfo | None = None
 ) -> MemberActions:
     """Return the actions, such as agreeing, that the member `me` can take or undo on a ballot, proposal or the like.
 
@@ -132,11 +130,7 @@ def get_member_actions(
 
 
 def find_open_requests(
-    service: CouncilService,
-    council: Council,
-    seen: int,
-    zone: tzinfo | None = None,
-    only: Collection[str] | None = None,
+    service: CouncilSource, council: Council, seen: int, zone: tzinfo | None = None, only: Collection[str] | None = None
 ) -> OpenRequests:
     """Return the pending items (votes, questions and tasks) that ask members to act, or bring news since `seen`.
 
@@ -152,7 +146,7 @@ def find_open_requests(
     return OpenRequests([cached.open[index] for index in indexes], cached.told)
 
 
-def _load_items(service: CouncilService, council: Council, zone: tzinfo | None) -> _CachedItems:
+def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -> _CachedItems:
     by_key, now, size, language = (
         _ITEM_CACHE.setdefault(service.changed, {}),
         service.clock(),
@@ -183,14 +177,14 @@ def _load_items(service: CouncilService, council: Council, zone: tzinfo | None) 
 
 
 def list_responsibilities(
-    service: CouncilService, council: Council, zone: tzinfo | None = None
+    service: CouncilSource, council: Council, zone: tzinfo | None = None
 ) -> Iterator[Responsibility]:
     """Yield the future duties of a council's current members, such as shifts and offices."""
     snapshot = CouncilSnapshot(service, council, zone)
     yield from (duty for duty in _collect(snapshot, "list_responsibilities") if duty.who in snapshot.members)
 
 
-def list_debts(service: CouncilService, council: Council, me: Membership | None = None) -> Iterator[Debt]:
+def list_debts(service: CouncilSource, council: Council, me: Membership | None = None) -> Iterator[Debt]:
     """List what members owe each other, including those who have left.
 
     me: only what this member owes or is owed.

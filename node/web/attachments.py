@@ -59,7 +59,9 @@ async def upload_attachment(
                 content = Content(salt, data)
             case _:
                 raise Malformed("content", "An attachment must consist of a salt and its bytes.")
-        refusal = await visit.service.add_attachment(visit.council.id, parse_operation_id(operation), index, content)
+        refusal = await visit.hall.local.service.add_attachment(
+            visit.council.id, parse_operation_id(operation), index, content
+        )
     if refusal is not None:
         raise Refused(refusal.rule, refusal.message)
     return Accepted()

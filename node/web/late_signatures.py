@@ -7,6 +7,7 @@ roll, so one new member or one new phone would leave it a signature short.
 import msgspec
 
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.keys import REPLACEMENT_DOMAIN, verify
 
@@ -18,12 +19,12 @@ def add_late_signature(service: CouncilService, council: Council, device: bytes,
         service.save_fact(_name_fact(council), msgspec.json.encode([*stored.items(), (device, signature)]))
 
 
-def list_late_signatures(service: CouncilService, council: Council) -> list[tuple[bytes, bytes]]:
+def list_late_signatures(service: CouncilSource, council: Council) -> list[tuple[bytes, bytes]]:
     """Return `(device, signature)` for those who signed the latest replacement after it had taken effect."""
     return msgspec.json.decode(service.load_fact(_name_fact(council)) or b"[]", type=list[tuple[bytes, bytes]])
 
 
-def list_grants(service: CouncilService, council: Council) -> list[tuple[bytes, bytes]]:
+def list_grants(service: CouncilSource, council: Council) -> list[tuple[bytes, bytes]]:
     """Return `(device, grant)` for each enrolled device on the roll of the latest replacement, or on the present one."""
     links = council.branch.links[council.head.replaced :]
     devices = {

@@ -10,7 +10,7 @@ from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.comments import get_comment_subject, is_withdrawn_question
 from node.api.queries.hidden_comments import find_hide_requests
 from node.api.queries.suggestions import is_base_erased
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.hooks import ImportedTexts, MemberTexts
 from node.texts.paragraphs import list_paragraphs, list_sentence_spans
 from protocol.council.council import Council
@@ -85,7 +85,7 @@ def find_import(body: Body | None) -> ImportedTexts | None:
     return next((texts for texts in hooks.imported_texts.values if isinstance(body, texts.body)), None)
 
 
-def find_reason_index(service: CouncilService, council: Council, id: bytes) -> int | None:
+def find_reason_index(service: CouncilSource, council: Council, id: bytes) -> int | None:
     """Return which attachment of a vote has its reason. None for other operations.
 
     This reads the disk, since the council's state does not record it, so `list_texts` leaves these texts out.
@@ -108,7 +108,7 @@ def _find_ballot_of_vote(council: Council, id: bytes) -> Ballot | None:
     return next((ballot for ballot in council.box.ballots.values() if id in ballot.casts), None)
 
 
-def read_text(service: CouncilService, council: Council, key: TextKey, loaded: str | None = None) -> str | None:
+def read_text(service: CouncilSource, council: Council, key: TextKey, loaded: str | None = None) -> str | None:
     """Return a text from `list_texts`, or None if it was erased or has not arrived.
 
     Of a suggestion, only what it changes is returned, and nothing of that once its base is erased. Imported
@@ -194,7 +194,7 @@ def _list_choices(body: Body) -> list[str]:
     return [*options, *getattr(body, "answers", ()), *getattr(body, "statements", ()), *more]
 
 
-def _read_suggested(service: CouncilService, council: Council, body: Suggest, index: int, text: str) -> str | None:
+def _read_suggested(service: CouncilSource, council: Council, body: Suggest, index: int, text: str) -> str | None:
     """Return a suggestion's title if it is new, or the sentences of its text that its base does not have."""
     if is_base_erased(council, body):
         return None

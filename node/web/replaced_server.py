@@ -5,7 +5,7 @@ from typing import Final, Literal, NamedTuple
 import msgspec
 
 from node.api.context import NodeContext
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.web.log_copies import is_copied
 from node.web.rescue_uploads import has_epoch, is_waiting_for_copies, submit_upload
 from protocol.codec import decode
@@ -65,7 +65,7 @@ async def receive_replacement(
     return "inserted" if has_epoch(service.get_council(council.id), number, claim.digest) else "reported"
 
 
-def find_replacement_notice(service: CouncilService, council: Council) -> Literal["", "moved", "split"]:
+def find_replacement_notice(service: CouncilSource, council: Council) -> Literal["", "moved", "split"]:
     """Return what members are told for 30 days: that the council has `moved` away from here, or has `split`."""
     shown = _load(service, council)
     if shown is None or service.clock() - shown.at >= _NOTICE_MS:
@@ -73,6 +73,6 @@ def find_replacement_notice(service: CouncilService, council: Council) -> Litera
     return "moved" if has_epoch(council, shown.number, shown.digest) else "split"
 
 
-def _load(service: CouncilService, council: Council) -> Replacement | None:
+def _load(service: CouncilSource, council: Council) -> Replacement | None:
     fact = service.load_fact(_FACT_PREFIX + council.id.hex())
     return None if fact is None else msgspec.json.decode(fact, type=Replacement)

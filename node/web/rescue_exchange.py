@@ -83,13 +83,13 @@ def name_delivery(hall: Hall, council: Council) -> str:
     """Return a name for the restore or rescue after which each phone should deliver once, or "" if there was none."""
     if is_waiting_for_copies(hall.local, council):
         return f"restored {hall.local.started}"
-    rescue = find_past_rescue(hall.service, council.id)
+    rescue = find_past_rescue(hall.local.service, council.id)
     return "" if rescue is None else f"rescued {rescue[0]}"
 
 
 def find_old_origin(hall: Hall, council: bytes) -> str:
     """Return the address from which a rescue has brought a council to this other one, or ""."""
-    _, origin = find_past_rescue(hall.service, council) or (0, "")
+    _, origin = find_past_rescue(hall.local.service, council) or (0, "")
     return "" if _is_own(hall, origin) else origin
 
 

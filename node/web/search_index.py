@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 
 from node import hooks
 from node.api.messages.current_text import find_current_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.web.member_texts import (
     TextKey,
     find_body,
@@ -69,7 +69,7 @@ class SearchIndex:
     def __init__(self) -> None:
         self._texts: dict[bytes, _CouncilTexts] = {}
 
-    def search(self, service: CouncilService, councils: list[Council], query: str) -> list[SearchResult]:
+    def search(self, service: CouncilSource, councils: list[Council], query: str) -> list[SearchResult]:
         """Return up to `MAX_RESULTS` texts in these councils that contain all terms of `query`, the newest first."""
         words = parse_query(query)
         texts = [(council, self._get_current_texts(service, council)) for council in councils]
@@ -92,7 +92,7 @@ class SearchIndex:
                 break
         return results
 
-    def _get_current_texts(self, service: CouncilService, council: Council) -> "_CouncilTexts":
+    def _get_current_texts(self, service: CouncilSource, council: Council) -> "_CouncilTexts":
         texts = self._get_texts(council)
         while texts.update(service):
             pass
@@ -104,7 +104,7 @@ class SearchIndex:
             texts = self._texts[council.id] = _CouncilTexts(council)
         return texts
 
-    def update_in_steps(self, service: CouncilService, council: Council) -> Iterator[None]:
+    def update_in_steps(self, service: CouncilSource, council: Council) -> Iterator[None]:
         """Index a council's new texts, yielding every few milliseconds so that requests are not blocked."""
         while self._get_texts(council).update(service):
             yield
@@ -129,7 +129,7 @@ class _CouncilTexts:
         self._new: list[tuple[_Hit, str]] = []
         self._missing: dict[TextKey, int] = {}
 
-    def update(self, service: CouncilService) -> bool:
+    def update(self, service: CouncilSource) -> bool:
         """Add the next batch of the council's new texts to the index, and return whether more remain."""
         if self._last_change is service.changed:
             return False
@@ -156,7 +156,7 @@ class _CouncilTexts:
             self._new = []
         return has_more
 
-    def _add_text(self, service: CouncilService, key: TextKey, loaded: str | None = None) -> None:
+    def _add_text(self, service: CouncilSource, key: TextKey, loaded: str | None = None) -> None:
         """Move a text from `_missing` to the index, if it can be read now.
 
         loaded: as in `read_text`.
@@ -257,7 +257,7 @@ class _Repetitions:
     listed once too: as the proposal's text if that is among them, and otherwise as the newest.
     """
 
-    def __init__(self, service: CouncilService, terms: Sequence[str]) -> None:
+    def __init__(self, service: CouncilSource, terms: Sequence[str]) -> None:
         self._service, self._terms = service, terms
         self._listed: set[bytes] = set()
         self._versions: dict[bytes, dict[tuple[str, str, str], bytes]] = {}  # proposal -> excerpt -> version

@@ -7,7 +7,7 @@ from weakref import WeakKeyDictionary
 from node.api.messages.audience_language import audience_language
 from node.api.messages.current_text import find_current_text
 from node.api.schemas import FileAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.texts.invisible import format_code_point, is_invisible
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
@@ -18,7 +18,7 @@ _MAX_TITLE_LENGTH = 200
 """The longest title that is shown in full within a sentence, in characters."""
 
 
-def attachment_text(service: CouncilService, council: Council, operation: bytes, index: int | None) -> str | None:
+def attachment_text(service: CouncilSource, council: Council, operation: bytes, index: int | None) -> str | None:
     """Return the attachment `index` of an operation as text. None if `index` is None, or if this node lacks it."""
     if index is None:
         return None
@@ -26,19 +26,19 @@ def attachment_text(service: CouncilService, council: Council, operation: bytes,
     return None if content is None else content.data.decode("utf-8", "replace")
 
 
-def title_text(service: CouncilService, council: Council, operation: bytes, index: int | None) -> str | None:
+def title_text(service: CouncilSource, council: Council, operation: bytes, index: int | None) -> str | None:
     """Return a title like `attachment_text`, but an invisible one, which other nodes may accept, as `[U+200B]`."""
     text = attachment_text(service, council, operation, index)
     return format_code_point(text.strip()[0]) if text and text.strip() and is_invisible(text) else text
 
 
-def signed_at(service: CouncilService, council: Council, operation: bytes) -> int:
+def signed_at(service: CouncilSource, council: Council, operation: bytes) -> int:
     """Return when an operation was signed, by its author's clock, in ms. 0 if the operation is not on this node."""
     return council.time_of(operation)
 
 
 def content_state(
-    service: CouncilService, council: Council, operation: bytes, index: int
+    service: CouncilSource, council: Council, operation: bytes, index: int
 ) -> Literal["here", "fetching", "erased"]:
     """Return whether an attachment is on this node (`here`), was erased, or has yet to be fetched from a peer."""
     if index in council.erased(operation):
@@ -47,7 +47,7 @@ def content_state(
 
 
 def list_attached_files(
-    service: CouncilService, council: Council, operation: bytes, indexes: Sequence[int]
+    service: CouncilSource, council: Council, operation: bytes, indexes: Sequence[int]
 ) -> list[FileAnswer]:
     """List the files attached to an operation, with the names that its author gave them."""
     if not indexes:
@@ -71,7 +71,7 @@ def list_attached_files(
     ]
 
 
-def list_ballot_files(service: CouncilService, council: Council, ballot: bytes) -> list[FileAnswer]:
+def list_ballot_files(service: CouncilSource, council: Council, ballot: bytes) -> list[FileAnswer]:
     """List the files attached to a ballot: all attachments of its opening except the title and the text."""
     envelope = service.find_envelope(council.id, ballot)
     if envelope is None:
@@ -87,7 +87,7 @@ def list_ballot_files(service: CouncilService, council: Council, ballot: bytes) 
 
 
 def proposal_title(
-    service: CouncilService, council: Council, proposal: Proposal, version: Version | None = None
+    service: CouncilSource, council: Council, proposal: Proposal, version: Version | None = None
 ) -> str | None:
     """Return a proposal's title as of `version`, or else that of its text.
 
@@ -110,7 +110,7 @@ _TITLE_CACHE: "WeakKeyDictionary[Council, dict[bytes, str]]" = WeakKeyDictionary
 """The titles of versions and ballots. They are cached because lists show many, and each needs a separate disk read."""
 
 
-def load_title(service: CouncilService, council: Council, id: bytes, index: int | None) -> str | None:
+def load_title(service: CouncilSource, council: Council, id: bytes, index: int | None) -> str | None:
     """Return the title of a proposal's version or of a ballot, on one line.
 
     None if it has no title, or if the title was erased or has not reached this node yet.
@@ -132,7 +132,7 @@ def version_number(proposal: Proposal, version: bytes) -> int:
     return next((number for number, v in enumerate(proposal.ordered(), start=1) if v.id == version), 0)
 
 
-def describe_version(service: CouncilService, council: Council, version: bytes) -> str:
+def describe_version(service: CouncilSource, council: Council, version: bytes) -> str:
     """Return the name of a proposal's version for use within a sentence: `“Heat the hall”`.
 
     For a terminal, it is `version 2 of “Heat the hall”` if the proposal has several versions.
@@ -147,7 +147,7 @@ def describe_version(service: CouncilService, council: Council, version: bytes) 
     return language.gettext("version %(number)s of “%(title)s”", number=version_number(proposal, version), title=title)
 
 
-def format_version_label(service: CouncilService, council: Council, version: bytes) -> str:
+def format_version_label(service: CouncilSource, council: Council, version: bytes) -> str:
     """Return the name of a proposal's version for use in a list.
 
     Web pages get the bare title. A terminal gets it in quotation marks, with the version's number if there are several.
@@ -157,7 +157,7 @@ def format_version_label(service: CouncilService, council: Council, version: byt
     )
 
 
-def format_version_title(service: CouncilService, council: Council, version: bytes) -> str:
+def format_version_title(service: CouncilSource, council: Council, version: bytes) -> str:
     """Return the title of a proposal's version, without quotation marks, and shortened if it is long.
 
     A placeholder such as `an untitled proposal` is returned if no title is available.

@@ -7,7 +7,7 @@ from node.api.messages.contact_details import parse_contact_details
 from node.api.messages.leaving_comments import GOODBYE_SIGN
 from node.api.messages.objections import OBJECTION_SIGN, parse_objection
 from node.api.messages.paper_votes import is_paper_vote_comment
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 
@@ -34,14 +34,14 @@ def list_edits(council: Council, comment: bytes) -> list[Annotation]:
     return [edit for edit in edits if getattr(edit.body, "text", None) not in council.erased(edit.id)]
 
 
-def comment_text(service: CouncilService, council: Council, comment: bytes) -> str | None:
+def comment_text(service: CouncilSource, council: Council, comment: bytes) -> str | None:
     """Return what a comment says now. None if it was erased, or if the text is not here."""
     edits = list_edits(council, comment)
     original = attachment_text(service, council, comment, council.talk.remarks[comment].text)
     return original if not edits or original is None else _read_edit(service, council, edits[-1], original)
 
 
-def list_earlier_texts(service: CouncilService, council: Council, comment: bytes) -> list[CommentVersion]:
+def list_earlier_texts(service: CouncilSource, council: Council, comment: bytes) -> list[CommentVersion]:
     """Return what a comment said before it was edited, the latest text first. Empty if it was not edited."""
     edits, remark = list_edits(council, comment), council.talk.remarks[comment]
     original = attachment_text(service, council, comment, remark.text)
@@ -65,7 +65,7 @@ def is_editable(original: str | None) -> bool:
     )
 
 
-def _read_edit(service: CouncilService, council: Council, edit: Annotation, original: str | None) -> str | None:
+def _read_edit(service: CouncilSource, council: Council, edit: Annotation, original: str | None) -> str | None:
     """Return the new text that an edit gives a comment. None if the text was erased or has not arrived.
 
     An edit cannot turn an objection into an ordinary comment or the reverse, because members have already responded to

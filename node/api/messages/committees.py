@@ -6,7 +6,7 @@ from typing import Any, Final
 from node.api.messages.ballot_events import describe_ballot
 from node.api.messages.people import PeopleNames
 from node.api.messages.phrases import format_member_names, format_one_line
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
@@ -22,7 +22,7 @@ def format_committee_name(name: str, language: Language) -> str:
 
 
 def describe_committee_motion(
-    service: CouncilService, council: Council, names: PeopleNames, effect: CommitteeEffect
+    service: CouncilSource, council: Council, names: PeopleNames, effect: CommitteeEffect
 ) -> str:
     """Describe what a motion about a committee would do, as a phrase that starts with a verb.
 
@@ -62,7 +62,7 @@ def describe_committee_motion(
 
 
 def describe_committee_effect(
-    service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]
+    service: CouncilSource, council: Council, names: PeopleNames, effect: Mapping[str, Any]
 ) -> str:
     """Describe a change that a decision made to a committee, as a sentence without its full stop.
 

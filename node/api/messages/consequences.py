@@ -7,7 +7,7 @@ from node.api.messages.ballot_events import describe_ballot
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.schemas import ConsequenceAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState
@@ -142,7 +142,7 @@ def list_quorum_warnings(council: Council, names: PeopleNames) -> list[Consequen
 
 
 def list_withdrawal_consequences(
-    service: CouncilService, council: Council, names: PeopleNames, operation: bytes, *, erased: bool = False
+    service: CouncilSource, council: Council, names: PeopleNames, operation: bytes, *, erased: bool = False
 ) -> list[ConsequenceAnswer]:
     """Return a warning for each undecided ballot that depends on a proposal or an invitation about to be withdrawn.
 

@@ -7,7 +7,7 @@ there, and erase it.
 from typing import Final, NamedTuple
 
 from node.api.messages.attachments import attachment_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
@@ -36,7 +36,7 @@ def parse_contact_details(text: str | None) -> str | None:
     )
 
 
-def find_contact_details(service: CouncilService, council: Council, membership: bytes) -> ContactDetails | None:
+def find_contact_details(service: CouncilSource, council: Council, membership: bytes) -> ContactDetails | None:
     """Return a member's latest contact details. None if there are none, or if they were erased."""
     talk = council.talk
     own_comments = [id for id in talk.thread.get(membership, ()) if talk.remarks[id].author == membership]

@@ -3,13 +3,13 @@
 from typing import Final
 
 from node.api.messages.attachments import attachment_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 
 GOODBYE_SIGN: Final = "👋"
 
 
-def find_goodbye(service: CouncilService, council: Council, membership: bytes) -> str | None:
+def find_goodbye(service: CouncilSource, council: Council, membership: bytes) -> str | None:
     """Return a member's latest farewell message. None if there is none, or if it was erased."""
     talk = council.talk
     for id in reversed(talk.thread.get(membership, ())):

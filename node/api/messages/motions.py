@@ -11,7 +11,7 @@ from node.api.messages.phrases import format_member_names, format_one_line
 from node.api.messages.reviews import describe_review_motion
 from node.api.messages.seats import describe_seat_motion
 from node.api.messages.vote_counts import format_choice
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction
 from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.charter import Charter
@@ -40,7 +40,7 @@ from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 
 def describe_motion(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     effect: Effect | Elect | ElectDelegates,
@@ -180,7 +180,7 @@ def _describe_office_motion(names: PeopleNames, office: str, holders: str, count
 # --- instructions for parent councils ----------------------------------------------------------
 
 
-def _describe_instruction_motion(service: CouncilService, names: PeopleNames, effect: Instruct) -> str:
+def _describe_instruction_motion(service: CouncilSource, names: PeopleNames, effect: Instruct) -> str:
     language, parent = names.language, names.council(effect.parent)
     texts = find_instruction_texts(service, names, effect.data())
     if texts is None:
@@ -197,7 +197,7 @@ def _describe_instruction_motion(service: CouncilService, names: PeopleNames, ef
 
 
 def find_instruction_texts(
-    service: CouncilService, names: PeopleNames, effect: Mapping[str, Any]
+    service: CouncilSource, names: PeopleNames, effect: Mapping[str, Any]
 ) -> tuple[str, str, bool] | None:
     """Describe a decision about how this council votes in a ballot of its parent council.
 

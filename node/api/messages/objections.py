@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 
 OBJECTION_SIGN: Final = "✗"
@@ -32,7 +32,7 @@ def parse_objection(text: str | None) -> str | None:
     return stripped.removeprefix(OBJECTION_SIGN).strip() if stripped.startswith(OBJECTION_SIGN) else None
 
 
-def list_objections(service: CouncilService, council: Council, operations: Iterable[bytes]) -> dict[bytes, bytes]:
+def list_objections(service: CouncilSource, council: Council, operations: Iterable[bytes]) -> dict[bytes, bytes]:
     """Map members who object to any of these operations to the comment in which they last did.
 
     operations: their ids.
@@ -42,7 +42,7 @@ def list_objections(service: CouncilService, council: Council, operations: Itera
     return {talk.remarks[id].author: id for _, id in comments}
 
 
-def list_objected_proposals(service: CouncilService, council: Council, membership: bytes | None = None) -> set[bytes]:
+def list_objected_proposals(service: CouncilSource, council: Council, membership: bytes | None = None) -> set[bytes]:
     """Return the proposals to which a member ever objected, in any version.
 
     membership: None for any member.
@@ -56,7 +56,7 @@ def list_objected_proposals(service: CouncilService, council: Council, membershi
     }
 
 
-def _load_objections(service: CouncilService, council: Council) -> dict[bytes, list[bytes]]:
+def _load_objections(service: CouncilSource, council: Council) -> dict[bytes, list[bytes]]:
     """Map operations to the comments that object to them. The result is cached until something changes."""
     cache, size = _OBJECTION_CACHE.setdefault(service.changed, {}), len(council.dag.ids)
     if council.id not in cache or cache[council.id][0] != size:

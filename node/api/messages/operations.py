@@ -13,7 +13,7 @@ from node.api.messages.ballot_events import describe_ballot, describe_ballot_ope
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.messages.seats import describe_seat_operation
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.hooks import OperationTexts
 from node.i18n.languages import Language, gettext_noop
 from protocol.council.council import Council
@@ -119,7 +119,7 @@ def action_text(kind: str) -> str:
 
 
 def describe_operation(
-    service: CouncilService, council: Council, id: bytes, kind: str, names: PeopleNames | None = None
+    service: CouncilSource, council: Council, id: bytes, kind: str, names: PeopleNames | None = None
 ) -> str:
     """Describe an operation in a council's log, such as who voted in which ballot.
 

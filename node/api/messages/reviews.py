@@ -6,7 +6,7 @@ from typing import Any, Final
 from node.api.messages.attachments import describe_version
 from node.api.messages.audience_language import audience_language
 from node.api.messages.people import PeopleNames
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.federation.reviews import get_review
@@ -18,7 +18,7 @@ CHECK_EFFECTS: Final = frozenset({"ask", "stay", "answer", "stayed", "endorsed"}
 """The kinds of changes (effects) that concern reviews of one council's texts by another."""
 
 
-def describe_subject(service: CouncilService, council: Council | None, subject: bytes) -> str:
+def describe_subject(service: CouncilSource, council: Council | None, subject: bytes) -> str:
     """Return how a message names an adopted text or charter that another council examines (reviews).
 
     A charter is `the new rules`, and anything from an unknown log is `one of their texts`.
@@ -54,11 +54,11 @@ def format_statement(text: str) -> str:
     return " ".join(text.split()) or "(blank)"
 
 
-def _get_review_names(service: CouncilService, names: PeopleNames, parent: bytes, subject: bytes) -> tuple[str, str]:
+def _get_review_names(service: CouncilSource, names: PeopleNames, parent: bytes, subject: bytes) -> tuple[str, str]:
     return names.council(parent), describe_subject(service, service.councils.get(parent), subject)
 
 
-def describe_review_motion(service: CouncilService, council: Council, names: PeopleNames, effect: CheckEffect) -> str:
+def describe_review_motion(service: CouncilSource, council: Council, names: PeopleNames, effect: CheckEffect) -> str:
     """Describe a motion in a review, in which one council examines a text that another has adopted.
 
     The result starts with a verb: `ask COUNCIL about TEXT: ...`, `have COUNCIL reconsider TEXT: ...` or `answer ...`.
@@ -91,7 +91,7 @@ def describe_review_motion(service: CouncilService, council: Council, names: Peo
 
 
 def describe_new_questions(
-    service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]
+    service: CouncilSource, council: Council, names: PeopleNames, effect: Mapping[str, Any]
 ) -> str:
     """Describe the new questions about this council's adopted texts from the council that has the task to review them.
 
@@ -124,7 +124,7 @@ def describe_new_questions(
 
 
 def describe_review_effect(
-    service: CouncilService, council: Council, names: PeopleNames, effect: Mapping[str, Any]
+    service: CouncilSource, council: Council, names: PeopleNames, effect: Mapping[str, Any]
 ) -> str:
     """Describe one step in a review, in which one council examines a text that another has adopted.
 

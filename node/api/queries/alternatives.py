@@ -9,7 +9,7 @@ from weakref import WeakKeyDictionary
 from node import hooks
 from node.api.messages.attachments import load_title
 from node.api.messages.current_text import CurrentText, find_current_text, is_version_erased
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
@@ -68,7 +68,7 @@ class ProposalVersions(NamedTuple):
 
 
 def arrange_versions(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     proposal: Proposal,
     motions: Iterable[Motion],
@@ -166,7 +166,7 @@ def _list_followed(council: Council, proposal: Proposal, versions: Sequence[Vers
 
 
 def _group_equal(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     proposal: Proposal,
     current: CurrentText,
@@ -218,7 +218,7 @@ _BODY_DIGESTS: "WeakKeyDictionary[Council, dict[bytes, tuple[bytes, Version]]]" 
 
 
 def compute_wording_digest(
-    service: CouncilService, council: Council, proposal: Proposal, version: Version
+    service: CouncilSource, council: Council, proposal: Proposal, version: Version
 ) -> tuple[str, bytes] | None:
     """Return a value that is equal for versions with the same title, text and files.
 
@@ -239,6 +239,6 @@ def compute_wording_digest(
     return None if title is None else (title, body_digest)
 
 
-def carries_data(service: CouncilService, council: Council, version: bytes) -> bool:
+def carries_data(service: CouncilSource, council: Council, version: bytes) -> bool:
     """Return whether adopting a version puts more than its words into effect, such as a rota or an app."""
     return bool(hooks.find_carried_data.find(service.faults, service, council, version))

@@ -16,7 +16,7 @@ from node.api.queries.parent_membership import find_prior_join_motion
 from node.api.queries.proposal_status import find_proposed_matter, get_adoption, group_adoption_motions, is_reserved
 from node.api.queries.twins import group_twins
 from node.api.schemas import AgreeingAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -28,7 +28,7 @@ _SHORT_ID_LENGTH = 15
 """The number of characters of an id that people see."""
 
 
-def build_assent_plan(service: CouncilService, council: Council, target: bytes, me: bytes) -> AgreeingAnswer:
+def build_assent_plan(service: CouncilSource, council: Council, target: bytes, me: bytes) -> AgreeingAnswer:
     """Return the operations that the member `me` has to sign in order to agree to something.
 
     The member agrees to every motion for the same change that is counted separately, and starts one if there is none.
@@ -77,7 +77,7 @@ def _get_effect(motion: GoverningOperation) -> object:
     return motion.body.effect if isinstance(motion.body, Move) else None
 
 
-def _find_latest_version(service: CouncilService, council: Council, proposal: Proposal) -> bytes:
+def _find_latest_version(service: CouncilSource, council: Council, proposal: Proposal) -> bytes:
     """Return the id of the version of a proposal that no other version replaces.
 
     Raises `Refused` if there are several.
@@ -97,7 +97,7 @@ def _find_latest_version(service: CouncilService, council: Council, proposal: Pr
 
 
 def build_version_plan(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     proposal: Proposal,
     version: bytes,
@@ -120,7 +120,7 @@ def build_version_plan(
 
 
 def _build_text_plan(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     proposal: Proposal,
     version: bytes,

@@ -4,7 +4,7 @@ from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import is_decision_in_force
 from node.api.schemas.annotations import UndertakingAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Assignment
 from protocol.council.operations.annotations import Classify, Undertake
@@ -27,7 +27,7 @@ def get_assignment(council: Council, decision: bytes) -> Assignment:
 
 
 def build_assignment_answer(
-    service: CouncilService, council: Council, names: PeopleNames, decision: bytes
+    service: CouncilSource, council: Council, names: PeopleNames, decision: bytes
 ) -> UndertakingAnswer | None:
     """Build the API's answer about who carries out a decision, by when, and how far they are.
 

@@ -4,7 +4,7 @@ from node.api.messages.attachments import attachment_text, format_version_title,
 from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.schemas.ballots import PinnedText, TextRole
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
@@ -20,7 +20,7 @@ def list_ballot_versions(council: Council, ballot: Ballot) -> list[bytes]:
 
 
 def build_pinned_texts(
-    service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot
+    service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot
 ) -> list[PinnedText]:
     """Return each version that a ballot is about. If it names a proposal but no version, that is the proposal's text."""
     versions, proposal = list_ballot_versions(council, ballot), council.talk.proposals.get(ballot.body.proposal or b"")
@@ -31,7 +31,7 @@ def build_pinned_texts(
 
 
 def build_pinned_text(
-    service: CouncilService, council: Council, names: PeopleNames, id: bytes, role: TextRole = "adopts"
+    service: CouncilSource, council: Council, names: PeopleNames, id: bytes, role: TextRole = "adopts"
 ) -> PinnedText:
     """Return the version with this id, which must be in the log, for showing it to people who are asked about it."""
     proposal = council.talk.proposals[council.talk.proposal_of[id]]

@@ -40,7 +40,7 @@ from node.api.schemas.ballots import (
     SupportAnswer,
 )
 from node.api.schemas.votes import CastDraft
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.parsing.ballot_question import describe_answer_format, describe_terms, get_rule
@@ -85,7 +85,7 @@ def get_ballot(council: Council, id: bytes) -> Ballot:
     raise Refused("unknown-ballot", f"This computer has no vote {format_operation_id(id)} in this council{reason}")
 
 
-def find_ballot_title(service: CouncilService, council: Council, ballot: Ballot) -> str | None:
+def find_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
     """Return a ballot's title on one line. None if it has none, or if the title was erased or has not arrived."""
     return load_title(service, council, ballot.id, ballot.body.title)
 
@@ -106,7 +106,7 @@ def _get_state(ballot: Ballot, now: int) -> State:
     return "open" if now < ballot.get_end(ballot.current, now) and not ballot.current.closes else "closed"
 
 
-def is_open(service: CouncilService, council: Council, ballot: Ballot) -> bool:
+def is_open(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
     """Return whether a ballot accepts votes now, and has not become void.
 
     A ballot is void if, for example, the members replaced the tellers after it was opened.
@@ -116,7 +116,7 @@ def is_open(service: CouncilService, council: Council, ballot: Ballot) -> bool:
     )
 
 
-def _find_void_reason(service: CouncilService, council: Council, ballot: Ballot) -> str | None:
+def _find_void_reason(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
     """Return why a ballot without a result can have no effect, or None if it can.
 
     An example is `the members replaced the tellers after it was opened`.
@@ -156,7 +156,7 @@ def _includes_changes(current: object, old: object, new: object) -> bool:
     return new in (old, current)
 
 
-def _describe_status(service: CouncilService, council: Council, ballot: Ballot, state: State) -> str:
+def _describe_status(service: CouncilSource, council: Council, ballot: Ballot, state: State) -> str:
     """Describe the status of a ballot, without a full stop, such as `open: 4 of 9 have voted`.
 
     Programs read these texts in JSON, so they are final. Word a new state only in `messages/ballot_status.py`.
@@ -207,7 +207,7 @@ def _describe_status(service: CouncilService, council: Council, ballot: Ballot, 
     return f"closed: {turnout}; {closed} of {ballot.profile.n} tellers have sent their lists of votes, and {ballot.profile.q} have to agree"
 
 
-def _build_head(service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot) -> BallotHead:
+def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> BallotHead:
     now = service.earliest_clock()
     state = _get_state(ballot, now)
     return BallotHead(
@@ -233,13 +233,13 @@ def _build_head(service: CouncilService, council: Council, names: PeopleNames, b
     )
 
 
-def build_ballot_line(service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot) -> BallotLine:
+def build_ballot_line(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> BallotLine:
     """Summarize a ballot for the API's lists: its title, deadline, state, turnout, counting rule and any result."""
     head = _build_head(service, council, names, ballot)
     return BallotLine(**msgspec.structs.asdict(head), rule=ballot.body.question.rule)
 
 
-def list_ballots(service: CouncilService, council: Council, since: int = 0) -> list[BallotLine]:
+def list_ballots(service: CouncilSource, council: Council, since: int = 0) -> list[BallotLine]:
     """List all ballots: running ones by their deadline, then the others, the latest first.
 
     since: leave out ballots that ended before this time (ms).
@@ -250,12 +250,12 @@ def list_ballots(service: CouncilService, council: Council, since: int = 0) -> l
     )
 
 
-def list_running_ballots(service: CouncilService, council: Council) -> list[BallotLine]:
+def list_running_ballots(service: CouncilSource, council: Council) -> list[BallotLine]:
     """List the ballots that have no result yet."""
     return _build_sorted_lines(service, council, council.box.running.values())
 
 
-def _build_sorted_lines(service: CouncilService, council: Council, ballots: Iterable[Ballot]) -> list[BallotLine]:
+def _build_sorted_lines(service: CouncilSource, council: Council, ballots: Iterable[Ballot]) -> list[BallotLine]:
     names = PeopleNames(service, council)
     lines = service.faults.build_each(
         "features", "a vote in a list", ballots, partial(build_ballot_line, service, council, names)
@@ -288,7 +288,7 @@ def build_question(question: BallotQuestion, people: int) -> QuestionAnswer:
 
 
 def build_ballot_answer(
-    service: CouncilService, council: Council, ballot: Ballot, *, voter: bytes | None = None
+    service: CouncilSource, council: Council, ballot: Ballot, *, voter: bytes | None = None
 ) -> BallotAnswer:
     """Describe a ballot in full for the API: its question, deadline, quorum, tellers, votes and any result.
 
@@ -374,7 +374,7 @@ def _count_supporters(council: Council, ballot: Ballot) -> int:
 
 
 def _list_ballot_tellers(
-    service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot
+    service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot
 ) -> list[BallotTeller]:
     link = council.branch.links[ballot.epoch]
     nodes = {teller.key: teller.node for teller in link.tellers}
@@ -439,7 +439,7 @@ def _build_instance(instance: CloseAttempt) -> InstanceAnswer:
     )
 
 
-def list_supporters(service: CouncilService, council: Council, proposal: bytes) -> list[SupportAnswer]:
+def list_supporters(service: CouncilSource, council: Council, proposal: bytes) -> list[SupportAnswer]:
     """List the current members who have asked for a ballot on a proposal, in the order in which they first asked."""
     names = PeopleNames(service, council)
     earliest: dict[bytes, tuple[int, bytes]] = {}
@@ -453,7 +453,7 @@ def list_supporters(service: CouncilService, council: Council, proposal: bytes) 
     ]
 
 
-def build_vote_draft(service: CouncilService, council: Council, ballot: Ballot, voter: bytes, choice: Any) -> CastDraft:
+def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, voter: bytes, choice: Any) -> CastDraft:
     """Return the fields, other than the choice, that a member's vote needs, such as the vote that it replaces.
 
     Raises `Refused` if the vote could not count, for example because the ballot is closed.
@@ -521,7 +521,7 @@ def build_vote_draft(service: CouncilService, council: Council, ballot: Ballot, 
     )
 
 
-def encode_certificate(service: CouncilService, council: Council, ballot: Ballot, *, casts: bool) -> bytes:
+def encode_certificate(service: CouncilSource, council: Council, ballot: Ballot, *, casts: bool) -> bytes:
     """Encode a ballot's result with the tellers' signatures in canonical form.
 
     casts: include the votes, so that anyone can count again.

@@ -8,7 +8,7 @@ from node.api.queries.endorsements import build_ballot_endorsement
 from node.api.queries.matters import is_bound_by
 from node.api.schemas.endorsements import BindingAnswer
 from node.api.schemas.news import DecidedAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.adopted_texts import EndorsementResult
 from protocol.council.operations.ballot_effects import read_effect
@@ -17,7 +17,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
 
-def list_endorsement_results(service: CouncilService, council: Council) -> Iterator[DecidedAnswer]:
+def list_endorsement_results(service: CouncilSource, council: Council) -> Iterator[DecidedAnswer]:
     """Yield the outcome of each counted ballot in which a parent council asked this council to endorse a text."""
     for id in sorted(council.head.parents & service.councils.keys()):
         parent = service.councils[id]
@@ -32,7 +32,7 @@ def list_endorsement_results(service: CouncilService, council: Council) -> Itera
 
 
 def _build_decided_answer(
-    service: CouncilService, parent: Council, ballot: Ballot, binding: BindingAnswer
+    service: CouncilSource, parent: Council, ballot: Ballot, binding: BindingAnswer
 ) -> DecidedAnswer:
     certified, endorsement = find_certificate(ballot), binding.endorsement
     assert certified is not None
@@ -53,7 +53,7 @@ def _build_decided_answer(
     )
 
 
-def get_endorsement_title(service: CouncilService, parent: Council, ballot: Ballot) -> str:
+def get_endorsement_title(service: CouncilSource, parent: Council, ballot: Ballot) -> str:
     """Return the title of the text that a parent council's ballot asks the member councils to endorse.
 
     Returns a description instead if this node does not have the log in which the text was proposed.
@@ -68,7 +68,7 @@ def get_endorsement_title(service: CouncilService, parent: Council, ballot: Ball
 
 
 def build_binding_answer(
-    service: CouncilService, parent: Council, ballot: Ballot, child: Council
+    service: CouncilSource, parent: Council, ballot: Ballot, child: Council
 ) -> BindingAnswer | None:
     """Return the outcome of a ballot in which `parent` asked its member councils to endorse a text.
 

@@ -9,13 +9,13 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.councils import list_epochs, list_rival_epochs
 from node.api.schemas import SideAnswer, SidesAnswer
 from node.councils.branch_choice import find_branch_to_follow, has_heard_enough
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.log.operation import decode_envelope
 
 
-def build_branches(service: CouncilService, council: Council) -> SidesAnswer:
+def build_branches(service: CouncilSource, council: Council) -> SidesAnswer:
     """List the known branches (contradictory histories) of a council, each with the nodes that follow it.
 
     The result also says whether this node should switch branches, judging by their followers, and what it would lose.

@@ -7,14 +7,14 @@ from node.api.messages.comment_texts import comment_text, list_edits
 from node.api.messages.people import PeopleNames
 from node.api.queries.hidden_comments import build_hiding_answer
 from node.api.schemas import CommentAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.ids import format_operation_id
 
 
 def list_comments(
-    service: CouncilService, council: Council, names: PeopleNames, on: bytes, shown: Container[bytes] | None = None
+    service: CouncilSource, council: Council, names: PeopleNames, on: bytes, shown: Container[bytes] | None = None
 ) -> list[CommentAnswer]:
     """List the comments on an operation, each followed by its replies, in the order of the log.
 

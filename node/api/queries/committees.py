@@ -10,14 +10,14 @@ from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import list_offices
 from node.api.queries.redundant_actions import list_absent_members
 from node.api.schemas.committees import ComingAnswer, CommitteeAnswer, CommitteeDecision
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.operations.committees import Committee
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
 
-def list_committees(service: CouncilService, council: Council) -> list[CommitteeAnswer]:
+def list_committees(service: CouncilSource, council: Council) -> list[CommitteeAnswer]:
     """List each committee with its members, powers and decisions. They are sorted by name, dissolved ones last."""
     names = PeopleNames(service, council)
     decisions = _group_decisions(service, council)
@@ -29,7 +29,7 @@ def list_committees(service: CouncilService, council: Council) -> list[Committee
     return answers + [CommitteeAnswer(name, "", [], None, True, decisions.get(name, [])) for name in dissolved]
 
 
-def build_coming_state(service: CouncilService, council: Council) -> ComingAnswer:
+def build_coming_state(service: CouncilSource, council: Council) -> ComingAnswer:
     """Return the council's state with all decisions, even those that are not part of its latest signed state yet.
 
     Members who propose a change have to start from this state.
@@ -61,7 +61,7 @@ def _build_committee(
     )
 
 
-def _group_decisions(service: CouncilService, council: Council) -> dict[str, list[CommitteeDecision]]:
+def _group_decisions(service: CouncilSource, council: Council) -> dict[str, list[CommitteeDecision]]:
     """Map the name of each committee to its decisions that have taken effect or lapsed, the latest first."""
     decisions: dict[str, list[CommitteeDecision]] = {}
     for link in reversed(council.branch.links):
@@ -74,7 +74,7 @@ def _group_decisions(service: CouncilService, council: Council) -> dict[str, lis
 
 
 def _build_decision(
-    service: CouncilService, council: Council, ballot: Ballot, epoch: int, effect: Mapping[str, Any]
+    service: CouncilSource, council: Council, ballot: Ballot, epoch: int, effect: Mapping[str, Any]
 ) -> CommitteeDecision:
     state: Literal["stands", "set aside", "lapsed"] = "stands" if ballot.id in council.head.resolved else "set aside"
     result = build_ballot_result(service, council, ballot)

@@ -17,7 +17,7 @@ from node.api.queries.cache import cached_by_epochs, cached_by_results
 from node.api.queries.decision_status import find_end_reason
 from node.api.queries.rules_and_tasks import find_subject, is_rule
 from node.api.schemas.news import DecidedAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
@@ -31,7 +31,7 @@ _ENDORSEMENT_EFFECTS: Final = frozenset({"in-force", "returned"})
 
 
 def list_decisions(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     since: int = 0,
     most: int | None = None,
@@ -57,7 +57,7 @@ def list_decisions(
 
 
 def _list_results(
-    service: CouncilService, council: Council, names: PeopleNames, since: int, limit: int | None, until: int | None
+    service: CouncilSource, council: Council, names: PeopleNames, since: int, limit: int | None, until: int | None
 ) -> Iterator[DecidedAnswer]:
     """Yield the results of the ballots that were counted after `since` and no later than `until` (ms).
 
@@ -83,7 +83,7 @@ def _list_counted_ballots(council: Council) -> list[tuple[int, bytes]]:
     return sorted((ballot.final.time, ballot.id) for ballot in council.box.ballots.values() if ballot.final is not None)
 
 
-def _list_parent_results(service: CouncilService, council: Council, since: int) -> Iterator[DecidedAnswer]:
+def _list_parent_results(service: CouncilSource, council: Council, since: int) -> Iterator[DecidedAnswer]:
     """Yield the results of votes in parent councils in which this council took part.
 
     Votes whose texts the member councils have to endorse are left out, because the text shows whether it is in force.
@@ -104,7 +104,7 @@ def _list_parent_results(service: CouncilService, council: Council, since: int) 
 
 
 def _build_result(
-    service: CouncilService, council: Council, names: PeopleNames, ballot: Ballot, time: int
+    service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot, time: int
 ) -> DecidedAnswer:
     settled = next((council.settled[id] for id in sorted(ballot.certificates) if id in council.settled), None)
     effect = None if settled is None or settled[1]["kind"] in ("decision", "lapse") else settled[1]
@@ -129,7 +129,7 @@ def _build_result(
 
 
 def _build_endorsement_result(
-    service: CouncilService, council: Council, names: PeopleNames, epoch: int, effect: dict[str, Any], time: int
+    service: CouncilSource, council: Council, names: PeopleNames, epoch: int, effect: dict[str, Any], time: int
 ) -> DecidedAnswer:
     """Build the entry in the list of decisions for a text that the member councils were asked to endorse.
 
@@ -156,7 +156,7 @@ def _build_endorsement_result(
 
 
 def _list_assented_decisions(
-    service: CouncilService, council: Council, names: PeopleNames, since: int, limit: int | None, until: int | None
+    service: CouncilSource, council: Council, names: PeopleNames, since: int, limit: int | None, until: int | None
 ) -> Iterator[DecidedAnswer]:
     """Yield the decisions that members made by agreeing to motions, or that followed from member councils' answers.
 
@@ -196,7 +196,7 @@ def _is_decided_without_vote(effect: Mapping[str, Any]) -> bool:
 
 
 def _build_assented_decision(
-    service: CouncilService, council: Council, names: PeopleNames, effect: dict[str, Any], time: int, epoch: int
+    service: CouncilSource, council: Council, names: PeopleNames, effect: dict[str, Any], time: int, epoch: int
 ) -> DecidedAnswer:
     talk = council.talk
     proposal = talk.proposals.get(talk.proposal_of.get(effect.get("version", b""), b""))

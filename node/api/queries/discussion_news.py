@@ -27,7 +27,7 @@ from node.api.queries.discussions import (
 from node.api.queries.operations import find_title
 from node.api.queries.suggestions import read_suggested_text
 from node.api.schemas.news import NewsAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.texts.merge import is_contained
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
@@ -77,7 +77,7 @@ _CACHES: "WeakKeyDictionary[Council, _Cache]" = WeakKeyDictionary()
 
 
 def list_discussion_events(
-    service: CouncilService, council: Council, names: PeopleNames, me: bytes, since: int, *, personal: bool = False
+    service: CouncilSource, council: Council, names: PeopleNames, me: bytes, since: int, *, personal: bool = False
 ) -> list[DiscussionEvent]:
     """List what others wrote after `since` (ms) that concerns the member `me`.
 
@@ -138,7 +138,7 @@ def _select_unknown(
 
 
 def _find_taking_version(
-    service: CouncilService, council: Council, annotation: Annotation, body: Suggest, since: int
+    service: CouncilSource, council: Council, annotation: Annotation, body: Suggest, since: int
 ) -> Version | None:
     """Return the version with which a suggestion got into the text, if that was after `since` (ms) and it is there."""
     proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
@@ -155,7 +155,7 @@ def _find_taking_version(
     return None
 
 
-def _has_suggestion(service: CouncilService, council: Council, annotation: Annotation, version: Version) -> bool:
+def _has_suggestion(service: CouncilSource, council: Council, annotation: Annotation, version: Version) -> bool:
     """Return whether a version has all changes of a suggestion. False if one of the texts is missing, erased or long."""
     body, known = annotation.body, _CACHES.setdefault(council, _Cache()).contained
     assert isinstance(body, Suggest)
@@ -177,7 +177,7 @@ def _has_suggestion(service: CouncilService, council: Council, annotation: Annot
 
 
 def summarize_events(
-    service: CouncilService, council: Council, names: PeopleNames, events: Iterable[DiscussionEvent]
+    service: CouncilSource, council: Council, names: PeopleNames, events: Iterable[DiscussionEvent]
 ) -> list[NewsAnswer]:
     """Return one news item for each discussion, about its most important kind of event, the latest first.
 
@@ -201,7 +201,7 @@ def summarize_events(
 
 
 def _build_item(
-    service: CouncilService, council: Council, names: PeopleNames, events: list[DiscussionEvent]
+    service: CouncilSource, council: Council, names: PeopleNames, events: list[DiscussionEvent]
 ) -> NewsAnswer:
     latest = events[0]
     topic = find_topic(council, latest.subject)

@@ -17,7 +17,7 @@ from node.api.messages.mentions import has_mention_sign
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.proposal_status import list_comment_ids
 from node.api.queries.suggestions import is_base_erased
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.operations.annotations import Suggest, Touch
@@ -147,7 +147,7 @@ def find_known(council: Council, contributions: Sequence[bytes], own: Collection
     return pasts[last]
 
 
-def read_announced_text(service: CouncilService, council: Council, id: bytes) -> str | None:
+def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return the words of a comment, suggestion or talk in which to look for mentions, which may be none.
 
     None if no one is told of it: it is hidden or erased, or is a note, such as on a paper vote.

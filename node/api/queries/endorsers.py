@@ -10,7 +10,7 @@ from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.instructions import latest_instruction
 from node.api.queries.twins import group_twins
 from node.api.schemas.endorsements import EndorserAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.matters import list_bound_seats
 from protocol.council.federation.seat_votes import InstructionCompliance
@@ -38,20 +38,20 @@ class _EndorsingBallot(NamedTuple):
     """Voter -> the vote that counts; None until the ballot is counted."""
 
     @classmethod
-    def from_ballot(cls, service: CouncilService, council: Council, ballot: Ballot) -> "_EndorsingBallot":
+    def from_ballot(cls, service: CouncilSource, council: Council, ballot: Ballot) -> "_EndorsingBallot":
         casts = find_counted_votes(ballot)
         counting = None if casts is None else {cast.voter: cast for cast in casts.values()}
         return cls(ballot, PeopleNames(service, council), ballot.obedience(), counting)
 
 
-def list_endorsers(service: CouncilService, council: Council, ballot: Ballot) -> list[EndorserAnswer]:
+def list_endorsers(service: CouncilSource, council: Council, ballot: Ballot) -> list[EndorserAnswer]:
     """List the member councils that a ballot asks to agree to (endorse) a text, with their answers, sorted by name."""
     context = _EndorsingBallot.from_ballot(service, council, ballot)
     endorsers = [_build_endorser_answer(service, council, context, seat) for seat in ballot.roll]
     return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
 
 
-def list_future_endorsers(service: CouncilService, council: Council, matter: str) -> list[EndorserAnswer]:
+def list_future_endorsers(service: CouncilSource, council: Council, matter: str) -> list[EndorserAnswer]:
     """List the member councils that would have to agree to (endorse) a text on a subject (`matter`), sorted by name.
 
     These are the ones that let this council decide on the subject (all, if it is empty), except suspended ones.
@@ -77,7 +77,7 @@ def list_future_endorsers(service: CouncilService, council: Council, matter: str
     return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
 
 
-def build_endorser(service: CouncilService, council: Council, ballot: Ballot, seat: Membership) -> EndorserAnswer:
+def build_endorser(service: CouncilSource, council: Council, ballot: Ballot, seat: Membership) -> EndorserAnswer:
     """Return whether a member council agrees to (endorses) the text in a ballot.
 
     If that council's log is on this node, the answer also says how far the council is in deciding.
@@ -88,7 +88,7 @@ def build_endorser(service: CouncilService, council: Council, ballot: Ballot, se
 
 
 def _build_endorser_answer(
-    service: CouncilService, council: Council, context: _EndorsingBallot, seat: Membership
+    service: CouncilSource, council: Council, context: _EndorsingBallot, seat: Membership
 ) -> EndorserAnswer:
     ballot = context.ballot
     child = ballot.roll[seat].person

@@ -13,6 +13,7 @@ from node.api.schemas.events import AttachmentEvent, ErasedEvent, ForgottenEvent
 from node.councils.council_service import CouncilService
 from node.councils.cursors import NOW, START, parse_cursor
 from node.councils.event_feed import AttachmentsArrived, CouncilEvent, EventSubject, MissedEvents, Subscription
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused, StoreFailed
 from protocol.council import operation_outcomes
 from protocol.council.council import Council
@@ -29,7 +30,7 @@ _KEEPALIVE_INTERVAL = 10.0
 
 
 async def stream_changes(
-    service: CouncilService, subscription: Subscription
+    service: CouncilSource, subscription: Subscription
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
     """Yield a `changed` event without details whenever anything changes, at most about 20 times a second.
 
@@ -96,7 +97,7 @@ class EventPosition:
 
 
 async def stream_events(
-    service: CouncilService, subscription: Subscription, position: EventPosition
+    service: CouncilSource, subscription: Subscription, position: EventPosition
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
     """Yield the events after `position` as server-sent events, until the node stops.
 

@@ -10,6 +10,7 @@ import msgspec
 
 from node.api.context import NodeContext
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.p2p import group_move
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
@@ -63,12 +64,12 @@ def expect_groups(service: CouncilService, council: bytes, nodes: list[tuple[byt
     group_move.save_move_origin(service, council, nodes)
 
 
-def _load_move(service: CouncilService) -> PlannedMove | None:
+def _load_move(service: CouncilSource) -> PlannedMove | None:
     saved = service.load_fact(_FACT_NAME)
     return None if saved is None else msgspec.json.decode(saved, type=PlannedMove)
 
 
-def find_planned_move(service: CouncilService) -> PlannedMove | None:
+def find_planned_move(service: CouncilSource) -> PlannedMove | None:
     """Return the plan to move the council that this node hosts to a computer of its own, or None if there is none.
 
     Also return None until that computer is registered in the council as a member's or a teller's node.
@@ -91,7 +92,7 @@ def get_staying_fact(move: PlannedMove, member: Membership) -> str:
     return f"stays:{move.node.hex()}:{format_operation_id(member)}"
 
 
-def has_answered(service: CouncilService, move: PlannedMove, group: Council, member: Membership) -> bool:
+def has_answered(service: CouncilSource, move: PlannedMove, group: Council, member: Membership) -> bool:
     """Return whether `member` no longer needs to be asked about moving a private group to a new computer.
 
     That is the case if the group is already set to move there with its council, or if this member has declined.
@@ -128,7 +129,7 @@ def list_open_votes(council: Council) -> list[Ballot]:
     return [ballot for ballot in council.box.running.values() if not ballot.refused() and not ballot.withdrawn()]
 
 
-def skips_groups(service: CouncilService, council: Council, tellers: set[bytes]) -> bool:
+def skips_groups(service: CouncilSource, council: Council, tellers: set[bytes]) -> bool:
     """Return whether a change of tellers would move a hosted council away and leave its private groups behind unasked.
 
     That is the case if the council has a teller on this server, this server has private groups, and the new tellers
@@ -147,7 +148,7 @@ def skips_groups(service: CouncilService, council: Council, tellers: set[bytes])
     )
 
 
-def has_lost_its_server(service: CouncilService, group: Council) -> bool:
+def has_lost_its_server(service: CouncilSource, group: Council) -> bool:
     """Return whether a private group needs a new computer to count its votes, after moving here with its council.
 
     That is the case if all its tellers are on the former hosting server, which will never answer again.

@@ -6,7 +6,7 @@ from node import hooks
 from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.schemas.annotations import FoldingAnswer, HideAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.hooks import HideRequest
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
@@ -15,7 +15,7 @@ from protocol.ids import Membership
 
 
 def build_hiding_answer(
-    service: CouncilService, council: Council, names: PeopleNames, comment: bytes
+    service: CouncilSource, council: Council, names: PeopleNames, comment: bytes
 ) -> FoldingAnswer | None:
     """Return whether a comment or an idea is hidden, with each member's latest request to hide or show it.
 

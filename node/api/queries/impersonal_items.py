@@ -12,7 +12,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.decisions import list_decisions
 from node.api.queries.proposals import list_open_proposals
 from node.api.schemas.news import DecidedAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.parsing.opened_ballots import get_ballot_question
 from node.parsing.pledges import read_pledge_question
 from protocol.council.council import Council
@@ -68,7 +68,7 @@ def list_impersonal_proposals(council: Council) -> list[Proposal]:
 
 
 def list_impersonal_decisions(
-    service: CouncilService, council: Council, since: int = 0, most: int | None = None
+    service: CouncilSource, council: Council, since: int = 0, most: int | None = None
 ) -> Iterator[DecidedAnswer]:
     """Yield the council's own decisions that are not about individual members, the latest first.
 

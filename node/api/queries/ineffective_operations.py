@@ -4,13 +4,13 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.redundant_actions import find_no_change_reason, find_redundant_reason
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.p2p.join_requests import check_join_request
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 
 
-def reason_without_effect(service: CouncilService, council: Council, id: bytes) -> str | None:
+def reason_without_effect(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return why an operation in the log has no effect. None if it has one, or still can."""
     refusal = council.without_effect.get(id)
     if refusal is not None:
@@ -33,7 +33,7 @@ def reason_without_effect(service: CouncilService, council: Council, id: bytes) 
     return find_redundant_reason(council, id) or find_no_change_reason(council, operation)
 
 
-def _describe_former_delegate(service: CouncilService, council: Council, device: bytes) -> str | None:
+def _describe_former_delegate(service: CouncilSource, council: Council, device: bytes) -> str | None:
     """Return a sentence such as `Ben no longer represents Oak Farm, ...` about the former delegate who owns a key.
 
     None if the key `device` never belonged to a delegate in `council`.

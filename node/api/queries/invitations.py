@@ -6,7 +6,7 @@ from typing import Literal, NamedTuple
 from node.api.messages.attachments import signed_at
 from node.api.messages.people import PeopleNames
 from node.api.schemas import PersonAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.operations.kinds import REQUEST_KINDS
 
@@ -28,7 +28,7 @@ class SentInvitation(NamedTuple):
     asked: list[str]
 
 
-def list_sent_invitations(service: CouncilService, council: Council, now: int) -> list[SentInvitation]:
+def list_sent_invitations(service: CouncilSource, council: Council, now: int) -> list[SentInvitation]:
     """List the council's invitations, valid ones first and then the latest first.
 
     now: the current time, in ms since 1970.

@@ -3,7 +3,7 @@
 from node.api.messages.people import PeopleNames, format_distinct_name
 from node.api.schemas import JoinAnswer
 from node.api.schemas.joining import NameAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from node.storage.metadata import PendingJoin
 from protocol.council.council import Council
@@ -11,7 +11,7 @@ from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import decode_envelope
 
 
-def build_join_answer(service: CouncilService, pending: PendingJoin) -> JoinAnswer:
+def build_join_answer(service: CouncilSource, pending: PendingJoin) -> JoinAnswer:
     """Return the progress of this node's request to join a council or to download its log, for the API.
 
     The response names the council, the applicant and a state, such as `waiting`, `fetching` or `refused`.
@@ -38,12 +38,7 @@ def _get_requester(pending: PendingJoin) -> str | None:
 
 
 def check_name(
-    service: CouncilService,
-    council: Council,
-    name: str,
-    qualifier: str,
-    language: Language,
-    person: bytes | None = None,
+    service: CouncilSource, council: Council, name: str, qualifier: str, language: Language, person: bytes | None = None
 ) -> NameAnswer:
     """Check whether a new member can use a name. If it is taken, the answer asks how to tell the two people apart.
 

@@ -7,7 +7,7 @@ from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.twins import group_twins
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Adopt
 from protocol.ids import Membership
@@ -27,7 +27,7 @@ class LostAssent(NamedTuple):
     version: bytes | None
 
 
-def list_lost_assents(service: CouncilService, council: Council, me: bytes) -> list[LostAssent]:
+def list_lost_assents(service: CouncilSource, council: Council, me: bytes) -> list[LostAssent]:
     """List the open motions to which the member `me` agreed only from devices that have since been revoked."""
     member = council.head.members.get(Membership(me))
     if member is None or member.seat is not None:

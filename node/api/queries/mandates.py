@@ -8,7 +8,7 @@ import msgspec
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, VoiceAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.term_limits import TermHistory
 from protocol.ids import Membership, format_did_key, format_operation_id
@@ -22,7 +22,7 @@ No one can vote for the council in a ballot that ends after it.
 
 
 def list_mandates(
-    service: CouncilService, council: Council, parents: Sequence[bytes] | None = None
+    service: CouncilSource, council: Council, parents: Sequence[bytes] | None = None
 ) -> list[MandateAnswer]:
     """List a council's delegates and their term of office in each of its parent councils, by the parent's name.
 
@@ -33,7 +33,7 @@ def list_mandates(
     return sorted(answers, key=lambda answer: (answer.parent_name.casefold(), answer.parent))
 
 
-def _build_mandate(service: CouncilService, council: Council, names: PeopleNames, parent: bytes) -> MandateAnswer:
+def _build_mandate(service: CouncilSource, council: Council, names: PeopleNames, parent: bytes) -> MandateAnswer:
     head = council.head
     mandate = head.mandates.get(parent)
     rotation = head.rotations.get(parent, TermHistory())
@@ -76,7 +76,7 @@ def _build_mandate(service: CouncilService, council: Council, names: PeopleNames
 
 
 def _is_known_to_parent(
-    service: CouncilService, council: Council, parent: bytes, mandate: Mandate | None
+    service: CouncilSource, council: Council, parent: bytes, mandate: Mandate | None
 ) -> bool | None:
     parent_council = service.councils.get(parent)
     if parent_council is None:
@@ -87,7 +87,7 @@ def _is_known_to_parent(
     return bool(links) and links[0].mandates.get(parent) == mandate
 
 
-def _is_mandate_void(service: CouncilService, council: Council, parent: bytes, mandate: Mandate) -> bool:
+def _is_mandate_void(service: CouncilSource, council: Council, parent: bytes, mandate: Mandate) -> bool:
     parent_council = service.councils.get(parent)
     return parent_council is not None and any(
         link.mandates.get(parent) == mandate
@@ -188,7 +188,7 @@ def list_seat_delegates(parent: Council, seat: bytes) -> dict[bytes, tuple[bytes
     return delegates
 
 
-def get_delegate_name(service: CouncilService, parent: Council, child: bytes, person: bytes) -> str:
+def get_delegate_name(service: CouncilSource, parent: Council, child: bytes, person: bytes) -> str:
     """Return the name of `person`, who is a delegate of the council `child` in the council `parent`.
 
     If this node has the log of `child`, the name comes from there. If `child` itself consists of councils, it comes
@@ -204,7 +204,7 @@ def get_delegate_name(service: CouncilService, parent: Council, child: bytes, pe
     return PeopleNames(service, child_council).key_holder(person)
 
 
-def list_child_delegates(service: CouncilService, parent: Council) -> list[VoiceAnswer]:
+def list_child_delegates(service: CouncilSource, parent: Council) -> list[VoiceAnswer]:
     """List the current, substitute and former delegates of the member councils of `parent`, the current ones first."""
     names, answers = PeopleNames(service, parent), []
     for seat, link in parent.head.seats.items():
@@ -227,7 +227,7 @@ def list_child_delegates(service: CouncilService, parent: Council) -> list[Voice
 
 
 def _get_delegate_state(
-    service: CouncilService, parent: Council, seat: bytes, mandate: Mandate | None, device: bytes
+    service: CouncilSource, parent: Council, seat: bytes, mandate: Mandate | None, device: bytes
 ) -> Literal["speaks", "steps in", "over", "ended", "void"]:
     keys = [] if mandate is None else [key for _, key in mandate.delegates]
     if mandate is None or device not in keys:
@@ -240,7 +240,7 @@ def _get_delegate_state(
 
 
 def list_delegate_seats(
-    service: CouncilService, council: Council, me: bytes | None
+    service: CouncilSource, council: Council, me: bytes | None
 ) -> Iterator[tuple[Council, Membership]]:
     """Yield `(parent council, the council's membership in it)` wherever a member is currently the council's delegate.
 

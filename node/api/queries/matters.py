@@ -7,7 +7,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
 from node.api.queries.seats import find_seat
 from node.api.schemas.endorsements import HandedAnswer, MatterAnswer, MattersAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.matters import list_bound_seats
 from protocol.ids import format_operation_id
@@ -75,7 +75,7 @@ def group_texts_by_matter(council: Council) -> Mapping[str, list[bytes]]:
     return groups
 
 
-def build_matters(service: CouncilService, council: Council) -> MattersAnswer:
+def build_matters(service: CouncilSource, council: Council) -> MattersAnswer:
     """Return the matters that a council has delegated to its parents, and those that its member councils delegated to it.
 
     A matter is a subject on which the parent may then decide.
@@ -119,7 +119,7 @@ def is_bound_by(council: Council, parent: bytes, matter: str) -> bool:
     return not matter or (parent, matter) in council.head.matters
 
 
-def is_known_to_parent(service: CouncilService, council: Council, parent: bytes, matter: str) -> bool | None:
+def is_known_to_parent(service: CouncilSource, council: Council, parent: bytes, matter: str) -> bool | None:
     """Return whether a parent council's log shows that this council lets it decide on a subject (`matter`).
 
     None if this node does not have that log, or this council has no seat in it.

@@ -13,7 +13,7 @@ from node.api.messages.paper_votes import is_paper_vote_comment
 from node.api.queries.comments import get_comment_subject, is_withdrawn_question
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.operations import find_title
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 
 
@@ -32,7 +32,7 @@ class Contribution(NamedTuple):
     """The text of a comment."""
 
 
-def list_contributions(service: CouncilService, council: Council, membership: bytes, limit: int) -> list[Contribution]:
+def list_contributions(service: CouncilSource, council: Council, membership: bytes, limit: int) -> list[Contribution]:
     """List up to `limit` of a member's proposals, questions and comments, the latest first by their timestamps.
 
     Withdrawn, erased and hidden ones are left out.
@@ -40,7 +40,7 @@ def list_contributions(service: CouncilService, council: Council, membership: by
     return list(islice(_iterate_contributions(service, council, membership), limit))
 
 
-def _iterate_contributions(service: CouncilService, council: Council, membership: bytes) -> Iterator[Contribution]:
+def _iterate_contributions(service: CouncilSource, council: Council, membership: bytes) -> Iterator[Contribution]:
     """Yield the proposals, ballots and comments of the member `membership`, the latest first.
 
     They are built one by one, because most members have written more than is shown.
@@ -65,7 +65,7 @@ def _iterate_contributions(service: CouncilService, council: Council, membership
             yield Contribution("said", id, time, find_title(service, council, subject), text)
 
 
-def _get_comment_text(service: CouncilService, council: Council, id: bytes) -> str | None:
+def _get_comment_text(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return the text of a comment on one line. None if it was erased, is hidden, or is no ordinary comment."""
     text = comment_text(service, council, id)
     if text is None or parse_contact_details(text) is not None or is_paper_vote_comment(text) or is_hidden(council, id):

@@ -10,7 +10,7 @@ from node.api.queries.decision_status import describe_not_in_force, find_end_rea
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.twins import group_twins
 from node.api.schemas import Assent, MotionAnswer, Twin
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.epoch.motions import FORMING_EFFECTS, get_matter
 from protocol.council.epoch.record import GoverningOperation, Motion
@@ -19,7 +19,7 @@ from protocol.council.operations.seats import Instruct
 from protocol.ids import format_did_key, format_operation_id
 
 
-def list_motions(service: CouncilService, council: Council) -> list[MotionAnswer]:
+def list_motions(service: CouncilSource, council: Council) -> list[MotionAnswer]:
     """List all motions: open ones first, then the latest first by their authors' clocks. Twins are listed as one."""
     names, groups = PeopleNames(service, council), group_twins(council)
     facts = [fact for fact in council.motions.values() if groups.is_lead(fact.id)]
@@ -28,7 +28,7 @@ def list_motions(service: CouncilService, council: Council) -> list[MotionAnswer
 
 
 def build_motion_answer(
-    service: CouncilService, council: Council, names: PeopleNames, fact: GoverningOperation
+    service: CouncilSource, council: Council, names: PeopleNames, fact: GoverningOperation
 ) -> MotionAnswer:
     """Describe a motion for the API: what it would do, who has agreed, how many have to, and whether it took effect.
 
@@ -113,13 +113,13 @@ def build_motion_answer(
     )
 
 
-def _build_twin(service: CouncilService, council: Council, names: PeopleNames, fact: GoverningOperation) -> Twin:
+def _build_twin(service: CouncilSource, council: Council, names: PeopleNames, fact: GoverningOperation) -> Twin:
     assert isinstance(fact.body, Move)
     reason = attachment_text(service, council, fact.id, fact.body.reason)
     return Twin(format_operation_id(fact.id), names.person(fact.membership), fact.time, reason)
 
 
-def _find_late_instruction_reason(service: CouncilService, effect: Effect) -> str | None:
+def _find_late_instruction_reason(service: CouncilSource, effect: Effect) -> str | None:
     """Return why it is too late to decide how this council votes in a parent council's ballot. None if it is not.
 
     effect: the change that a motion proposes.
@@ -143,7 +143,7 @@ def _describe_delay(council: Council, effect: Effect) -> str | None:
 
 
 def _build_assent(
-    service: CouncilService, council: Council, names: PeopleNames, motion: Motion | None, id: bytes, counts: bool
+    service: CouncilSource, council: Council, names: PeopleNames, motion: Motion | None, id: bytes, counts: bool
 ) -> Assent:
     envelope = service.find_envelope(council.id, id)
     return Assent(

@@ -12,8 +12,8 @@ from node.api.queries.ballots import find_ballot_title
 from node.api.queries.ineffective_operations import reason_without_effect
 from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import ContentAnswer, OperationAnswer, Resolved
-from node.councils.council_service import CouncilService
 from node.councils.cursors import Place, format_cursor, list_arrivals
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.plugins.own_kinds import is_own_kind
 from node.support.name_matching import LATEST_WORDS, find_by_name, is_copied_id, normalized_name
@@ -34,7 +34,7 @@ _BASE32_LETTERS = "abcdefghijklmnopqrstuvwxyz234567"
 
 
 def build_operation_answer(
-    service: CouncilService, council: Council, id: bytes, *, has_cursor: bool = False
+    service: CouncilSource, council: Council, id: bytes, *, has_cursor: bool = False
 ) -> OperationAnswer | None:
     """Return one operation of a council's log as the API shows it: its kind, author, fields and attachments.
 
@@ -116,7 +116,7 @@ def _list_content_fields(kind: str) -> list[str]:
 
 
 def list_operation_ids(
-    service: CouncilService, council: Council, kind: str | None, after: bytes | None
+    service: CouncilSource, council: Council, kind: str | None, after: bytes | None
 ) -> Iterator[list[bytes]]:
     """Yield the ids of a council's operations in batches, in topological order (dependencies first).
 
@@ -136,7 +136,7 @@ def list_operation_ids(
         yield _select_kind(service, council, items.ids(offset, min(offset + _BATCH_SIZE, len(items))), kind)
 
 
-def list_arrived_ids(service: CouncilService, council: Council, kind: str | None, start: int) -> Iterator[list[bytes]]:
+def list_arrived_ids(service: CouncilSource, council: Council, kind: str | None, start: int) -> Iterator[list[bytes]]:
     """Yield the ids of a council's operations in batches, in order of arrival.
 
     kind: only operations of this kind; None for all.
@@ -146,7 +146,7 @@ def list_arrived_ids(service: CouncilService, council: Council, kind: str | None
         yield _select_kind(service, council, list(list_arrivals(council, offset, offset + _BATCH_SIZE)), kind)
 
 
-def _select_kind(service: CouncilService, council: Council, ids: list[bytes], kind: str | None) -> list[bytes]:
+def _select_kind(service: CouncilSource, council: Council, ids: list[bytes], kind: str | None) -> list[bytes]:
     if kind is None:
         return ids
     operations = restore_operations(list(zip(ids, service.load_envelopes(council.id, ids), strict=True)))
@@ -159,7 +159,7 @@ def _drop_binary(text: str | None) -> str | None:
 
 
 def resolve_operation(
-    service: CouncilService, council: Council, query: str, kind: str | None = None, kinds: Collection[str] = ()
+    service: CouncilSource, council: Council, query: str, kind: str | None = None, kinds: Collection[str] = ()
 ) -> list[Resolved]:
     """Return the operations that match `query`, an id or a title that a user typed.
 
@@ -225,7 +225,7 @@ def _get_id_bound(letters: str, filler: str) -> bytes:
 
 
 def _find_by_title(
-    service: CouncilService, council: Council, query: str, kind: str | None, kinds: Collection[str]
+    service: CouncilSource, council: Council, query: str, kind: str | None, kinds: Collection[str]
 ) -> list[bytes]:
     all_titles = _TITLE_CACHE.setdefault(council, CachedValue()).of(
         (service.changed, len(council)), lambda: list(_list_titles(service, council))
@@ -267,13 +267,13 @@ def _get_titled_kind(council: Council, id: bytes) -> str:
     return "ballot.open" if id in council.box.ballots else "talk.open" if id in council.talks.said else "proposal.open"
 
 
-def _get_signing_time(service: CouncilService, council: Council, id: bytes) -> int:
+def _get_signing_time(service: CouncilSource, council: Council, id: bytes) -> int:
     """Return when an operation was signed (ms since 1970), by its author's clock. 0 if this node does not have it."""
     envelope = service.find_envelope(council.id, id)
     return 0 if envelope is None else envelope.operation.time
 
 
-def find_title(service: CouncilService, council: Council, id: bytes) -> str | None:
+def find_title(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return the title of a ballot, a talk or a proposal. None if it has none here, or if `id` is none of these.
 
     id: that of the ballot, the talk, the proposal, or one of its versions or suggestions.
@@ -292,7 +292,7 @@ _TITLE_CACHE: "WeakKeyDictionary[Council, CachedValue[list[tuple[bytes, str]]]]"
 """All titles of a council, kept until something changes."""
 
 
-def _list_titles(service: CouncilService, council: Council) -> Iterator[tuple[bytes, str]]:
+def _list_titles(service: CouncilSource, council: Council) -> Iterator[tuple[bytes, str]]:
     """Yield the id of each proposal, ballot and talk with its title, once for each title that it has had."""
     for proposal in council.talk.proposals.values():
         for version in proposal.versions.values():

@@ -5,7 +5,7 @@ Members decide both in one step, on one page.
 
 from node.api.queries.seats import find_seat
 from node.api.queries.twins import group_twins
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.seats import Join, Mandated
@@ -18,7 +18,7 @@ def list_join_motions(council: Council, parent: bytes) -> list[Motion]:
     return sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.id))
 
 
-def get_shared_page(service: CouncilService, council: Council, effect: object) -> str:
+def get_shared_page(service: CouncilSource, council: Council, effect: object) -> str:
     """Return the path of the page that combines the motions to join a parent council and to choose a delegate there.
 
     The path is relative to the council's address. Empty if the motion has a page of its own, because it is about

@@ -3,7 +3,7 @@
 from node.api.context import NodeContext
 from node.api.messages.people import PeopleNames
 from node.api.schemas.nodes import ReachAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 
 
 def build_reach(local: NodeContext) -> ReachAnswer | None:
@@ -11,7 +11,7 @@ def build_reach(local: NodeContext) -> ReachAnswer | None:
     return None if local.reach is None else ReachAnswer(**local.reach.report()._asdict())
 
 
-def build_peer_names(service: CouncilService) -> dict[bytes, str]:
+def build_peer_names(service: CouncilSource) -> dict[bytes, str]:
     """Return a name for each node that a council here lists or has seated, by the node's key.
 
     The lowest council that knows a node names it, since that name is the most exact.

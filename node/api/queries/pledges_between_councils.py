@@ -4,7 +4,7 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.pledges import list_current_pledges
 from node.api.queries.ballot_results import build_result_line
 from node.api.queries.ballots import find_ballot_title
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.parsing.opened_ballots import get_ballot_question
 from node.parsing.pledges import PledgeQuestion, read_pledge_question
 from protocol.council.council import Council
@@ -16,7 +16,7 @@ def find_pledge_question(ballot: Ballot) -> PledgeQuestion | None:
     return read_pledge_question(get_ballot_question(ballot.body, ballot.charter))
 
 
-def find_matching_ballot(service: CouncilService, source: Council, ballot: Ballot, target: Council) -> Ballot | None:
+def find_matching_ballot(service: CouncilSource, source: Council, ballot: Ballot, target: Council) -> Ballot | None:
     """Find the ballot in the council `target` that matches `ballot`, which belongs to the council `source`.
 
     This is the latest ballot that asks for pledges for the same needs under the same title. None if there is none.
@@ -34,7 +34,7 @@ def find_matching_ballot(service: CouncilService, source: Council, ballot: Ballo
     return max(matches, key=lambda other: (other.body.deadline, other.id), default=None)
 
 
-def sum_own_pledges(service: CouncilService, council: Council, own: Ballot, wanted: PledgeQuestion) -> list[int] | None:
+def sum_own_pledges(service: CouncilSource, council: Council, own: Ballot, wanted: PledgeQuestion) -> list[int] | None:
     """Add up the pledges of a council's members into the pledge that the council can make to its parent council.
 
     The flat list has three rising amounts for each thing that the parent needs: what is easy to give, what can be given

@@ -14,7 +14,7 @@ from node.api.queries.ballot_results import has_lapsed, is_voted_down
 from node.api.queries.ballot_texts import list_ballot_versions
 from node.api.schemas import StandingAnswer
 from node.api.schemas.decisions import Reservation
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.support.calendar_time import LAST_CALENDAR_TIME
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.council import Council
@@ -113,7 +113,7 @@ class ProposalStatuses:
     Create one for each API answer, so that shared values are read only once.
     """
 
-    def __init__(self, service: CouncilService, council: Council, names: PeopleNames) -> None:
+    def __init__(self, service: CouncilSource, council: Council, names: PeopleNames) -> None:
         self._service = service
         self._council = council
         self.names = names

@@ -25,7 +25,7 @@ from node.api.queries.twins import group_twins
 from node.api.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.api.schemas.annotations import SummaryAnswer
 from node.api.schemas.decisions import AlternativeAnswer, CurrentAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
@@ -34,7 +34,7 @@ from protocol.ids import format_operation_id
 
 
 def list_proposals(
-    service: CouncilService, council: Council, since: int = 0, most: int | None = None
+    service: CouncilSource, council: Council, since: int = 0, most: int | None = None
 ) -> list[ProposalLine]:
     """List the proposals, the latest first by their authors' clocks.
 
@@ -61,7 +61,7 @@ def list_proposals(
 
 
 def build_proposal_line(
-    service: CouncilService, council: Council, statuses: ProposalStatuses, proposal: Proposal
+    service: CouncilSource, council: Council, statuses: ProposalStatuses, proposal: Proposal
 ) -> ProposalLine:
     """Summarize a proposal for the API's lists: its title, author, state, number of versions, and who agrees to it."""
     return ProposalLine(
@@ -118,7 +118,7 @@ def _get_state(council: Council, proposal: Proposal) -> Literal["open", "adopted
     return "withdrawn" if council.withdrawn(proposal.id) else "open"
 
 
-def _describe_state(service: CouncilService, council: Council, proposal: Proposal) -> str:
+def _describe_state(service: CouncilSource, council: Council, proposal: Proposal) -> str:
     state = _get_state(council, proposal)
     if proposal.id not in council.head.referred:
         return state
@@ -127,7 +127,7 @@ def _describe_state(service: CouncilService, council: Council, proposal: Proposa
 
 
 def build_proposal_answer(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     proposal: Proposal,
     newest: int | None = None,
@@ -233,7 +233,7 @@ def build_proposal_answer(
 
 
 def _build_version(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     version: Version,

@@ -13,12 +13,12 @@ from node.api.queries.ballots import is_open
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.twins import group_twins
 from node.api.schemas import ConsequenceAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 
 
 def list_related_items(
-    service: CouncilService, council: Council, names: PeopleNames, wanted: Mapping[str, Any] | None, *, by_vote: bool
+    service: CouncilSource, council: Council, names: PeopleNames, wanted: Mapping[str, Any] | None, *, by_vote: bool
 ) -> list[ConsequenceAnswer]:
     """List warnings about open ballots and motions that have the same subject as a change that a member wants.
 

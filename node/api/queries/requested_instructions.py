@@ -8,7 +8,7 @@ import msgspec
 from node.api.queries.ballot_results import find_certificate, is_decision_in_force
 from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import WordAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction
 from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.council import Council
@@ -27,7 +27,7 @@ _ANSWERS: Final = {"agree": "yes", "disagree": "no", "block": "no"}
 
 
 def list_requested_instructions(
-    service: CouncilService, council: Council, ballot: bytes, me: bytes | None
+    service: CouncilSource, council: Council, ballot: bytes, me: bytes | None
 ) -> list[WordAnswer]:
     """List the proposals in this council on how it should vote in a parent's `ballot`, each with its support.
 
@@ -40,7 +40,7 @@ def list_requested_instructions(
     return sorted(answers, key=lambda answer: (not answer.decided, -answer.yes, answer.id))
 
 
-def _describe_effect(service: CouncilService, effect: Instruct) -> str:
+def _describe_effect(service: CouncilSource, effect: Instruct) -> str:
     parent = service.councils.get(effect.parent)
     ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
@@ -52,7 +52,7 @@ def _describe_effect(service: CouncilService, effect: Instruct) -> str:
 
 
 def _list_from_motions(
-    service: CouncilService, council: Council, ballot: bytes, me: bytes | None
+    service: CouncilSource, council: Council, ballot: bytes, me: bytes | None
 ) -> Iterator[WordAnswer]:
     groups = group_twins(council)
     for fact in council.motions.values():
@@ -91,7 +91,7 @@ def _count_support(council: Council, fact: GoverningOperation) -> tuple[set[Memb
 
 
 def _list_from_ballots(
-    service: CouncilService, council: Council, ballot: bytes, me: bytes | None
+    service: CouncilSource, council: Council, ballot: bytes, me: bytes | None
 ) -> Iterator[WordAnswer]:
     for own_ballot in council.box.ballots.values():
         effect = read_effect(own_ballot.body.effect)

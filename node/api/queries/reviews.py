@@ -12,7 +12,7 @@ from node.api.messages.audience_language import audience_language
 from node.api.messages.people import PeopleNames
 from node.api.messages.reviews import format_statement
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import TextReview, apply_review, compute_question_id
@@ -37,7 +37,7 @@ class _ReviewedCouncil:
     """Id of a question -> its answer, and the number of the council's signed state in which it was given."""
 
 
-def list_reviews(service: CouncilService, council: Council) -> list[ReviewAnswer]:
+def list_reviews(service: CouncilSource, council: Council) -> list[ReviewAnswer]:
     """List the reviews in which one council questions another's adopted texts, or sends them back.
 
     Reviews of this council's texts come first, then its own reviews of its parents' texts, each with the latest first.
@@ -53,7 +53,7 @@ def list_reviews(service: CouncilService, council: Council) -> list[ReviewAnswer
     return reviews
 
 
-def find_review(service: CouncilService, council: Council, subject: bytes) -> ReviewAnswer | None:
+def find_review(service: CouncilSource, council: Council, subject: bytes) -> ReviewAnswer | None:
     """Return another council's review of one of this council's texts: its questions, and whether it sent it back.
 
     None if the charter names no council that reviews what this one adopts.
@@ -64,7 +64,7 @@ def find_review(service: CouncilService, council: Council, subject: bytes) -> Re
     return None if reviewed is None else _build_review(service, PeopleNames(service, council), reviewed, subject)
 
 
-def _load_reviewed_council(service: CouncilService, council: Council) -> _ReviewedCouncil | None:
+def _load_reviewed_council(service: CouncilSource, council: Council) -> _ReviewedCouncil | None:
     rule = council.charter.check
     if rule is None:
         return None
@@ -103,7 +103,7 @@ def _list_subjects(reviewed: _ReviewedCouncil) -> list[bytes]:
 
 
 def _build_review(
-    service: CouncilService, names: PeopleNames, reviewed: _ReviewedCouncil, subject: bytes
+    service: CouncilSource, names: PeopleNames, reviewed: _ReviewedCouncil, subject: bytes
 ) -> ReviewAnswer:
     council = reviewed.council
     rule = council.charter.check
@@ -126,7 +126,7 @@ def _build_review(
     )
 
 
-def _name_subject(service: CouncilService, council: Council, subject: bytes, state: State) -> str:
+def _name_subject(service: CouncilSource, council: Council, subject: bytes, state: State) -> str:
     language = audience_language(service)
     if subject in council.talk.proposal_of:
         return format_version_label(service, council, subject)

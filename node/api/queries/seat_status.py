@@ -7,12 +7,12 @@ from node.api.queries.ballots import build_ballot_line, find_ballot_title
 from node.api.queries.binding_decisions import get_endorsement_title
 from node.api.queries.seat_votes import build_seat_vote
 from node.api.schemas.mandates import StandAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 
-def list_seat_standings(service: CouncilService, council: Council) -> list[StandAnswer]:
+def list_seat_standings(service: CouncilSource, council: Council) -> list[StandAnswer]:
     """List how this council votes in the ballots of its parent councils, and then how those vote in their own parents.
 
     Only councils whose logs are on this node are included. For each, running ballots come first, then the latest.
@@ -20,7 +20,7 @@ def list_seat_standings(service: CouncilService, council: Council) -> list[Stand
     return list(_iterate_standings(service, council, {council.id}))
 
 
-def _iterate_standings(service: CouncilService, council: Council, seen: set[bytes]) -> Iterator[StandAnswer]:
+def _iterate_standings(service: CouncilSource, council: Council, seen: set[bytes]) -> Iterator[StandAnswer]:
     parents = [service.councils[id] for id in council.head.parents - seen if id in service.councils]
     for parent in sorted(parents, key=lambda other: (other.charter.name.casefold(), other.id)):
         if parent.id in seen:  # Councils could have seats in each other, which forms a cycle.

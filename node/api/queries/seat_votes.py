@@ -13,7 +13,7 @@ from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.instructions import latest_instruction, list_proposed_instructions
 from node.api.queries.mandates import get_delegate_name, list_seat_delegates
 from node.api.schemas.ballots import SeatVote, SeatWish
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction, describe_split, quote_choice
 from node.parsing.choice import format_choice
 from node.parsing.opened_ballots import get_ballot_question
@@ -25,7 +25,7 @@ from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_close import CastVote, choose_casts
 
 
-def build_seat_vote(service: CouncilService, parent: Council, ballot: Ballot, seat: Membership) -> SeatVote:
+def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership) -> SeatVote:
     """Return, for the API, how a member council decided to vote in a ballot, how its delegate voted, and what counts.
 
     parent: the council that holds the ballot.
@@ -81,7 +81,7 @@ def build_seat_vote(service: CouncilService, parent: Council, ballot: Ballot, se
 
 
 def is_against_instruction(
-    service: CouncilService, parent: Council, ballot: Ballot, seat: Membership, choice: Any
+    service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership, choice: Any
 ) -> bool:
     """Return whether a delegate's `choice` in an open ballot contradicts the latest instruction that this node knows.
 
@@ -98,7 +98,7 @@ def is_against_instruction(
 
 
 def _find_later_instruction(
-    service: CouncilService, parent: Council, ballot: Ballot, seat: Membership, received: Instruction | None
+    service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership, received: Instruction | None
 ) -> Instruction | None:
     """Return a member council's instruction that is newer than the one that the ballot has `received`, if any."""
     later = latest_instruction(service, parent, ballot.roll[seat].person, ballot.id)
@@ -132,7 +132,7 @@ def _list_former_votes(
     return [choose_casts(cast for cast in casts if cast.device == key)[0] for key in keys]
 
 
-def _build_wishes(service: CouncilService, child: bytes, ballot: Ballot) -> dict[str, Any]:
+def _build_wishes(service: CouncilSource, child: bytes, ballot: Ballot) -> dict[str, Any]:
     """Return how members of a council (`child`) want it to vote in a ballot of its parent council.
 
     The result has two fields of `SeatVote`: `wishes`, each proposed vote with its number of supporters, and `people`,

@@ -6,7 +6,7 @@ from typing import Final
 from node.api.messages.people import PeopleNames
 from node.api.messages.secret_ballots import list_secrecy_notes, list_teller_administrators
 from node.api.schemas.votes import SealingAnswer, SecrecyAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
@@ -16,7 +16,7 @@ from protocol.tellers.secret_votes import MAX_QUORUMS, get_choice_format
 _ENGLISH: Final = Language()
 
 
-def build_secrecy_answer(service: CouncilService, council: Council, language: Language = _ENGLISH) -> SecrecyAnswer:
+def build_secrecy_answer(service: CouncilSource, council: Council, language: Language = _ENGLISH) -> SecrecyAnswer:
     """Return whether a secret ballot can be opened now, with which keys, and who could read the votes."""
     link, charter = council.branch.links[-1], council.charter
     quorum = charter.profile().q

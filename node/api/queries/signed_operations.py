@@ -11,12 +11,12 @@ from node.api.messages.operations import describe_operation
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots import find_ballot_title
 from node.api.schemas.news import DeedAnswer, DeviceAnswer, OwnAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.ids import format_did_key, format_operation_id
 
 
-def build_signed_operations(service: CouncilService, council: Council, me: bytes, most: int = 20) -> OwnAnswer:
+def build_signed_operations(service: CouncilSource, council: Council, me: bytes, most: int = 20) -> OwnAnswer:
     """Return the devices of the membership `me`, each with the `most` latest operations that it signed."""
     standings = [
         standing
@@ -89,7 +89,7 @@ def _find_positions(values: "array[int]", number: int) -> Iterator[int]:
         offset = data.find(needle, offset + width)
 
 
-def _build_deed(service: CouncilService, council: Council, names: PeopleNames, id: bytes) -> DeedAnswer:
+def _build_deed(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> DeedAnswer:
     envelope = service.find_envelope(council.id, id)
     assert envelope is not None, "what is in the log is here"
     operation = envelope.operation
@@ -105,7 +105,7 @@ def _build_deed(service: CouncilService, council: Council, names: PeopleNames, i
     )
 
 
-def _find_subject(service: CouncilService, council: Council, id: bytes, body: Any) -> tuple[bytes | None, str | None]:
+def _find_subject(service: CouncilSource, council: Council, id: bytes, body: Any) -> tuple[bytes | None, str | None]:
     """Return the id and the title of the proposal or ballot that an operation is about, or two Nones."""
     talk, effect = council.talk, body.get("effect")
     # In a malformed body, these fields can have other types.

@@ -6,7 +6,7 @@ from node.api.messages.attachments import attachment_text, load_title
 from node.api.messages.people import PeopleNames
 from node.api.queries.hidden_comments import build_hiding_answer, is_hidden
 from node.api.schemas.decisions import SuggestionAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.council.discussion.proposals import Proposal
@@ -30,7 +30,7 @@ def is_base_erased(council: Council, suggestion: Suggest) -> bool:
     return base.body.text in council.erased(base.id)
 
 
-def read_suggested_text(service: CouncilService, council: Council, suggestion: bytes) -> str | None:
+def read_suggested_text(service: CouncilSource, council: Council, suggestion: bytes) -> str | None:
     """Return the whole text of a suggestion. None if it has not arrived, or if it or its base was erased."""
     body = council.beside.suggestion(suggestion)
     if body is None or is_base_erased(council, body):
@@ -39,7 +39,7 @@ def read_suggested_text(service: CouncilService, council: Council, suggestion: b
 
 
 def build_suggestion_answer(
-    service: CouncilService, council: Council, names: PeopleNames, annotation: Annotation, body: Suggest
+    service: CouncilSource, council: Council, names: PeopleNames, annotation: Annotation, body: Suggest
 ) -> SuggestionAnswer:
     """Build the API's answer about one suggestion."""
     erased = is_base_erased(council, body) or body.text in council.erased(annotation.id)

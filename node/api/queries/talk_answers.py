@@ -8,13 +8,13 @@ from node.api.queries.comments import list_comments
 from node.api.queries.hidden_comments import build_hiding_answer, is_hidden
 from node.api.queries.proposal_status import list_comment_ids
 from node.api.schemas.talks import TalkAnswer, TalkLine
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.talks import Talk
 from protocol.ids import format_operation_id
 
 
-def list_talk_lines(service: CouncilService, council: Council, most: int | None = None) -> list[TalkLine]:
+def list_talk_lines(service: CouncilSource, council: Council, most: int | None = None) -> list[TalkLine]:
     """List the talks whose title was not erased, the latest first.
 
     most: the maximum number to return.
@@ -34,7 +34,7 @@ def list_talk_lines(service: CouncilService, council: Council, most: int | None 
     ]
 
 
-def build_talk_answer(service: CouncilService, council: Council, talk: Talk) -> TalkAnswer:
+def build_talk_answer(service: CouncilSource, council: Council, talk: Talk) -> TalkAnswer:
     """Build the API's full answer about a talk."""
     names, body = PeopleNames(service, council), talk.body
     return TalkAnswer(

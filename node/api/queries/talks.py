@@ -6,19 +6,19 @@ enough, since whatever is signed right after a talk does so too.
 
 from node.api.messages.comment_texts import comment_text
 from node.api.queries.cache import cached_by_proposals_and_ballots
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id
 
 
-def list_talk_proposals(service: CouncilService, council: Council, talk: bytes) -> list[Proposal]:
+def list_talk_proposals(service: CouncilSource, council: Council, talk: bytes) -> list[Proposal]:
     """List the proposals that were made from a talk and not withdrawn, the oldest first."""
     proposals = [council.talk.proposals[id] for id in _index_by_talk(council).get(talk, ())]
     return [one for one in proposals if not council.withdrawn(one.id) and _is_announced(service, council, one, talk)]
 
 
-def _is_announced(service: CouncilService, council: Council, proposal: Proposal, talk: bytes) -> bool:
+def _is_announced(service: CouncilSource, council: Council, proposal: Proposal, talk: bytes) -> bool:
     """Return whether a comment on a talk, written by the author of a proposal, contains the proposal's id."""
     remarks, name = council.talk.remarks, format_operation_id(proposal.id)
     own = (id for id in council.talk.thread.get(talk, ()) if remarks[id].author == proposal.author)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from node.api.messages.people import PeopleNames
 from node.api.schemas import RecordAnswer, ReplacementAnswer, SignatureAnswer, TellerNamed
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
 from protocol.council.operations.kinds import ReplacementOffer, ReplacementSign, TellerKeys, TellersChange, parse_body
@@ -43,7 +43,7 @@ def build_replacement_record(council: Council, profile: str, tellers: Sequence[T
     return RecordAnswer(record=record.data, number=record.number, digest=record.digest.hex())
 
 
-def list_replacements(service: CouncilService, council: Council) -> list[ReplacementAnswer]:
+def list_replacements(service: CouncilSource, council: Council) -> list[ReplacementAnswer]:
     """List all proposed replacements of tellers, and who has signed them, in the order of the log."""
     offers: list[Envelope] = []
     signatures: dict[bytes, list[Envelope]] = {}

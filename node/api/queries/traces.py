@@ -1,7 +1,7 @@
 """Traces: the paths from a parent council's decision, through the councils below it, down to one person's vote."""
 
 from node.api.schemas.traces import AboveLine
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.documents.trace_text import summarize_trace
 from node.errors import Refused
 from node.federation import tracing
@@ -10,7 +10,7 @@ from protocol.ids import format_operation_id
 from protocol.light_client.trace import Trace
 
 
-def list_parent_decisions(service: CouncilService) -> list[AboveLine]:
+def list_parent_decisions(service: CouncilSource) -> list[AboveLine]:
     """List the decisions of parent councils, and of their parents, in which councils of this node took part.
 
     The latest comes first.
@@ -35,7 +35,7 @@ def list_parent_decisions(service: CouncilService) -> list[AboveLine]:
     return sorted(lines, key=lambda line: (-line.deadline, line.ballot))
 
 
-def get_parent_decision(service: CouncilService, ballot: bytes, person: bytes | None) -> Trace:
+def get_parent_decision(service: CouncilSource, ballot: bytes, person: bytes | None) -> Trace:
     """Return the proof (trace) of how a parent or higher council's decision follows from the votes below it.
 
     The trace has one part for each council, from the top down, and can end with one person's signed vote. Raises

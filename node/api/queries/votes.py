@@ -13,7 +13,7 @@ from node.api.queries.seat_votes import build_seat_vote, find_delegate_key
 from node.api.queries.strongly_affected import list_unseen_annotations
 from node.api.schemas.ballots import State, VoterAnswer
 from node.api.schemas.votes import CastAnswer, EquivocationAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.parsing.choice import format_choice
 from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
 from protocol.council.council import Council
@@ -28,7 +28,7 @@ from protocol.tellers.ballot_close import CastVote, choose_casts
 
 
 def list_votes(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     ballot: Ballot,
@@ -79,7 +79,7 @@ def list_votes(
 
 
 def _build_vote(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     ballot: Ballot,
@@ -112,7 +112,7 @@ def _build_vote(
     )
 
 
-def _get_reason(service: CouncilService, council: Council, envelope: Envelope) -> str | None:
+def _get_reason(service: CouncilSource, council: Council, envelope: Envelope) -> str | None:
     try:
         body = parse_body(envelope.operation)
     except Malformed:

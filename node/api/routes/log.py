@@ -23,6 +23,7 @@ from node.councils.cursors import parse_cursor
 from node.councils.submission_result import Accepted as Taken
 from node.councils.submission_result import AlreadyStored, OnOtherBranch, Rejected, WaitingForDependencies
 from node.councils.submission_result import Outcome as Came
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.serialization.council_export import pack_council
 from protocol.codec import decode
@@ -113,7 +114,7 @@ def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
     )
 
 
-def build_outcome(service: CouncilService, result: Came) -> Outcome:
+def build_outcome(service: CouncilSource, result: Came) -> Outcome:
     """Build the API's answer to a client that handed in a signed operation.
 
     result: what the node did with it: accepted it, had it already, lets it wait, refused it, or set it aside because it

@@ -8,7 +8,7 @@ import trio
 
 from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
@@ -36,7 +36,7 @@ _BATCH_SIZE: Final = 500
 
 
 async def export_accounts(
-    service: CouncilService, council: Council, names: PeopleNames, file: str, language: Language | None = None
+    service: CouncilSource, council: Council, names: PeopleNames, file: str, language: Language | None = None
 ) -> tuple[bytes, str]:
     """Export a council's accounts, and return the file's contents and its media type.
 
@@ -61,7 +61,7 @@ async def export_accounts(
 
 
 def build_export_items(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     entries: Iterable[SignedEntry[Entry]],

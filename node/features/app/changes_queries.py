@@ -11,7 +11,7 @@ from node.api.messages.audience_language import audience_language
 from node.api.messages.comment_texts import list_edits
 from node.api.messages.people import PeopleNames
 from node.api.queries.hidden_comments import is_hidden
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.app.queries import build_app_entry
 from node.features.app.schemas import AppEntryAnswer
 from protocol.council.council import Council
@@ -68,7 +68,7 @@ class _EntryList:
     entries: dict[bytes, _CachedEntry] = field(default_factory=dict)
     gone: dict[bytes, int] = field(default_factory=dict)
 
-    def refresh(self, service: CouncilService, council: Council, proposal: bytes) -> None:
+    def refresh(self, service: CouncilSource, council: Council, proposal: bytes) -> None:
         """Update this cache of what members posted with an app, rebuilding only the posts that may have changed.
 
         proposal: the id of the proposal to which the app, an HTML file, is attached.
@@ -115,7 +115,7 @@ class _EntryList:
 _ENTRY_LISTS: "WeakKeyDictionary[Council, dict[tuple[bytes, str], _EntryList]]" = WeakKeyDictionary()
 
 
-def get_app_changes(service: CouncilService, council: Council, proposal: bytes, mark: str = "") -> EntryChanges:
+def get_app_changes(service: CouncilSource, council: Council, proposal: bytes, mark: str = "") -> EntryChanges:
     """Return everything that members posted with the app of a proposal, or only what has changed.
 
     The app is an HTML file that came with the proposal.

@@ -9,7 +9,7 @@ from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
 from node.api.schemas import PersonAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.app.app_html import MAX_APP_BYTES, decode_app_html
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -47,7 +47,7 @@ class App(NamedTuple):
 
 
 def find_app(
-    service: CouncilService, council: Council, names: PeopleNames, proposal: Proposal, version: bytes | None = None
+    service: CouncilSource, council: Council, names: PeopleNames, proposal: Proposal, version: bytes | None = None
 ) -> App | None:
     """Return the app of a proposal, an HTML file that is attached to it.
 
@@ -75,13 +75,13 @@ def find_app(
 
 
 @hooks.find_carried_data.implement
-def find_carried_data(service: CouncilService, council: Council, version: bytes) -> bool | None:
+def find_carried_data(service: CouncilSource, council: Council, version: bytes) -> bool | None:
     """Return True if an app is attached to this version of a proposal, otherwise None."""
     files = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body.files or ()
     return any(_is_app(service, council, version, file) for file in files) or None
 
 
-def _is_app(service: CouncilService, council: Council, version: bytes, file: int) -> bool | None:
+def _is_app(service: CouncilSource, council: Council, version: bytes, file: int) -> bool | None:
     """Return whether an attached file is an app (an HTML page), or None if that cannot be determined.
 
     version, file: the version of a proposal that it is attached to, and its index there.
@@ -106,14 +106,14 @@ def _is_app(service: CouncilService, council: Council, version: bytes, file: int
     return _APP_FILES[key]
 
 
-def load_app_html(service: CouncilService, council: Council, app: App) -> str | None:
+def load_app_html(service: CouncilSource, council: Council, app: App) -> str | None:
     """Return the HTML of an app (a page attached to a proposal), or None if this node no longer has the file."""
     content = service.find_attachment(council.id, app.version, app.file)
     return None if content is None else decode_app_html(content.data)
 
 
 @hooks.preload_data.implement
-def preload_data(service: CouncilService, council: Council) -> Iterator[None]:
+def preload_data(service: CouncilSource, council: Council) -> Iterator[None]:
     """Warm the cache of which files attached to adopted proposals are apps (HTML pages), reading each file once.
 
     Yields after each proposal, so that the caller can do other work in between.
@@ -132,7 +132,7 @@ def _list_adopted_versions(council: Council) -> list[tuple[bytes, bytes]]:
     return [(id, adoption.version) for id, adoption in adoptions if adoption is not None]
 
 
-def list_used_apps(service: CouncilService, council: Council, names: PeopleNames) -> list[App]:
+def list_used_apps(service: CouncilSource, council: Council, names: PeopleNames) -> list[App]:
     """List the apps (members' HTML files) that the council decided to use, sorted by title."""
 
     def iter_apps() -> Iterator[App]:

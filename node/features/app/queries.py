@@ -6,7 +6,7 @@ from node.api.messages.attachments import attachment_text, content_state, title_
 from node.api.messages.comment_texts import comment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.hidden_comments import is_hidden
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.app.schemas import AppEntryAnswer, AppRemarkAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
@@ -18,7 +18,7 @@ _MAX_TEXT: Final = 20_000
 """The number of characters after which a text is cut. Other programs can store longer texts."""
 
 
-def list_app_entries(service: CouncilService, council: Council, proposal: bytes) -> list[AppEntryAnswer]:
+def list_app_entries(service: CouncilSource, council: Council, proposal: bytes) -> list[AppEntryAnswer]:
     """Return everything that members posted with the app (an HTML file) of a proposal, in the log's order.
 
     This order does not depend on clocks.
@@ -31,7 +31,7 @@ def list_app_entries(service: CouncilService, council: Council, proposal: bytes)
 
 
 def build_app_entry(
-    service: CouncilService, council: Council, names: PeopleNames, annotation: Annotation, body: SayInApp
+    service: CouncilSource, council: Council, names: PeopleNames, annotation: Annotation, body: SayInApp
 ) -> AppEntryAnswer:
     """Build the API's description of a member's post in an app: its author, title, text, data, files and comments.
 
@@ -70,7 +70,7 @@ def _list_comment_ids(council: Council, entry: bytes) -> list[bytes]:
     return sorted(council.talk.thread.get(entry, ()), key=lambda id: (remarks[id].depth, id))
 
 
-def _build_comment(service: CouncilService, council: Council, names: PeopleNames, id: bytes) -> AppRemarkAnswer:
+def _build_comment(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> AppRemarkAnswer:
     remark = council.talk.remarks[id]
     return AppRemarkAnswer(
         id=format_operation_id(id),

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from node.api.messages.attachments import attachment_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.file_formats.archives.entry import FileLabel, parse_page
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
@@ -36,7 +36,7 @@ _LABELS: "WeakKeyDictionary[Council, dict[tuple[bytes, int], FileLabel | None]]"
 class ArchiveFiles:
     """The original files of one archive."""
 
-    def __init__(self, service: CouncilService, council: Council, archive: Archive) -> None:
+    def __init__(self, service: CouncilSource, council: Council, archive: Archive) -> None:
         self._council, self._archive = council, archive
         self._files: list[KeptFile] = []
         self._files_by_entry: dict[int, list[KeptFile]] = {}

@@ -17,7 +17,7 @@ import trio
 from msgspec import structs
 
 from node.api.messages.attachments import attachment_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.archive.file_queries import ArchiveFiles, KeptFile
 from node.features.archive.queries import has_posts
 from node.features.archive.removal_queries import DraftPage, draft_removal
@@ -91,7 +91,7 @@ class _KnownEntry(msgspec.Struct):
 
 
 async def compare_with_archives(
-    service: CouncilService, council: Council, me: Membership, source: Source
+    service: CouncilSource, council: Council, me: Membership, source: Source
 ) -> ImportComparison:
     """Compare imported files (`source`) with the council's archives, and return what is new or changed.
 
@@ -120,7 +120,7 @@ class _ImportPlanner:
     target: the archive that the import extends, None for a new one.
     """
 
-    def __init__(self, service: CouncilService, council: Council, target: Archive | None) -> None:
+    def __init__(self, service: CouncilSource, council: Council, target: Archive | None) -> None:
         self._service, self._council, self._target = service, council, target
         self.result = ImportComparison(None if target is None else format_operation_id(target.id))
         self._numbers = count(0 if target is None else 1 + max((entry for entry, _ in target.pages), default=-1))
@@ -214,7 +214,7 @@ def _hash_source(entry: ArchiveEntry) -> ArchiveEntry:
 
 
 async def _load_known_entries(
-    service: CouncilService, council: Council, sources: set[str]
+    service: CouncilSource, council: Council, sources: set[str]
 ) -> dict[str, list[_KnownEntry]]:
     """Load the archived discussions and documents whose `source` (hashed origin) is in `sources`, grouped by it."""
     by_source: dict[str, list[_KnownEntry]] = {}

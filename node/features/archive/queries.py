@@ -8,7 +8,7 @@ from datetime import date, datetime, tzinfo
 from typing import Final, NamedTuple
 
 from node.api.messages.attachments import attachment_text, title_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.file_formats.archives.entry import ArchiveEntry, parse_page
 from protocol.council.council import Council
 from protocol.council.household.archives import Archive
@@ -44,7 +44,7 @@ class ListedEntry(NamedTuple):
     posts: int
 
 
-def list_archives(service: CouncilService, council: Council) -> list[ArchiveSummary]:
+def list_archives(service: CouncilSource, council: Council) -> list[ArchiveSummary]:
     """Summarize the council's non-empty archives (imported discussions and documents), the newest first."""
     summaries = []
     for archive in reversed(council.archives.all()):
@@ -56,7 +56,7 @@ def list_archives(service: CouncilService, council: Council) -> list[ArchiveSumm
     return summaries
 
 
-def get_archive_title(service: CouncilService, council: Council, archive: Archive) -> str:
+def get_archive_title(service: CouncilSource, council: Council, archive: Archive) -> str:
     """Return the title of an archive on one line. Empty if the title has not reached this node yet."""
     return " ".join((title_text(service, council, archive.id, archive.opened.title) or "").split())
 
@@ -77,9 +77,7 @@ def sort_entries(council: Council, archive: Archive) -> list[int]:
     return sorted(remaining, key=lambda entry: (first_pages[entry].day or "", entry), reverse=True)
 
 
-def read_page(
-    service: CouncilService, council: Council, archive: Archive, entry: int, page: int
-) -> ArchiveEntry | None:
+def read_page(service: CouncilSource, council: Council, archive: Archive, entry: int, page: int) -> ArchiveEntry | None:
     """Load one page of an archived discussion or document, given the numbers of the entry and the page.
 
     Returns None if the page does not exist, was deleted, or has not reached this node yet.
@@ -90,7 +88,7 @@ def read_page(
 
 
 def list_entries(
-    service: CouncilService, council: Council, archive: Archive, numbers: Sequence[int]
+    service: CouncilSource, council: Council, archive: Archive, numbers: Sequence[int]
 ) -> Iterator[ListedEntry]:
     """Yield a table-of-contents row for each archived discussion or document with one of these `numbers`.
 

@@ -5,7 +5,7 @@ from collections.abc import Collection, Sequence
 import msgspec
 from msgspec import structs
 
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.archive.file_queries import ArchiveFiles
 from node.features.archive.queries import read_page
 from node.file_formats.archives.entry import ArchivedPost, ArchiveEntry
@@ -34,7 +34,7 @@ class DraftPage(msgspec.Struct, frozen=True):
 
 
 def draft_removal(
-    service: CouncilService, council: Council, archive: Archive, *, entries: Collection[int] = (), by: str = ""
+    service: CouncilSource, council: Council, archive: Archive, *, entries: Collection[int] = (), by: str = ""
 ) -> list[DraftPage]:
     """Return a replacement for each page that changes if these entries, or else the posts of `by`, are removed."""
     changed = list[DraftPage]()

@@ -15,7 +15,7 @@ from node.api.queries.ballots import build_ballot_line, build_question
 from node.api.queries.seals import compute_ballot_seal, compute_council_seal
 from node.api.queries.turnout import count_share_turnout
 from node.api.schemas.ballots import PinnedText
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.assembly import queries
 from node.features.assembly.agenda_messages import describe_election, describe_terms
 from node.features.assembly.messages import (
@@ -47,7 +47,7 @@ class MinutesSource(NamedTuple):
     off, held: why the tellers cannot count now, as `describe_ballot_status` takes them.
     """
 
-    service: CouncilService
+    service: CouncilSource
     council: Council
     names: PeopleNames
     reader: Reader

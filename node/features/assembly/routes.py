@@ -6,10 +6,10 @@ from litestar import get
 from litestar.params import FromPath
 
 from node import hooks
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.people import PeopleNames
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.ballots import PinnedText
+from node.councils.visitor_view import VisitorView
 from node.features.assembly import queries
 from node.features.assembly.messages import build_paper_reader
 from node.features.assembly.minutes_messages import CountedVote, ItemMinutes, VoteMinutes
@@ -32,7 +32,7 @@ def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: Fr
     loaded, language = local.get_council(council), Language()
     called = queries.get_assembly(loaded, parse_operation_id(assembly))
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
-    service = without_petnames(local.service, language)
+    service = VisitorView(local.service, language)
     reader = build_paper_reader(called.body.begins, language)
     minutes = build_minutes(MinutesSource(service, loaded, PeopleNames(service, loaded), reader), called)
     words = (minutes.where, minutes.notice, minutes.chairs, minutes.attendance, minutes.span, minutes.seal_note)

@@ -6,7 +6,7 @@ from typing import Final, Literal, NamedTuple
 from node import hooks
 from node.api.messages.people import PeopleNames
 from node.api.queries.group_moves import find_planned_move, has_answered
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Accept, Choose, parse_body
 from protocol.ids import Membership, format_operation_id
@@ -41,7 +41,7 @@ class Invitee(NamedTuple):
 
 
 def find_device_grant(
-    service: CouncilService, council: Council, member: Membership, device: bytes
+    service: CouncilSource, council: Council, member: Membership, device: bytes
 ) -> DeviceGrant | None:
     """Return the signature that enrolled a member's device in a council. None if the log here lacks it.
 
@@ -67,7 +67,7 @@ def find_device_grant(
     return None
 
 
-def list_choices(service: CouncilService, group: Council) -> Iterator[Invitee]:
+def list_choices(service: CouncilSource, group: Council) -> Iterator[Invitee]:
     """Yield each person who was invited to a group and is not in it, with who invited them and how they answered."""
     if not group.charter.chooses:
         return
@@ -84,7 +84,7 @@ def list_choices(service: CouncilService, group: Council) -> Iterator[Invitee]:
         yield Invitee(group, id, choice.person, invitation.inviter, state)
 
 
-def list_choices_of(service: CouncilService, person: bytes) -> list[Invitee]:
+def list_choices_of(service: CouncilSource, person: bytes) -> list[Invitee]:
     """List a person's invitations to groups on this node, one for each group."""
     by_group = {
         choice.group.id: choice
@@ -96,7 +96,7 @@ def list_choices_of(service: CouncilService, person: bytes) -> list[Invitee]:
 
 
 @hooks.list_own_requests.implement
-def list_own_requests(service: CouncilService, person: bytes) -> Iterator[str]:
+def list_own_requests(service: CouncilSource, person: bytes) -> Iterator[str]:
     """Yield an id for each open question to a person about groups, for notifications.
 
     These are invitations to join a group, and questions whether a group should follow its council to a new computer.
@@ -119,7 +119,7 @@ def get_refusal_fact(choice: bytes) -> str:
     return f"refused:{format_operation_id(choice)}"
 
 
-def find_person_name(service: CouncilService, person: bytes) -> str | None:
+def find_person_name(service: CouncilSource, person: bytes) -> str | None:
     """Return the name that a person has in a council on this node, or None if they are in none."""
     for council in service.councils.values():
         membership = council.head.persons().get(person)

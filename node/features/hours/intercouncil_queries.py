@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from node.api.messages.people import PeopleNames
 from node.api.queries.mandates import get_delegate_name, list_delegate_seats
 from node.api.queries.seats import find_seat
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.accounts.book_comparison import InterCouncilEntry, list_unmatched
 from node.features.hours.intercouncil_schemas import AboveHours, ApartAnswer, BesideAnswer
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
@@ -17,7 +17,7 @@ from protocol.council.units import MINUTES
 from protocol.ids import Membership, format_operation_id
 
 
-def list_parent_hours(service: CouncilService, council: Council, me: Membership) -> list[AboveHours]:
+def list_parent_hours(service: CouncilSource, council: Council, me: Membership) -> list[AboveHours]:
     """Return the balances of hours of help between `council` and its siblings, the other members of a parent council.
 
     There is one item for each parent whose log is on this node and that has other member councils.
@@ -63,7 +63,7 @@ def _list_other_seats(council: Council, parent: Council, names: PeopleNames) -> 
     }
 
 
-def _list_delegates(service: CouncilService, parent: Council, council: Council, seat: bytes) -> list[str]:
+def _list_delegates(service: CouncilSource, parent: Council, council: Council, seat: bytes) -> list[str]:
     mandate = parent.head.seats[seat].mandates.get(parent.id)
     if mandate is None or service.clock() > mandate.until:
         return []

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.returning_members import list_returned_members
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.silent_entries_queries import find_silence
 from node.features.hours.schemas import AlikeAnswer, EntryAnswer, HoursAnswer, SeveralAnswer
@@ -29,7 +29,7 @@ _MAX_DAYS_APART: Final = 3
 
 
 def build_hours(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     me: Membership,
@@ -84,7 +84,7 @@ def compute_balances(council: Council) -> Counter[bytes]:
 
 
 def find_hours_entry(
-    service: CouncilService, council: Council, names: PeopleNames, me: Membership, id: bytes
+    service: CouncilSource, council: Council, names: PeopleNames, me: Membership, id: bytes
 ) -> EntryAnswer | None:
     """Return the time bank entry `id` as the member `me` sees it, or None if the id belongs to something else."""
     stored = council.book.entry(id)
@@ -182,7 +182,7 @@ def is_undo(book: Book, entry: SignedEntry[Entry]) -> bool:
 
 
 def _build_entry(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     entry: SignedEntry[Entry],

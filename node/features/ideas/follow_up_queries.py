@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.operations import find_title
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.ideas.queries import get_question
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
@@ -25,7 +25,7 @@ class FollowUp(NamedTuple):
     is_ballot: bool
 
 
-def list_follow_ups(service: CouncilService, council: Council, ask: bytes) -> list[FollowUp]:
+def list_follow_ups(service: CouncilSource, council: Council, ask: bytes) -> list[FollowUp]:
     """List the proposals and ballots that were made from the ideas that members suggested in answer to a question.
 
     The oldest comes first, and withdrawn ones are left out.

@@ -14,7 +14,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.comments import list_comments
 from node.api.queries.hidden_comments import build_hiding_answer
 from node.api.queries.redundant_actions import list_absent_members
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.ideas.copies import find_copies, merge_marks, normalize_title
 from node.features.ideas.order import IdeaRanking, count_exclusive_likes, order_ideas
@@ -124,7 +124,7 @@ def list_people(council: Council) -> frozenset[Membership]:
     return frozenset(id for id, member in council.head.members.items() if member.seat is None)
 
 
-def read_state(service: CouncilService, council: Council, question: IdeaQuestion) -> QuestionState:
+def read_state(service: CouncilSource, council: Council, question: IdeaQuestion) -> QuestionState:
     """Compute the state of an idea question: its ideas, their ratings and their order. Only current members count."""
     erased = frozenset(id for id, idea in question.ideas.items() if idea.body.title in council.erased(id))
     members = list_people(council)
@@ -144,7 +144,7 @@ def read_state(service: CouncilService, council: Council, question: IdeaQuestion
     return QuestionState(question, erased, successors, copies, places, entered, marks, order, people, answered)
 
 
-def _read_texts(service: CouncilService, council: Council, ideas: Mapping[bytes, Idea]) -> dict[bytes, str]:
+def _read_texts(service: CouncilSource, council: Council, ideas: Mapping[bytes, Idea]) -> dict[bytes, str]:
     """Map the id of each idea to its normalized title and text, for finding duplicates.
 
     Ideas with attached files, and ideas whose text has not arrived yet, are left out.
@@ -161,7 +161,7 @@ def _read_texts(service: CouncilService, council: Council, ideas: Mapping[bytes,
 
 
 def list_questions(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     me: Membership,
     now: int,
@@ -196,9 +196,7 @@ def get_question(council: Council, id: bytes) -> IdeaQuestion:
     return question
 
 
-def build_question(
-    service: CouncilService, council: Council, id: bytes, me: Membership, now: int
-) -> IdeaQuestionAnswer:
+def build_question(service: CouncilSource, council: Council, id: bytes, me: Membership, now: int) -> IdeaQuestionAnswer:
     """Return a brainstorming question with its ranked ideas and their ratings, as the member `me` sees it.
 
     Raises `Refused` if there is no question with this id.
@@ -209,7 +207,7 @@ def build_question(
 
 
 def _build_question(
-    service: CouncilService, council: Council, question: IdeaQuestion, me: Membership, now: int
+    service: CouncilSource, council: Council, question: IdeaQuestion, me: Membership, now: int
 ) -> IdeaQuestionAnswer:
     state, names = read_state(service, council, question), PeopleNames(service, council)
     exclusive_likes, withdrawn = count_exclusive_likes(state.marks, state.order.shown), is_withdrawn(council, question)

@@ -8,7 +8,7 @@ from node import hooks
 from node.api.messages.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.schemas.people import PersonAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.household.lists import ListItem
 from protocol.council.operations.lists import ItemState
@@ -40,7 +40,7 @@ class ListedItem(NamedTuple):
 
 
 def list_items(
-    service: CouncilService, council: Council, names: PeopleNames, list_name: str, me: Membership
+    service: CouncilSource, council: Council, names: PeopleNames, list_name: str, me: Membership
 ) -> list[ListedItem]:
     """Return the items on a list, in the order in which they were added, as `me` sees them."""
     return [
@@ -63,7 +63,7 @@ def iterate_items(council: Council, list_name: str) -> Iterator[ListItem]:
             yield replace(item, who=None, since=None) if has_left else item
 
 
-def _read_title(service: CouncilService, council: Council, item: ListItem) -> str | None:
+def _read_title(service: CouncilSource, council: Council, item: ListItem) -> str | None:
     title = title_text(service, council, item.id, item.added.title)
     return None if title is None else " ".join(title.split())[:_MAX_TITLE]
 

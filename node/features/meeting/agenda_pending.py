@@ -8,7 +8,7 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.messages.status import SHARES_NOTE
 from node.api.queries.proposal_status import ProposalStatuses
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
 from node.pending.feature import PendingItem
@@ -42,7 +42,7 @@ _POINT_ORDER: Final = ("vote", "join", "motion", "text", "again", "point")
 
 
 def build_agenda(
-    service: CouncilService, council: Council, at: int, reader: Reader, meeting_id: bytes = b""
+    service: CouncilSource, council: Council, at: int, reader: Reader, meeting_id: bytes = b""
 ) -> list[PointAnswer]:
     """Return the agenda of a meeting, as far as it is known now.
 
@@ -76,7 +76,7 @@ def _is_inactive(item: PendingItem, now: int) -> bool:
 
 
 def _build_point(
-    service: CouncilService, council: Council, names: PeopleNames, item: PendingItem, kind: Sort, reader: Reader
+    service: CouncilSource, council: Council, names: PeopleNames, item: PendingItem, kind: Sort, reader: Reader
 ) -> PointAnswer:
     id, language = parse_operation_id(item.id), reader.language
     about, page, author = item.id, f"{'b' if id in council.box.ballots else 'm'}/{item.id}", None
@@ -123,7 +123,7 @@ def _build_point(
 
 
 def _list_added_points(
-    service: CouncilService, council: Council, names: PeopleNames, meeting_id: bytes
+    service: CouncilSource, council: Council, names: PeopleNames, meeting_id: bytes
 ) -> Iterator[PointAnswer]:
     noted = council.meetings.noted()
     for operation in council.meetings.points():

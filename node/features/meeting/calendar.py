@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from node import hooks
 from node.api.messages.reader_context import Reader
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.meeting.messages import describe_replies
 from node.features.meeting.queries import build_replies, build_upcoming_lines, get_meeting
 from node.i18n.languages import Language
@@ -18,7 +18,7 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 @hooks.list_events.implement
 def list_events(
-    service: CouncilService, council: Council, me: Membership, language: Language
+    service: CouncilSource, council: Council, me: Membership, language: Language
 ) -> Iterator[CalendarEvent]:
     """Yield a calendar event for each running or upcoming meeting. For an upcoming one, add the members' replies."""
     reader = Reader(service.clock(), format_operation_id(me), language)

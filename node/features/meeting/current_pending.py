@@ -11,7 +11,7 @@ from node.api.messages.reader_context import Reader
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.schemas.ballots import PinnedText
 from node.api.schemas.news import DecidedAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
 from node.pending.registry import list_pending_items
@@ -51,7 +51,7 @@ class CurrentAgendaItem(NamedTuple):
 
 
 def build_current_point(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     id: str,
     points: list[PointAnswer],
@@ -101,7 +101,7 @@ def build_current_point(
 
 
 def _build_closed_point(
-    service: CouncilService,
+    service: CouncilSource,
     council: Council,
     names: PeopleNames,
     id: str,

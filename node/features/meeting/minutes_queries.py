@@ -9,7 +9,7 @@ from node.api.messages.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.decisions import list_decisions
 from node.api.queries.hidden_comments import build_hiding_answer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import MAX_DURATION, build_meeting_line, find_topic_title, ignore_mistaken_start
 from node.features.meeting.schemas import AttestAnswer, HoldAnswer, MinutesAnswer, NoteAnswer, TopicAnswer
 from protocol.council.council import Council
@@ -26,7 +26,7 @@ The last signatures with which people in a meeting agree to something may only b
 """
 
 
-def build_minutes(service: CouncilService, council: Council, meeting: Meeting, now: int) -> MinutesAnswer | None:
+def build_minutes(service: CouncilSource, council: Council, meeting: Meeting, now: int) -> MinutesAnswer | None:
     """Return a meeting's minutes so far, or None if it has not begun.
 
     They say when it began and ended, what was decided, which notes were taken on each topic, and who confirmed them.
@@ -72,7 +72,7 @@ def _build_hold(names: PeopleNames, operation: MeetingOperation) -> HoldAnswer:
 
 
 def _build_topics(
-    service: CouncilService, council: Council, names: PeopleNames, notes: tuple[MeetingOperation, ...]
+    service: CouncilSource, council: Council, names: PeopleNames, notes: tuple[MeetingOperation, ...]
 ) -> list[TopicAnswer]:
     """Group a meeting's notes by topic, in the order in which the topics first came up.
 
@@ -96,7 +96,7 @@ def _build_topics(
 
 
 def _build_note(
-    service: CouncilService, council: Council, names: PeopleNames, operation: MeetingOperation, index: int
+    service: CouncilSource, council: Council, names: PeopleNames, operation: MeetingOperation, index: int
 ) -> NoteAnswer:
     return NoteAnswer(
         note=format_operation_id(operation.id),
@@ -108,7 +108,7 @@ def _build_note(
     )
 
 
-def list_notes(service: CouncilService, council: Council, meeting: Meeting, about: bytes | None) -> list[NoteAnswer]:
+def list_notes(service: CouncilSource, council: Council, meeting: Meeting, about: bytes | None) -> list[NoteAnswer]:
     """Return a meeting's notes on the agenda item with the id `about`, or its general notes if `about` is None."""
     names = PeopleNames(service, council)
     return [

@@ -17,7 +17,7 @@ from node.api.queries.cache import cached_by_subject
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.redundant_actions import list_absent_members
 from node.api.schemas.news import NewsAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.meeting.schemas import MeetingLine, RepliesAnswer
 from node.parsing.dates import today
@@ -117,7 +117,7 @@ def _get_start_time(meeting: Meeting) -> int:
     return _list_start_times(meeting)[0] if hold is None else hold.begun
 
 
-def build_meeting_line(service: CouncilService, council: Council, meeting: Meeting, now: int) -> MeetingLine:
+def build_meeting_line(service: CouncilSource, council: Council, meeting: Meeting, now: int) -> MeetingLine:
     """Summarize a meeting for a list: its time and place, who called it, and its stage, such as cancelled.
 
     now: the current time, ms.
@@ -181,7 +181,7 @@ def collect_replies(council: Council, meeting: Meeting, zone: tzinfo | None = No
 
 
 def build_replies(
-    service: CouncilService, council: Council, meeting: Meeting, zone: tzinfo | None = None
+    service: CouncilSource, council: Council, meeting: Meeting, zone: tzinfo | None = None
 ) -> RepliesAnswer:
     """Return who comes to a meeting, joins from home, has declined or has not replied, each list sorted by name.
 
@@ -197,7 +197,7 @@ def build_replies(
     return RepliesAnswer(yes, from_home, no, missing, ProposalStatuses(service, council, names).needed)
 
 
-def load_place(service: CouncilService, council: Council, meeting: Meeting) -> str | None:
+def load_place(service: CouncilSource, council: Council, meeting: Meeting) -> str | None:
     """Return the place of a meeting on one line, or None if it is not known."""
     text = None if meeting.where is None else attachment_text(service, council, *meeting.where)
     return " ".join((text or "").split()) or None
@@ -209,7 +209,7 @@ def list_held_meetings(council: Council, now: int) -> list[Meeting]:
     return sorted(held, key=lambda meeting: _get_start_time(ignore_mistaken_start(meeting, now)), reverse=True)
 
 
-def list_past_lines(service: CouncilService, council: Council, since: int = 0) -> Iterator[tuple[int, MeetingLine]]:
+def list_past_lines(service: CouncilSource, council: Council, since: int = 0) -> Iterator[tuple[int, MeetingLine]]:
     """Yield (start time, summary) for each meeting that ended after `since`, the latest first. Times are in ms."""
     now = service.clock()
     for meeting in list_held_meetings(council, now):
@@ -221,7 +221,7 @@ def list_past_lines(service: CouncilService, council: Council, since: int = 0) -
 
 
 @hooks.list_news.implement
-def list_news(service: CouncilService, council: Council, since: int) -> Iterator[NewsAnswer]:
+def list_news(service: CouncilSource, council: Council, since: int) -> Iterator[NewsAnswer]:
     """Yield a news item about the minutes of each meeting that ended after `since` (ms)."""
     for begun, line in list_past_lines(service, council, since):
         yield NewsAnswer(kind="minutes", time=begun, people=[], on=line.meeting, text=line.where)
@@ -250,7 +250,7 @@ def list_upcoming_meetings(council: Council, now: int) -> list[Meeting]:
     ]
 
 
-def build_upcoming_lines(service: CouncilService, council: Council, now: int) -> list[MeetingLine]:
+def build_upcoming_lines(service: CouncilSource, council: Council, now: int) -> list[MeetingLine]:
     """Return a summary (time, place, stage) of each current or upcoming meeting.
 
     Meetings in progress come first, starting with the one that began last. The others follow, the earliest first.
@@ -268,7 +268,7 @@ def get_meeting(council: Council, id: bytes) -> Meeting:
     return council.meetings.meeting(operation.body.on or id)
 
 
-def find_topic_title(service: CouncilService, council: Council, names: PeopleNames, id: bytes) -> str | None:
+def find_topic_title(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> str | None:
     """Return the title of a topic that a meeting discusses, or None if this node does not have it.
 
     id: the id of a ballot, a motion, an agenda item, a request to join, or a version of a proposal, which may have a

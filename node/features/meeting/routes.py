@@ -4,9 +4,9 @@ from litestar import get
 from litestar.params import FromPath
 
 from node import hooks
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.reader_context import Reader
 from node.api.routes.dependencies import NodeDependency
+from node.councils.visitor_view import VisitorView
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.minutes_queries import build_minutes
@@ -34,7 +34,7 @@ def meeting(local: NodeDependency, council: FromPath[str], meeting: FromPath[str
     is_open = line.stage in ("called", "on")
     reader = Reader(now, None, TERMINAL_LANGUAGE)
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
-    service = without_petnames(local.service, TERMINAL_LANGUAGE)
+    service = VisitorView(local.service, TERMINAL_LANGUAGE)
     return MeetingAnswer(
         line=line,
         points=build_agenda(local.service, loaded_council, line.at, reader, stored.id) if is_open else [],

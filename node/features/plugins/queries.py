@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 import msgspec
 
 from node.api.messages.people import PeopleNames
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.parsing.dates import today
 from node.plugins.fields import create_body
 from node.plugins.interface import Entry, Kind, Member, Plugin
@@ -66,7 +66,7 @@ class CouncilView:
     zone: the time zone in which days begin; None for the computer's own.
     """
 
-    def __init__(self, service: CouncilService, council: Council, plugin: Plugin, zone: tzinfo | None = None) -> None:
+    def __init__(self, service: CouncilSource, council: Council, plugin: Plugin, zone: tzinfo | None = None) -> None:
         self._service, self._council, self._plugin, self._zone = service, council, plugin, zone
         self._names = PeopleNames(service, council)
         self._members: dict[bytes, Member] = {}

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from node import hooks
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.rota.queries import list_own_shifts
 from node.i18n.languages import Language
 from node.parsing.dates import today
@@ -14,7 +14,7 @@ from protocol.ids import Membership
 
 @hooks.list_events.implement
 def list_events(
-    service: CouncilService, council: Council, me: Membership, language: Language
+    service: CouncilSource, council: Council, me: Membership, language: Language
 ) -> Iterator[CalendarEvent]:
     """Yield a member's shifts from today on."""
     for shift in list_own_shifts(council, me, today(service.clock(), language.zone)):

@@ -5,7 +5,7 @@ from statistics import median_low
 from typing import Final
 
 from node.api.messages.attachments import attachment_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.accounts.corrected_entries_queries import is_entry_active, list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, normalize_name
@@ -45,7 +45,7 @@ def get_worked_minutes(entry: SignedEntry[Entry]) -> int:
     return max(minutes for *_, minutes in entry.body.lines)
 
 
-def get_usual_minutes(service: CouncilService, council: Council) -> dict[str, int]:
+def get_usual_minutes(service: CouncilSource, council: Council) -> dict[str, int]:
     """Map each task of the rota, such as cooking, to the median of the minutes that members recorded for it.
 
     Only recent, confirmed accounting entries whose text is the task's name are used. Tasks without any are left out.

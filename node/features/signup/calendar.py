@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from node import hooks
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.signup.messages import name_slot
 from node.features.signup.queries import list_coming_offers
 from node.i18n.languages import Language
@@ -15,7 +15,7 @@ from protocol.ids import Membership
 
 @hooks.list_events.implement
 def list_events(
-    service: CouncilService, council: Council, me: Membership, language: Language
+    service: CouncilSource, council: Council, me: Membership, language: Language
 ) -> Iterator[CalendarEvent]:
     """Yield a calendar event for each place that the member `me` holds on a sign-up list, from today on."""
     for offer in list_coming_offers(service, council, today(service.clock(), language.zone)):

@@ -3,7 +3,7 @@
 from datetime import date, timedelta, tzinfo
 
 from node.api.messages.attachments import attachment_text, title_text
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.signup.offer import LoadedSignupList
 from node.parsing.dates import day_start
@@ -17,20 +17,20 @@ def get_end(offer: LoadedSignupList, zone: tzinfo | None) -> int:
     return day_start((date.fromisoformat(offer.day) + timedelta(days=1)).isoformat(), zone)
 
 
-def list_coming_offers(service: CouncilService, council: Council, first: date) -> list[LoadedSignupList]:
+def list_coming_offers(service: CouncilSource, council: Council, first: date) -> list[LoadedSignupList]:
     """Return the sign-up lists for the day `first` or later, including cancelled ones, the earliest first."""
     coming = [one for one in council.signups.all() if one.offer.day >= first.isoformat()]
     return [build_offer(service, council, one) for one in sorted(coming, key=lambda one: one.offer.day)]
 
 
-def list_past_offers(service: CouncilService, council: Council, day: date, limit: int) -> list[LoadedSignupList]:
+def list_past_offers(service: CouncilSource, council: Council, day: date, limit: int) -> list[LoadedSignupList]:
     """Return at most `limit` sign-up lists from before `day` that were not cancelled, the latest first."""
     past = [one for one in council.signups.all() if one.offer.day < day.isoformat() and one.state != "cancelled"]
     past.sort(key=lambda one: one.offer.day, reverse=True)
     return [build_offer(service, council, one) for one in past[:limit]]
 
 
-def get_offer(service: CouncilService, council: Council, id: bytes) -> LoadedSignupList:
+def get_offer(service: CouncilSource, council: Council, id: bytes) -> LoadedSignupList:
     """Load a sign-up list with its title, day, slots and who has a place. Raise `Refused` if none has this id."""
     source = council.signups.find(id)
     if source is None:
@@ -38,7 +38,7 @@ def get_offer(service: CouncilService, council: Council, id: bytes) -> LoadedSig
     return build_offer(service, council, source)
 
 
-def build_offer(service: CouncilService, council: Council, source: SignupList) -> LoadedSignupList:
+def build_offer(service: CouncilSource, council: Council, source: SignupList) -> LoadedSignupList:
     """Return a sign-up list with its title and the names of its slots, and without people who have left.
 
     If there are several slots, those without a name get their number.

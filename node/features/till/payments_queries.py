@@ -1,7 +1,7 @@
 """Look up individual payments in the council's accounts (who gave how much to whom), for members who audit them."""
 
 from node.api.messages.people import PeopleNames
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.accounts.account_exports_queries import build_export_items
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry
@@ -13,7 +13,7 @@ from protocol.council.council import Council
 from protocol.ids import parse_operation_id
 
 
-def get_payment(service: CouncilService, council: Council, names: PeopleNames, entry: bytes) -> SampledAnswer:
+def get_payment(service: CouncilSource, council: Council, names: PeopleNames, entry: bytes) -> SampledAnswer:
     """Look up the accounting entry with the id `entry`, and return who paid how much to whom, when, and for what."""
     signed = council.book.entry(entry)
     (item,) = build_export_items(service, council, names, [] if signed is None else [signed], hours=False, whole=True)

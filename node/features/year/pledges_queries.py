@@ -13,7 +13,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes, list_pledge_totals
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.pledges_between_councils import find_pledge_question
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import DueAnswer
@@ -48,7 +48,7 @@ class PledgeRound(NamedTuple):
     homes: list[tuple[str, int]]
 
 
-def list_pledges(service: CouncilService, council: Council, names: PeopleNames, unit: str | None) -> list[PledgeRound]:
+def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, unit: str | None) -> list[PledgeRound]:
     """Return the past year's pledge rounds that reached their goal and were not billed yet, the latest first.
 
     A pledge round is a ballot in which members say what they can give. It is billed by a request for contributions.

@@ -19,7 +19,7 @@ from protocol.council.council import Council
 def find_stranded_council(hall: Hall) -> Council | None:
     """Return this node's only council if that has never listed the node, as after `moot restore` with a log."""
     councils = list(hall.service.councils.values())
-    if len(councils) != 1 or hall.service.list_councils_to_fetch() or not is_copied(councils[0]):
+    if len(councils) != 1 or hall.local.service.list_councils_to_fetch() or not is_copied(councils[0]):
         return None
     return None if any(hall.service.node in link.nodes() for link in councils[0].branch.links) else councils[0]
 
@@ -85,7 +85,9 @@ async def begin_rescue(hall: HallDependency, request: BrowserRequest) -> Accepte
         if rescue.find_state(now) is None and stranded is None:
             rescue.begin(now)
         elif rescue.find_state(now) is None and stranded is not None:
-            await rescue.begin_with_log(now, stranded, hall.service.list_envelopes(stranded.id), hall.service.teller)
+            await rescue.begin_with_log(
+                now, stranded, hall.local.service.list_envelopes(stranded.id), hall.local.service.teller
+            )
     save_administrator(hall.local.config.hall_path, user)
     return Accepted()
 

@@ -10,11 +10,10 @@ from typing import Any, NamedTuple
 from litestar import Response
 
 from node.api.messages import status
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.schemas.news import DecidedAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import VisitorView
 from node.web.rendering import render_guest_page
 from node.web.visits import BrowserRequest, Hall
 from protocol.council.council import Council
@@ -53,12 +52,12 @@ class Guest:
         return Reader(self.hall.local.clock(), None, self.hall.get_language(self.browser))
 
     @cached_property
-    def service(self) -> CouncilService:
+    def service(self) -> VisitorView:
         """The node's access to its councils, wrapped so that the texts built with it suit a visitor.
 
         They are in the visitor's language, and omit the private names that this computer's user gave to people.
         """
-        return without_petnames(self.hall.service, self.reader.language)
+        return VisitorView(self.hall.local.service, self.reader.language)
 
     @cached_property
     def names(self) -> PeopleNames:

@@ -8,7 +8,7 @@ from node.api.messages.attachments import proposal_title
 from node.api.queries.assignments import get_assignment, list_assigned_decisions
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.mandates import list_delegate_seats
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from node.pending.inbox import list_votes_to_cast
 from protocol.council.council import Council
@@ -36,7 +36,7 @@ class CalendarEvent(NamedTuple):
 
 
 def list_calendar_events(
-    service: CouncilService, council: Council, me: Membership, language: Language
+    service: CouncilSource, council: Council, me: Membership, language: Language
 ) -> Iterator[CalendarEvent]:
     """Yield the dates that concern a member.
 
@@ -67,9 +67,7 @@ def list_calendar_events(
     yield from hooks.list_events.collect(service.faults, service, council, me, language)
 
 
-def _get_page_title(
-    service: CouncilService, council: Council, decision: bytes, language: Language
-) -> tuple[bytes, str]:
+def _get_page_title(service: CouncilSource, council: Council, decision: bytes, language: Language) -> tuple[bytes, str]:
     """Return the id and the title of the ballot or proposal in which a decision was made.
 
     decision: the id of a ballot, or of a version of a proposal.

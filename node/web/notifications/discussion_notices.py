@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion_news import list_discussion_events, summarize_events
 from node.api.schemas.news import NewsAnswer
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -22,7 +22,7 @@ class DiscussionNotices(NamedTuple):
 
 
 def find_discussion_notices(
-    service: CouncilService, council: Council, me: bytes, announced: Collection[str]
+    service: CouncilSource, council: Council, me: bytes, announced: Collection[str]
 ) -> DiscussionNotices:
     """Return the last week's personal news in discussions that arrived after what was announced.
 

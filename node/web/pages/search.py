@@ -8,7 +8,7 @@ from litestar.params import FromQuery
 from node.api.messages.people import PeopleNames
 from node.api.queries.councils import list_join_requests
 from node.api.queries.seats import list_applications
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.web.rendering import render_page
 from node.web.search_index import MAX_RESULTS, find_excerpt
 from node.web.search_text import parse_query
@@ -42,9 +42,7 @@ def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]
     )
 
 
-def _list_people(
-    service: CouncilService, council: Council, names: PeopleNames
-) -> Iterator[tuple[str, str, str | None]]:
+def _list_people(service: CouncilSource, council: Council, names: PeopleNames) -> Iterator[tuple[str, str, str | None]]:
     """Yield the name, the page and the letter of each member, and of each person and council that asks to join."""
     for id, member in council.head.members.items():
         yield names.person(id).name, "us" if member.seat else f"us/{format_operation_id(id)}", None

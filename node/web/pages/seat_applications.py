@@ -213,7 +213,9 @@ def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
 @post("/c/{council:str}/communes", status_code=200, request_max_body_size=_MAX_APPLICATION_BYTES, sync_to_thread=False)
 def upload_application(visit: VisitDependency, body: RawBody) -> Accepted:
     """Verify and store another council's application to join this one, which a member uploads as a file or as text."""
-    visit.service.seat_applications.add(visit.council.id, verify_application(visit.service, visit.council, body))
+    visit.hall.local.service.seat_applications.add(
+        visit.council.id, verify_application(visit.hall.local.service, visit.council, body)
+    )
     return Accepted()
 
 
@@ -225,7 +227,7 @@ def download_application(visit: VisitDependency) -> Response[bytes]:
     """
     name = format_operation_id(visit.council.id)[-8:]
     return Response(
-        pack_application(build_application(visit.service, visit.council)),
+        pack_application(build_application(visit.hall.local.service, visit.council)),
         media_type="application/cbor",
         headers={"content-disposition": f'attachment; filename="{name}.seat"'},
     )

@@ -11,7 +11,7 @@ import trio
 from node import hooks
 from node.api.messages.attachments import proposal_title
 from node.api.queries.cache import warm_caches
-from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.pending.registry import list_pending_items
 from node.web.search_index import SearchIndex
 from protocol.council.council import Council
@@ -24,7 +24,7 @@ _TITLES_PER_STEP: Final = 200
 """The number of titles that are read in one step."""
 
 
-async def keep_caches_warm(service: CouncilService, index: SearchIndex) -> None:
+async def keep_caches_warm(service: CouncilSource, index: SearchIndex) -> None:
     """Precompute what the councils' pages need, such as titles and account totals, so that no request waits for it.
 
     This runs until cancelled, and updates the cached values after each change. It works in small steps, between which
@@ -46,7 +46,7 @@ async def keep_caches_warm(service: CouncilService, index: SearchIndex) -> None:
         await trio.sleep(_CHANGE_PAUSE_SECONDS)
 
 
-def warm_first_page(service: CouncilService, council: Council) -> Iterator[None]:
+def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
     """Preload what the home page needs, such as titles, which it would otherwise read from disk one by one.
 
     Yields after each small step.
@@ -62,7 +62,7 @@ def warm_first_page(service: CouncilService, council: Council) -> Iterator[None]
     yield
 
 
-def refresh_caches(service: CouncilService, council: Council, index: SearchIndex) -> Iterator[None]:
+def refresh_caches(service: CouncilSource, council: Council, index: SearchIndex) -> Iterator[None]:
     """Update a council's caches and its search index, yielding after each small step.
 
     This takes almost no time if nothing has changed.

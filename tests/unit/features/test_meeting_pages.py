@@ -8,9 +8,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.reader_context import Reader
 from node.api.queries.decisions import list_decisions
+from node.councils.visitor_view import VisitorView
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.current_pending import CurrentAgendaItem, build_current_point
 from node.features.meeting.room_registry import get_rooms
@@ -243,7 +243,7 @@ async def test_an_item_is_shown_as_decided_only_if_it_is(tmp_path: Path) -> None
     world.assent(ADA, world.move(BEN, {"kind": "adopt", "proposal": bench, "version": bench}, (bench,)))
     world.epoch(world.clock)
     async with open_pages(tmp_path, world) as hall:
-        service, reader = without_petnames(hall.node.service), Reader(world.clock)
+        service, reader = VisitorView(hall.node.service), Reader(world.clock)
 
         def build_point(proposal: bytes) -> CurrentAgendaItem:
             stored = service.councils[world.council.id]

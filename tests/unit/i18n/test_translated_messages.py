@@ -8,7 +8,6 @@ from typing import Any, get_args
 
 import pytest
 
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.committees import COMMITTEE_EFFECTS
 from node.api.messages.effects import describe_effect
 from node.api.messages.failure_reasons import REASONS, describe_failure
@@ -19,6 +18,7 @@ from node.api.messages.reviews import CHECK_EFFECTS
 from node.api.messages.seats import SEAT_EFFECTS
 from node.api.queries.decision_status import find_end_reason
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import VisitorView
 from node.i18n.languages import (
     CATALOGUES,
     TERMINAL_LANGUAGE,
@@ -194,16 +194,16 @@ def test_every_message_can_be_translated(scene: SampleFederation, tmp_path: Path
     other = TranslatedLanguage(write_catalogue(tmp_path))
     (home := tmp_path / "home").mkdir()
     with run_node_with_logs(home, scene.sitting) as service:
-        messages = list(iter_messages(scene, without_petnames(service, other)))
+        messages = list(iter_messages(scene, VisitorView(service, other)))
     assert [text for text in messages if untranslated_words(text) or "«" not in text] == []
 
 
 @pytest.mark.parametrize("code", list_languages()[1:])
 def test_no_response_is_in_english(scene: SampleFederation, tmp_path: Path, code: str) -> None:
     with run_node_with_logs(tmp_path, scene.sitting) as service:
-        english = [*iter_messages(scene, without_petnames(service, Language())), *status_texts(Language())]
+        english = [*iter_messages(scene, VisitorView(service, Language())), *status_texts(Language())]
         translated = [
-            *iter_messages(scene, without_petnames(service, load_language(code))),
+            *iter_messages(scene, VisitorView(service, load_language(code))),
             *status_texts(load_language(code)),
         ]
     untranslated = texts.list_untranslated(CATALOGUES / f"{code}.po", texts.extract_texts())

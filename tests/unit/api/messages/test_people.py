@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.people import PeopleNames, format_distinct_name, short_key
+from node.councils.visitor_view import VisitorView
 from node.i18n.languages import load_language
 from protocol.ids import format_did_key
 from protocol.keys import derive_public_key
@@ -49,7 +49,7 @@ async def test_namesakes_are_distinguished_by_the_day_they_joined(hall: CouncilO
     first, second, third, fourth = (Person(name) for name in ("Ana", "another Ana", "third", "fourth"))
     first_id = await admit_with_name(hall, first, "Ana")
     request = await request_to_join(hall, second, "Ana")
-    pages = without_petnames(hall.service, load_language())
+    pages = VisitorView(hall.service, load_language())
 
     def get_names(*people: bytes) -> list[str]:
         names = PeopleNames(pages, hall.council)
@@ -73,7 +73,7 @@ async def test_namesakes_are_distinguished_by_the_day_they_joined(hall: CouncilO
 
 async def test_a_name_is_taken_by_a_member_or_an_applicant(hall: CouncilOnNode) -> None:
     def is_taken(name: str) -> bool:
-        return PeopleNames(without_petnames(hall.service, load_language()), hall.council).is_taken(name)
+        return PeopleNames(VisitorView(hall.service, load_language()), hall.council).is_taken(name)
 
     assert not is_taken("Ana")
     await request_to_join(hall, Person("Ana"), "Ana")

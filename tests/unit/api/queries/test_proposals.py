@@ -6,7 +6,6 @@ from typing import Any
 import pytest
 
 from node.api.messages import status
-from node.api.messages.audience_language import without_petnames
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import Reader
 from node.api.queries import proposals
@@ -17,6 +16,7 @@ from node.api.queries.news import list_news
 from node.api.queries.signed_operations import build_signed_operations
 from node.api.schemas import ProposalAnswer
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import VisitorView
 from node.errors import Refused
 from node.pending.inbox import list_inbox_items
 from node.storage.store import Store
@@ -445,7 +445,7 @@ async def test_latest_comments_include_the_comments_they_reply_to(hall: CouncilO
 async def test_remote_readers_see_no_petnames(hall: CouncilOnNode) -> None:
     ben = membership(hall, BEN)
     hall.service.set_petname(BEN.key, "the one who snores")
-    public = without_petnames(hall.service)
+    public = VisitorView(hall.service)
     assert PeopleNames(hall.service, hall.council).person(ben).name == "the one who snores"
     answer: Any = PeopleNames(public, hall.council).person(ben)
     assert (answer.name, answer.petname) != ("the one who snores", "the one who snores")
