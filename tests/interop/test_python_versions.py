@@ -1,6 +1,6 @@
 """Replay the test vectors on the oldest and the newest Python that the package supports: nodes on both must agree.
 
-A Python that is not installed comes from conda-forge, with micromamba. Only the libraries of `protocol/` are installed.
+A Python that is not installed comes from conda-forge, with micromamba.
 """
 
 import os
@@ -26,26 +26,31 @@ def run(*command: str | Path, **environment: str) -> str:
 
 def find_python(minor: int, folder: Path) -> str | Path:
     """Return the path of Python 3.`minor`, after installing it in `folder` if necessary. Skip the test without one."""
-    if sys.version_info[:2] == (3, minor):
-        return sys.executable
     if shutil.which("micromamba"):
         run("micromamba", "create", "--yes", "--quiet", "--prefix", folder, "-c", "conda-forge", f"python=3.{minor}")
         return folder / "bin" / "python"
     return shutil.which(f"python3.{minor}") or pytest.skip(f"needs micromamba or python3.{minor}")
 
 
+def create_environment(minor: int, folder: Path) -> Path:
+    """Return the Python of a new environment in `folder`, which has only pytest and the libraries of `protocol/`."""
+    run(find_python(minor, folder / "conda"), "-m", "venv", folder / "venv")
+    python = folder / "venv" / "bin" / "python"
+    libraries = tomllib.loads((ROOT / "protocol" / "pyproject.toml").read_text())["project"]["dependencies"]
+    # The pip of an older Python may not run on this one.
+    run(python, "-m", "pip", "install", "--quiet", "--no-compile", *libraries, f"pytest=={pytest.__version__}")
+    return python
+
+
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("minor", [min(PYTHONS), max(PYTHONS)])
 def test_vectors_give_the_same_results_on_this_python(minor: int, tmp_path: Path) -> None:
-    run(find_python(minor, tmp_path / "conda"), "-m", "venv", tmp_path / "venv")
-    python = tmp_path / "venv" / "bin" / "python"
-    libraries = tomllib.loads((ROOT / "protocol" / "pyproject.toml").read_text())["project"]["dependencies"]
-    # The pip of an older Python may not run on this one.
-    run(python, "-m", "pip", "install", "--quiet", "--no-compile", *libraries, f"pytest=={pytest.__version__}")
+    python = sys.executable if sys.version_info[:2] == (3, minor) else create_environment(minor, tmp_path)
     assert run(python, "--version").startswith(f"Python 3.{minor}.")
     # The lowest limit of digits and another order of sets must not change a result either.
     run(
         python, "-m", "pytest", "--quiet", "--noconftest", "-p", "no:cacheprovider", "--basetemp", tmp_path / "tests", *TESTS,
-        PYTHONINTMAXSTRDIGITS="640", PYTHONHASHSEED=str(minor), PYTEST_ADDOPTS="",
+        "-k", "not every_character",  # It needs the tables of Python 3.11, and is a long test of its own.
+        PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", PYTHONINTMAXSTRDIGITS="640", PYTHONHASHSEED=str(minor), PYTEST_ADDOPTS="",
     )  # fmt: skip

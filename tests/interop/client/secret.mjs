@@ -11,7 +11,10 @@ import { answersOf } from "./questions.mjs";
 const P = 2n ** 255n - 19n;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
 const MESSAGE_BYTES = 29;
-const mod = (a, m = P) => ((a % m) + m) % m;
+const mod = (a, m = P) => {
+  const rest = a % m;
+  return rest < 0n ? rest + m : rest;
+};
 const power = (base, exponent) => {
   let result = 1n;
   for (let a = mod(base), e = exponent; e > 0n; e >>= 1n, a = (a * a) % P) if (e & 1n) result = (result * a) % P;
@@ -30,6 +33,13 @@ const add = ([x1, y1, z1, t1], [x2, y2, z2, t2]) => {
   const [e, f, g, h] = [b - a, d - c, d + c, b + a];
   return [mod(e * f), mod(g * h), mod(f * g), mod(e * h)];
 };
+/** Double a point, with the cheaper formula of the same paper. */
+const twice = ([x, y, z]) => {
+  const [a, b] = [(x * x) % P, (y * y) % P];
+  const [e, g, h] = [(2n * x * y) % P, b - a, a + b];
+  const f = (2n * z * z - g) % P;
+  return [mod(e * f), mod(g * h), mod(f * g), mod(e * h)];
+};
 const negate = ([x, y, z, t]) => [mod(-x), y, z, mod(-t)];
 const minus = (a, b) => add(a, negate(b));
 const sum = (points) => points.reduce(add, ZERO);
@@ -45,7 +55,7 @@ const combine = (scalars, points) => {
   });
   let result = ZERO;
   for (let position = 0; position < 64; position += 1) {
-    for (let step = 0; step < 4; step += 1) result = add(result, result);
+    for (let step = 0; step < 4; step += 1) result = twice(result);
     digits.forEach((nibbles, i) => {
       if (nibbles[position]) result = add(result, tables[i][nibbles[position]]);
     });
@@ -71,7 +81,7 @@ const write = (point) => {
 const ofPrimeOrder = (point) => {
   let result = ZERO;
   for (const bit of L.toString(2)) {
-    result = add(result, result);
+    result = twice(result);
     if (bit === "1") result = add(result, point);
   }
   return isZero(result);
