@@ -65,12 +65,12 @@ def build_branches(service: CouncilSource, council: Council) -> SidesAnswer:
         best=None if best is None else best.hex(),
         teller=None if service.node in tellers else " or ".join(teller_names),
         lost=own_epochs,
-        said=_count_operations_by_member(council, names, first),
+        said=count_operations_by_member(council, names, first),
         undecided=not has_heard_enough(council, service.node, peer_branches.keys()),
     )
 
 
-def _count_operations_by_member(council: Council, names: PeopleNames, first_epoch: int) -> dict[str, int]:
+def count_operations_by_member(council: Council, names: PeopleNames, first_epoch: int) -> dict[str, int]:
     """Map members' names to how many operations they have signed since the council's history split.
 
     first_epoch: the number of the first signed state (epoch) after that.

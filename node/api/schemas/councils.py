@@ -238,6 +238,7 @@ class RecordAsked(Answer, frozen=True):
 
     profile: str
     tellers: list[TellerNamed]
+    """Empty to appoint the present tellers again; `profile` is then ignored."""
 
 
 class RecordAnswer(Answer, frozen=True):
@@ -250,6 +251,8 @@ class RecordAnswer(Answer, frozen=True):
     record: bytes
     number: int
     digest: str
+    offer: str | None = None
+    """The id of an open offer that has this record already. Sign that instead of making another."""
 
 
 class SignatureAnswer(Answer, frozen=True):
@@ -279,3 +282,7 @@ class ReplacementAnswer(Answer, frozen=True):
     depth: int
     """The depth in the log of the operation that puts the replacement into effect."""
     state: Literal["open", "effective", "lapsed"]
+    lost: list[EpochAnswer] = msgspec.field(default_factory=list)
+    """The epochs that the tellers have signed since an open offer was made. A node that follows it loses them."""
+    said: dict[str, int] = msgspec.field(default_factory=dict)
+    """The name of each member -> the number of their operations that would be lost with these epochs."""

@@ -5,6 +5,8 @@ from litestar import Response, get
 from node.api.messages.motion_details import preview_assent_count
 from node.api.queries.councils import count_voters
 from node.api.queries.group_moves import has_lost_its_server
+from node.api.queries.teller_replacements import find_reappointment
+from node.web.components.teller_offers import list_shown_offers
 from node.web.components.tellers import (
     build_teller_change,
     can_become_teller,
@@ -41,6 +43,8 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         if is_eligible
         else 0,
         of=len(council.head.members) if since else count_voters(council),
+        replacements=list_shown_offers(visit),
+        can_reappoint=find_reappointment(local, council) is not None,
         asked=find_teller_motion(visit),
         person=council.head.members[visit.me].seat is None,
         alone=len(council.head.members) == 1,

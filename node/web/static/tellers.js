@@ -4,23 +4,42 @@
 import { agree } from "./agreement.js";
 import { sign } from "./key.js";
 import { parseOperation, unhex } from "./ids.js";
-import { call, sayAt } from "./submit_operation.js";
+import { call, handIn, prepared } from "./submit_operation.js";
 
-// Sign the steps that replace an unresponsive teller. The hall returns the next step until none is left.
-async function signReplacement({ path, council, device, say }, motion) {
-  for (;;) {
-    const next = await call(`${path}/computers/sign`, { motion });
-    if (next.number) {
-      const body = { number: next.number, record: 0, signatures: 1 };
-      const at = { deps: next.deps, depth: next.depth, ahead: 0 };
-      return sayAt(device, council, "council.epoch", body, at, { parts: [unhex(next.record), unhex(next.signatures)] });
-    }
+// Return the operation that publishes the epoch of a signing step, signed but not sent.
+function prepareEpoch({ council, device }, { number, deps, depth, record, signatures }) {
+  return prepared(device, council, "council.epoch", { number, record: 0, signatures: 1 }, { deps, depth, ahead: 0 }, { parts: [unhex(record), unhex(signatures)] });
+}
+
+// Sign the steps that replace a teller without its help. The hall returns the next step until none is left.
+async function signReplacement(context, route, subject) {
+  const { path, council, device, say } = context;
+  for (const signed = []; ; ) {
+    const next = await call(`${path}/computers/${route}`, subject);
+    if (next.number) return handIn(council, await prepareEpoch(context, next));
     if (next.offer) {
+      // A second signature is needed if the teller overtook the first. A third would not count either.
+      if (signed.filter((offer) => offer === next.offer).length === 2) throw new Error("uncounted");
+      signed.push(next.offer);
       const signature = await sign(device, "replacement", unhex(next.digest));
       await say("replacement.sign", { offer: parseOperation(next.offer), signature }, { needs: [next.offer] });
-    } else if (next.record) await say("replacement.offer", { record: 0 }, { parts: [unhex(next.record)] });
-    else return;
+    } else if (next.record) {
+      const offer = await say("replacement.offer", { record: 0 }, { parts: [unhex(next.record)] });
+      if (subject.what) subject = { what: offer };  // stay with it, even if the teller overtakes it at once
+    } else return;
   }
+}
+
+export async function signOffer(context, { what }) {
+  await signReplacement(context, "replace", { what });
+  return { go: `${context.path}/computers` };
+}
+
+// Make the hall leave its branch for a replacement that the teller has overtaken.
+export async function followOffer(context, { what }) {
+  const next = await call(`${context.path}/computers/replace`, { what, follows: true });
+  if (next.number) await call(`${context.path}/computers/follow`, (await prepareEpoch(context, next)).bytes, "application/cbor");
+  return { go: `${context.path}/computers` };
 }
 
 // from: the page that offers a computer, if it is not the hall's own.
@@ -35,7 +54,7 @@ export async function letCount(context, { from = "computers" }) {
 
 export async function agreeThatItCounts(context, { what }) {
   await agree(context, { what });
-  await signReplacement(context, what);
+  await signReplacement(context, "sign", { motion: what });
 }
 
 // Enrol the computer to which a hosted council is moving as the member's own node, so that it keeps a copy.
