@@ -12,7 +12,6 @@ message before you send it.
 | prevote   | q prevotes for one value                            (l. 36, 44)  | precommit     |
 |           | q prevotes in all, and the time is up               (l. 34, 61)  | precommit nil |
 | precommit | q precommits in all, and the time is up             (l. 47, 65)  | (next round)  |
-|           | q precommits for nothing: no value can be decided in that round  | (next round)  |
 | any       | more than f tellers speak in a higher round             (l. 55)  | (that round)  |
 """
 
@@ -136,20 +135,23 @@ class AgreementProgress:
             self._enter_round(self.round + 1)
         return None
 
+    def reset_timers(self) -> None:
+        """Let all waits begin again with the next call of `poll`."""
+        self._begun.clear()
+
     def _is_round_over(self, now: int) -> bool:
         """Return whether the current consensus round has ended without a decision, so that the next one can start.
 
-        That is the case once a quorum of tellers has precommitted, and either a quorum did so for no value
-        (`NIL_VALUE`) or the step has timed out.
+        That is the case once a quorum of tellers has precommitted, and the step has timed out.
 
         now: ms.
         """
         agreement = self.agreement
-        q, precommits = agreement.outlook.q, agreement.precommits
-        if len(agreement.tellers_in(precommits, self.round)) < q:
+        if len(agreement.tellers_in(agreement.precommits, self.round)) < agreement.outlook.q:
             return False
-        # If q tellers precommitted nil, q others cannot precommit a value unless more than f are dishonest.
-        return len(precommits[self.round].get(NIL_VALUE, {})) >= q or self._is_timed_out(PRECOMMIT, now)
+        # Wait even after q precommits for nothing. Another teller may have locked a value, and if the next proposer
+        # does not hear of that, a liar can make every round fail.
+        return self._is_timed_out(PRECOMMIT, now)
 
     def _enter_round(self, round: int) -> None:
         self.round, self.step = round, PROPOSE

@@ -1,12 +1,17 @@
 """Build the vectors of assemblies that are called with `assembly.convene`: rounds, holds, refusals and certificates."""
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any, Final
 
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import decode_envelope
+from protocol.tellers.agreement_steps import Timeouts
 from tests.assembly_certificates import certify
 from tests.assembly_evenings import AssemblyEvening
 from tests.convened_evenings import ConvenedEvening
+from tests.council_replicas import Computer, Program
+from tests.small_councils import Teller
 from tests.unit.council.assembly import test_convened_files, test_convened_refusals, test_text_holds
 from tests.vectors.certificates import is_valid_without_recount, show_certificate
 from tests.vectors.council_vectors import build_council_vector
@@ -33,6 +38,17 @@ _OVERTAKEN: Final = (
 )  # fmt: skip
 
 
+class _HastyProgram(Program):
+    Tellership = staticmethod(partial(TellerTasks, timeouts=Timeouts(precommit=0)))
+
+
+class _HastyEvening(ConvenedEvening):
+    """An assembly whose tellers do not wait at the end of a round. The times in the published vectors depend on that."""
+
+    def add(self, name: str, teller: Teller | None = None, like: str = "", program: Program | None = None) -> Computer:
+        return super().add(name, teller, like, _HastyProgram())
+
+
 def _refuse_operations() -> ConvenedEvening:
     evening = test_convened_refusals.begin_convened()
     test_convened_refusals.check_refusals(evening)
@@ -41,7 +57,7 @@ def _refuse_operations() -> ConvenedEvening:
 
 def build_convened_vectors() -> dict[str, dict[str, Any]]:
     """Return the vectors by the names of their files."""
-    rounds, chairs = ConvenedEvening(test_convened_files.ROUNDS), ConvenedEvening(_TWO_CHAIRS, "3-absence", shares=1)
+    rounds, chairs = ConvenedEvening(test_convened_files.ROUNDS), _HastyEvening(_TWO_CHAIRS, "3-absence", shares=1)
     stories: dict[str, tuple[str, Callable[[], AssemblyEvening]]] = {
         "rounds": ("An election in three rounds, a text that is rejected and then changed, a vote that too few attend, and barred people.", lambda: rounds),
         "chairs": ("Two chairs open one election, a winner leaves, a further round lacks shares, a second call follows another item, a secret election has rankings, and members agree to held and rejected texts.", lambda: chairs),

@@ -43,6 +43,12 @@ def make_progress(
     )
 
 
+def poll_after_first_round(progress: AgreementProgress) -> IntendedMessage | None:
+    """Let a teller wait for the end of round 0, and return what it then sends."""
+    assert progress.poll(0) is None
+    return progress.poll(WAIT.precommit)
+
+
 def sign_intent(key: bytes, intent: IntendedMessage | None) -> AgreementMessage:
     """Return the signed message of the teller `key` for this intent."""
     assert intent is not None
@@ -128,13 +134,13 @@ def test_own_precommit_locks_the_value() -> None:
     fresh = make_message(B, "propose", 1, W, *END[1:])
     state = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:], fresh)
     progress = make_progress(A, state)
-    intent = progress.poll(0)
+    intent = poll_after_first_round(progress)
     assert progress.lock == (0, V)
     assert intent is not None
     assert (intent.round, intent.sort, intent.value) == (1, "prevote", NIL_VALUE)
 
     # C, who is not locked, prevotes it.
-    intent = make_progress(C, state).poll(0)
+    intent = poll_after_first_round(make_progress(C, state))
     assert intent is not None
     assert (intent.round, intent.value) == (1, W)
 
@@ -181,24 +187,20 @@ def test_restored_lock_is_that_of_the_highest_round() -> None:
 def test_the_value_with_a_quorum_of_prevotes_is_proposed_again() -> None:
     state = apply_messages(PROPOSAL, *POLKA, *END)
     progress = make_progress(B, state, W)
-    intent = progress.poll(0)
+    intent = poll_after_first_round(progress)
     assert intent is not None
     assert (intent.sort, intent.round, intent.value, intent.valid_round) == ("propose", 1, V, 0)
     assert {one.id for one in POLKA} | {b"close"} <= set(intent.needs)
     assert state.add(sign_intent(B, intent)) is None
 
 
-def test_nil_precommits_end_a_round_at_once_and_mixed_ones_after_a_timeout() -> None:
-    progress = make_progress(B, apply_messages(*END[:3]))
-    progress.poll(0)
-    assert progress.round == 1
-    mixed = apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:3])
-    progress = make_progress(D, mixed)
-    progress.round, progress.step = 0, PRECOMMIT
-    assert progress.poll(0) is None
-    assert progress.wake == WAIT.precommit
-    progress.poll(WAIT.precommit)
-    assert progress.round == 1
+def test_a_round_ends_only_after_a_timeout_even_if_a_quorum_precommits_nil() -> None:
+    for state in (apply_messages(*END[:3]), apply_messages(PROPOSAL, *POLKA, PRECOMMITS[0], *END[1:3])):
+        progress = make_progress(B, state)
+        assert progress.poll(0) is None
+        assert (progress.round, progress.wake) == (0, WAIT.precommit)
+        progress.poll(WAIT.precommit)
+        assert progress.round == 1
 
 
 def test_earlier_of_two_wake_times_is_kept() -> None:

@@ -538,6 +538,9 @@ def test_a_record_that_had_a_quorum_of_prevotes_is_proposed_again_and_entered(ha
         assert by_teller(hall, number, "teller.prevote", vote, (proposal,)) is None
     for number in three:
         assert by_teller(hall, number, "teller.precommit", {**body, "value": NIL_VALUE}, ()) is None
+    for _, tasks in hall.tellers:
+        tasks.poll(hall.now)
+    hall.now += 1_500  # The wait at the end of round 0.
     action = poll_teller(hall, next_proposer)
     assert action is not None
     assert (action.kind, action.body["round"], action.body["valid_round"]) == ("teller.propose", 1, 0)
