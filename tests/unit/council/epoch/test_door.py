@@ -1,0 +1,103 @@
+"""The door's checks of a decision against today's tellers, members and charter."""
+
+from dataclasses import replace
+
+import pytest
+from msgspec import structs
+
+from node.councils.founding_rules import build_usual_charter
+from protocol.council.epoch.door import Consent, has_enough_signatures, is_accepted_in_term
+from protocol.council.membership.roll import Member
+from protocol.council.operations.kinds import Admit, CharterChange, Office, Remove
+from protocol.council.operations.seats import Believe
+from protocol.council.voting.ballot_consent import read_consent
+from tests.attacks.councils import membership
+from tests.real_charters import PLAIN, build_hosted_charter, build_setup_charter
+from tests.secret_ballots import SecretCouncil
+from tests.small_councils import World
+
+REMOVAL = Remove(b"f")
+
+
+def build_state(charter=None, **changes):
+    """Return a council of the members a to f, whose devices are A to F. changes: a member's name -> her other fields."""
+    members = {
+        name.encode(): replace(
+            Member(name.encode(), b"", 0, frozenset({name.upper().encode()}), {}), **changes.get(name, {})
+        )
+        for name in "abcdef"
+    }
+    return replace(World().council.head, charter=charter or build_setup_charter(), members=members)
+
+
+def signed_by(names, **more):
+    return Consent({name.encode(): name.upper().encode() for name in names}, **more)
+
+
+def test_acceptances_count_once_for_each_teller_and_only_under_exactly_the_ballots_tellers():
+    tellers = {b"x", b"y", b"z"}
+    assert is_accepted_in_term(tellers, 2, [(b"x", tellers), (b"y", tellers), (b"z", {b"z"})])
+    assert not is_accepted_in_term(tellers, 2, [(b"x", tellers), (b"x", tellers)])
+    assert not is_accepted_in_term(tellers, 2, [(b"x", tellers), (b"y", tellers | {b"w"})])
+
+
+@pytest.mark.parametrize(
+    ("changes", "consent", "expected"),
+    [
+        pytest.param({}, signed_by("abcd"), True, id="more than half"),
+        pytest.param({}, signed_by("abc"), False, id="half"),
+        pytest.param({}, signed_by("abcxyz"), False, id="former members"),
+        pytest.param({"f": {"absent": True}}, signed_by("abc"), False, id="away"),
+        pytest.param({"f": {"since": 1}}, signed_by("abc"), True, id="a newcomer is not needed"),
+        pytest.param({"f": {"since": 1}}, signed_by("abf"), False, id="a newcomer does not count"),
+        pytest.param({"d": {"devices": frozenset()}}, signed_by("abcd"), False, id="revoked before"),
+        pytest.param({"d": {"devices": frozenset()}}, signed_by("abcd", enrolled={b"D"}), True, id="revoked since"),
+        pytest.param({}, Consent(dict.fromkeys([b"a", b"b", b"c", b"d"], b"")), True, id="instructions"),
+        pytest.param({}, signed_by("abcde", unknown_others=1), True, id="secret"),
+        pytest.param({}, signed_by("abcdx", unknown_others=1), False, id="secret, with a former member"),
+    ],
+)
+def test_a_removal_needs_more_than_half_of_todays_members(changes, consent, expected):
+    assert has_enough_signatures(build_state(**changes), REMOVAL, consent) is expected
+
+
+def test_an_everyday_decision_needs_no_further_signatures():
+    assert has_enough_signatures(build_state(), Office("Cook", [b"a"]), signed_by(""))
+
+
+def test_a_lower_threshold_of_the_charter_suffices():
+    assert has_enough_signatures(build_state(build_hosted_charter()), Admit(b"x"), signed_by("a"))
+    assert not has_enough_signatures(build_state(build_hosted_charter()), Admit(b"x"), signed_by("x"))
+
+
+def test_the_signers_need_most_of_todays_shares_except_for_new_keys():
+    state = build_state(structs.replace(build_setup_charter(), shares=1), e={"shares": 3})
+    assert has_enough_signatures(state, REMOVAL, signed_by("abce"))
+    assert not has_enough_signatures(state, REMOVAL, signed_by("abcd"))
+    assert not has_enough_signatures(state, REMOVAL, signed_by("abcde", unknown_others=1))
+    assert has_enough_signatures(state, Believe(b"e", b""), signed_by("abcd"))
+
+
+def test_a_founder_alone_can_end_the_first_day_but_change_nothing_else():
+    charter = build_hosted_charter()
+    usual = build_usual_charter(charter)
+
+    def passes(**changes):
+        effect = CharterChange(charter={**usual, **changes}, replaces=charter.digest())
+        return has_enough_signatures(build_state(charter), effect, signed_by("a"))
+
+    assert passes()
+    assert not passes(name="Ada's Street")
+    assert not passes(size={**usual["size"], "max": 6})
+    assert not passes(size="any")
+
+
+def test_a_secret_ballot_names_all_voters_and_how_many_were_not_in_favour():
+    council = SecretCouncil("Ben", "Cyd", "Dov", profile="1")
+    ballot, voters = council.open(PLAIN), council.people[:3]
+    for who, choice in zip(voters, ("yes", "no", "abstain"), strict=True):
+        council.vote(ballot, who, choice)
+    council.run(900)
+    consent = read_consent(ballot, ballot.final, council.council.branch.links[-1])
+    assert consent.signers == {membership(council.world, who): who.device() for who in voters}
+    assert consent.unknown_others == 2
