@@ -106,6 +106,13 @@ class CouncilAnswer(Answer, frozen=True):
     """Former tellers. They receive the log until the ballots that they accepted are over."""
     seal: str = ""
     """The text by which strangers know that a certificate is from this council. It changes with the tellers."""
+    out_of_term: list[str] = msgspec.field(default_factory=list)
+    """The ballots whose results come from former tellers that were not known to count them while they served.
+
+    The list becomes empty once the members reappoint the tellers by their signatures.
+    """
+    withheld: bool = False
+    """Whether honest tellers put nothing into effect until then, because such a result would change who decides."""
 
 
 class EffectAnswer(Answer, frozen=True):

@@ -76,6 +76,8 @@ class CouncilLine(Answer, frozen=True):
     """True if the council is hidden on this node, as groups among members are. Commands then use it only if it is named."""
     stray: bool = False
     """True if one of its tellers runs on a computer that no member lists any more, such as that of a removed member."""
+    alarm: bool = False
+    """True if former tellers have signed an unexpected result. `out_of_term` of the CouncilAnswer names the ballots."""
 
 
 class PluginLine(Answer, frozen=True):

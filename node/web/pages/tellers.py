@@ -3,8 +3,10 @@
 from litestar import Response, get
 
 from node.api.messages.motion_details import preview_assent_count
+from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import count_voters
 from node.api.queries.group_moves import has_lost_its_server
+from node.api.queries.teller_alarm import describe_council_alarm, list_alarming_ballots
 from node.api.queries.teller_replacements import find_reappointment
 from node.web.components.teller_offers import list_shown_offers
 from node.web.components.tellers import (
@@ -14,9 +16,10 @@ from node.web.components.tellers import (
     find_teller_motion,
     list_teller_status,
 )
-from node.web.rendering import render_page
+from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
 from protocol.council.council import Council
+from protocol.ids import format_operation_id
 
 
 @get("/c/{council:str}/computers", sync_to_thread=False)
@@ -45,6 +48,12 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         of=len(council.head.members) if since else count_voters(council),
         replacements=list_shown_offers(visit),
         can_reappoint=find_reappointment(local, council) is not None,
+        alarm=describe_council_alarm(council, get_reader(visit).language),
+        alarming=[
+            (format_operation_id(ballot.id), find_ballot_title(visit.service, council, ballot))
+            for ballot in list_alarming_ballots(council)
+        ],
+        has_parents=bool(council.head.parents),
         asked=find_teller_motion(visit),
         person=council.head.members[visit.me].seat is None,
         alone=len(council.head.members) == 1,
