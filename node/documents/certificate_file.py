@@ -13,6 +13,7 @@ from msgspec import UnsetType
 
 from node.documents.earlier_wording import say_the_same
 from node.documents.result_explanation import (
+    ONLY_BY_WEIGHTS,
     describe_class_result,
     describe_outcome,
     describe_ties,
@@ -24,7 +25,7 @@ from node.parsing.ballot_question import describe_terms, get_rule
 from node.parsing.choice import format_choice
 from node.parsing.elections import is_election
 from node.parsing.member_classes import describe_weights
-from node.parsing.opened_ballots import get_ballot_question
+from node.parsing.opened_ballots import get_ballot_question, wins_only_by_chosen_weights
 from protocol.council.charter import TELLER_PROFILES, UnknownRules, parse_charter
 from protocol.council.operations.assemblies import CallAssembly, CastProxy, OpenItem
 from protocol.council.operations.ballots import CastBody, OpenBallot
@@ -64,11 +65,16 @@ def read_certificate_file(data: bytes) -> Certificate:
         description = describe_certificate(certificate)
     except UnknownRules:
         return certificate
-    # Earlier versions described an election by ticks as a ranking.
-    descriptions = [
-        description,
-        *([describe_certificate(certificate, as_ranking=True)] if is_election(get_question(certificate)) else []),
-    ]
+    # Earlier versions described an election by ticks as a ranking, and only stated the outcome of the weighted count.
+    descriptions = [description]
+    if is_election(question := get_question(certificate)):
+        descriptions.append(describe_certificate(certificate, as_ranking=True))
+    if description["words"] == ONLY_BY_WEIGHTS:
+        result, questions = certificate.fields()["result"], (question, _read_opening(certificate).question)
+        descriptions += [
+            one | {"words": describe_outcome(asked, result)}
+            for one, asked in zip(descriptions, questions, strict=False)
+        ]
     if not any(say_the_same(value.get("reads"), json.loads(json.dumps(one))) for one in descriptions):
         raise Malformed("certificate-reads", "The readable part of this file does not match the certificate in it.")
     return certificate
@@ -149,7 +155,9 @@ def _build_description(certificate: Certificate, as_ranking: bool) -> dict[str, 
     if fields["outcome"] == "decided":
         result, equal = fields["result"], fields.get("equal")
         summary = {
-            "words": describe_outcome(question, result, classes, get_required_result_by_heads(fields)),
+            "words": ONLY_BY_WEIGHTS
+            if wins_only_by_chosen_weights(body, fields)
+            else describe_outcome(question, result, classes, get_required_result_by_heads(fields)),
             "figures": format_result(question, result),
             "equal": None if equal is None else format_result(question, equal),
             "classes": [describe_class_result(question, tally) for tally in classes],

@@ -6,6 +6,7 @@ from collections.abc import Collection, Set
 from typing import Final
 
 from node.errors import Refused
+from node.parsing.opened_ballots import list_candidates
 from protocol.council.assembly.agenda import AgendaItem
 from protocol.council.assembly.evidence import ONLY_VOTE, read_announced_item
 from protocol.council.operations.assemblies import OpenItem
@@ -15,7 +16,7 @@ from protocol.council.voting.certificate import WHOSE_TELLERS, Certificate, Cert
 from protocol.council.voting.decision_record import is_decision_adopted
 from protocol.council.voting.seal import SEAL_ALPHABET, SEAL_LENGTH, compute_seal, format_seal
 from protocol.errors import Refusal
-from protocol.ids import format_operation_id
+from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import decode_envelope
 
 _LOOKALIKES: Final = str.maketrans("oil", "011")
@@ -60,6 +61,16 @@ def _describe_item(item: AgendaItem) -> list[str]:
     return [sentence for sentence, applies in sentences.items() if applies]
 
 
+def _identify_winners(body: OpenBallot, elected: Collection[int]) -> list[str]:
+    """Say for whom the winning options of an election stand. The file knows people only by their ids."""
+    format_id = format_operation_id if (body.effect or {}).get("kind") == "elect" else format_did_key
+    return [
+        f"The option “{' '.join(label.split())}” stands for {'no one' if one is None else format_id(one)}."
+        for option, (label, one) in enumerate(zip(body.question.options, list_candidates(body), strict=False))
+        if option in elected
+    ]
+
+
 def complete_findings(
     certificate: Certificate,
     findings: CertificateFindings,
@@ -90,8 +101,7 @@ def complete_findings(
     limits = {
         _NO_SEAL: not seals,
         "That the lots were drawn fairly: the council's log shows that.": has_lots,
-        "That the candidates' names are those of the members who would get the role.": (body.effect or {}).get("kind")
-        == "elect",
+        "That the candidates' names are those of the members who would get the role.": list_candidates(body),
         "That enough of all members, and of all shares if they have any, were in favour for this change to take effect.": (
             (body.effect or {}).get("kind") in _WEIGHTY_EFFECTS and is_decision_adopted(record)
         ),
@@ -106,6 +116,7 @@ def complete_findings(
     return CertificateFindings(
         (
             *findings.proved,
+            *_identify_winners(body, result.get("elected", ())),
             *([] if item is None else _describe_item(item)),
             *(["It has the seal that you typed."] if seals else []),
         ),

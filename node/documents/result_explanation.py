@@ -23,6 +23,8 @@ from protocol.tellers.question_fields import BallotQuestion
 
 Data = Mapping[str, Any]
 
+ONLY_BY_WEIGHTS: Final = "Without effect: the result is different with one vote per person."
+"""The outcome of a ballot that only passed because of the weights that its opener chose."""
 _THRESHOLD_BASES: Final = {"decided": "yes and no", "cast": "all votes cast", "roll": "the whole roll"}
 _OUTCOMES: Final = {
     "adopted": "Adopted.",

@@ -10,10 +10,10 @@ from typing import Any
 
 import msgspec
 
-from node.documents.result_explanation import describe_outcome, format_result
+from node.documents.result_explanation import ONLY_BY_WEIGHTS, describe_outcome, format_result
 from node.parsing.choice import format_choice
 from node.parsing.elections import TickedElection
-from node.parsing.opened_ballots import opens_election
+from node.parsing.opened_ballots import opens_election, wins_only_by_chosen_weights
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.decision_record import get_required_result_by_heads, read_decision
@@ -116,7 +116,11 @@ def _summarize_step(step: TraceStep, parent_question: BallotQuestion | None) -> 
         if record["outcome"] == "decided":
             result, question = record["result"], _read_question(body)
             words, figure = (
-                describe_outcome(question, result, record.get("classes", ()), get_required_result_by_heads(record)),
+                ONLY_BY_WEIGHTS
+                if wins_only_by_chosen_weights(body, record)
+                else describe_outcome(
+                    question, result, record.get("classes", ()), get_required_result_by_heads(record)
+                ),
                 format_result(question, result),
             )
             first = (result.get("rounds") or [{}])[0]

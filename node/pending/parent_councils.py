@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.api.messages.attachments import signed_at
+from node.api.messages.people import PeopleNames
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.endorsements import build_endorsements
 from node.api.queries.instructions import list_proposed_instructions
@@ -22,7 +24,6 @@ from node.api.schemas.ballots import SeatVote
 from node.api.schemas.mandates import MandateAnswer
 from node.i18n.languages import gettext_noop
 from node.parsing.ballot_question import describe_answer_format
-from node.parsing.opened_ballots import get_ballot_question
 from node.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
@@ -212,7 +213,7 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
             ),
             title=find_ballot_title(service, parent, ballot),
             until=until,
-            how=describe_answer_format(get_ballot_question(ballot.body, ballot.charter), len(ballot.roll)),
+            how=describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll)),
         )
 
 

@@ -103,7 +103,8 @@ def _join_options(question: QuestionAnswer, indexes: Sequence[int], language: La
     return language.format_list([question.options[index] for index in indexes])
 
 
-def _format_share(share: Any, language: Language) -> str:
+def format_share(share: Any, language: Language) -> str:
+    """Format a fraction, in words if it is a common one: `two thirds`."""
     exact = Fraction(share)
     return language.gettext(_SHARE_TEXTS[exact]) if exact in _SHARE_TEXTS else f"{exact.numerator}/{exact.denominator}"
 
@@ -121,15 +122,24 @@ def _format_votes(question: QuestionAnswer, votes: Sequence[Any], language: Lang
 # --- yes/no and consent questions -------------------------------------------------------------
 
 
+def describe_needed_turnout(share: Fraction, is_strict: bool, language: Language) -> str:
+    """Say how many have to vote. is_strict: whether `share` itself is too few."""
+    words = format_share(share, language)
+    if is_strict:
+        return language.gettext("More than %(share)s of those asked have to take part.", share=words)
+    return language.gettext("At least %(share)s of those asked have to take part.", share=words)
+
+
+def describe_needed_majority(base: str, share: Fraction, is_strict: bool, language: Language) -> str:
+    """Say how many have to be in favour. base: `decided`, `cast`, `roll` or `consent`."""
+    return language.gettext(_THRESHOLD_TEXTS[base, is_strict], share=format_share(share, language))
+
+
 def _describe_question_count(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
     round = result["rounds"][0]
     answers = dict(round["answers"])
     if round["quorum"] is not None:
-        share = _format_share(round["quorum"]["share"], language)
-        if round["quorum"]["strict"]:
-            yield language.gettext("More than %(share)s of those asked have to take part.", share=share)
-        else:
-            yield language.gettext("At least %(share)s of those asked have to take part.", share=share)
+        yield describe_needed_turnout(Fraction(round["quorum"]["share"]), round["quorum"]["strict"], language)
     if round["outcome"] == "no quorum":
         yield language.gettext("%(voted)s of %(people)s did.", voted=round["cast"], people=round["roll"])
         return
@@ -137,16 +147,14 @@ def _describe_question_count(question: QuestionAnswer, result: Data, language: L
         if round["block_threshold"] is None:
             yield language.gettext("It is stopped if even one person cannot live with it.")
         else:
-            share = _format_share(round["block_threshold"]["share"], language)
+            share = format_share(round["block_threshold"]["share"], language)
             yield language.gettext("It is stopped if %(share)s of those who vote cannot live with it.", share=share)
         yield language.gettext(
             "%(blocks)s of %(voted)s cannot live with it.", blocks=answers["block"], voted=round["cast"]
         )
         return
     needed = round["threshold"]
-    yield language.gettext(
-        _THRESHOLD_TEXTS[round.get("base", "consent"), needed["strict"]], share=_format_share(needed["share"], language)
-    )
+    yield describe_needed_majority(round.get("base", "consent"), Fraction(needed["share"]), needed["strict"], language)
     yes_votes = answers.get("yes", answers.get("agree"))
     yield language.gettext(
         "%(yes)s of %(whole)s did.", yes=language.number(yes_votes), whole=language.number(round["whole"])

@@ -10,10 +10,10 @@ from node.api.messages.people import PeopleNames, short_key
 from node.api.messages.phrases import format_member_names, format_one_line
 from node.api.messages.reviews import describe_review_motion
 from node.api.messages.seats import describe_seat_motion
+from node.api.messages.shown_question import build_shown_question
 from node.api.messages.vote_counts import format_choice
 from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction
-from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
@@ -211,7 +211,7 @@ def find_instruction_texts(
     instruction = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
     if parent is None or ballot is None or instruction is None:
         return None
-    answer = _describe_instructed_answer(names, get_ballot_question(ballot.body, ballot.charter), instruction)
+    answer = _describe_instructed_answer(names, build_shown_question(PeopleNames(service, parent), ballot), instruction)
     if instruction.why:
         answer = names.language.gettext("%(what)s, because: %(why)s", what=answer, why=format_one_line(instruction.why))
     title = title_text(service, parent, ballot.id, ballot.body.title)

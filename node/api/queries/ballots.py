@@ -12,6 +12,7 @@ from node.api.messages.committees import format_committee_name
 from node.api.messages.failure_reasons import BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
 from node.api.messages.json_data import effect_data
 from node.api.messages.motions import describe_motion
+from node.api.messages.opener_choices import describe_people_choices
 from node.api.messages.people import PeopleNames
 from node.api.messages.secret_ballots import list_secrecy_notes
 from node.api.messages.shown_question import build_shown_question
@@ -46,7 +47,6 @@ from node.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.parsing.ballot_question import describe_answer_format, describe_terms, get_rule
 from node.parsing.durations import format_duration
 from node.parsing.elections import is_election
-from node.parsing.opened_ballots import get_ballot_question
 from node.parsing.pledges import read_pledge_question
 from protocol.council import lapse_reasons
 from protocol.council.assembly.item_ballot import ItemBallot
@@ -333,6 +333,7 @@ def build_ballot_answer(
         supports=_count_supporters(council, ballot),
         effect=None if effect is None else effect_data(effect.data()),
         effect_words=None if effect is None else describe_motion(service, council, names, effect, charter),
+        notes=describe_people_choices(names, ballot),
         weighted=bool(ballot.weights),
         by_class=None if ballot.classes is None or ballot.drawn else ballot.classes.by,
         classes=_build_classes(ballot),
@@ -497,7 +498,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
     if choice is not None and (error := check_choice(ballot.body.question, choice)) is not None:
         raise Refused(
             error.rule,
-            f"{error.message} Write it like this: {describe_answer_format(get_ballot_question(ballot.body, ballot.charter))}",
+            f"{error.message} Write it like this: {describe_answer_format(build_shown_question(PeopleNames(service, council), ballot))}",
         )
     if is_barred(ballot, voter) and (ballot.secret or choice not in (None, "abstain")):
         remedy = "In a secret vote, you cannot abstain either." if ballot.secret else "Abstain to count as present."

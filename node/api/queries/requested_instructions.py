@@ -5,12 +5,13 @@ from typing import Any, Final, Literal
 
 import msgspec
 
+from node.api.messages.people import PeopleNames
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballot_results import find_certificate, is_decision_in_force
 from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import WordAnswer
 from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction
-from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.council import Council
 from protocol.council.epoch.record import GoverningOperation
 from protocol.council.operations.ballot_effects import read_effect
@@ -46,8 +47,8 @@ def _describe_effect(service: CouncilSource, effect: Instruct) -> str:
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
     return (
         "something"
-        if ballot is None or instruction is None
-        else describe_instruction(get_ballot_question(ballot.body, ballot.charter), instruction)
+        if parent is None or ballot is None or instruction is None
+        else describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
     )
 
 

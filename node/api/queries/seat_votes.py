@@ -9,6 +9,8 @@ from typing import Any
 
 import msgspec
 
+from node.api.messages.people import PeopleNames
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.instructions import latest_instruction, list_proposed_instructions
 from node.api.queries.mandates import get_delegate_name, list_seat_delegates
@@ -16,13 +18,13 @@ from node.api.schemas.ballots import SeatVote, SeatWish
 from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction, describe_split, quote_choice
 from node.parsing.choice import format_choice
-from node.parsing.opened_ballots import get_ballot_question
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import InstructionCompliance, SplitChoice
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_close import CastVote, choose_casts
+from protocol.tellers.question_fields import BallotQuestion
 
 
 def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership) -> SeatVote:
@@ -40,7 +42,7 @@ def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, sea
     own_votes = choose_casts(cast for cast in casts if cast.device == device)
     delegates = list_seat_delegates(parent, seat)
     question, is_over = (
-        get_ballot_question(ballot.body, ballot.charter),
+        build_shown_question(PeopleNames(service, parent), ballot),
         bool(ballot.certified or ballot.current.closes),
     )
     effective = received if later is None or is_over else later
@@ -57,10 +59,10 @@ def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, sea
         later=None if later is None else describe_instruction(question, later),
         late=later is not None and is_over,
         delegate=None if device is None else get_name(device),
-        said=_describe_choice(ballot, own_votes[0]) if own_votes else None,
+        said=_describe_choice(ballot, question, own_votes[0]) if own_votes else None,
         verdict=("free" if own_votes else "silent") if compliance is None else compliance.verdict,
-        lapsed=[f"{get_name(cast.device)} voted {_describe_choice(ballot, cast)}" for cast in former_votes],
-        vote=_describe_counted_vote(ballot, seat, compliance, casts, device),
+        lapsed=[f"{get_name(cast.device)} voted {_describe_choice(ballot, question, cast)}" for cast in former_votes],
+        vote=_describe_counted_vote(ballot, question, seat, compliance, casts, device),
         words=[],
         says=describe_instruction(question, effective) if effective is not None and effective.split else None,
         may=describe_instruction(question, effective) if effective is not None and effective.allowed else None,
@@ -69,7 +71,7 @@ def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, sea
         and device is not None
         and _needs_delegate_vote(own_votes, effective),
         before=list(dict.fromkeys(get_name(cast.device) for cast in former_votes)),
-        **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot)),
+        **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot, question)),
     )
     is_missed = later is not None and _is_left_out(parent, ballot, ballot.standpoints.telling(seat, later.number))
     return msgspec.structs.replace(
@@ -132,7 +134,7 @@ def _list_former_votes(
     return [choose_casts(cast for cast in casts if cast.device == key)[0] for key in keys]
 
 
-def _build_wishes(service: CouncilSource, child: bytes, ballot: Ballot) -> dict[str, Any]:
+def _build_wishes(service: CouncilSource, child: bytes, ballot: Ballot, question: BallotQuestion) -> dict[str, Any]:
     """Return how members of a council (`child`) want it to vote in a ballot of its parent council.
 
     The result has two fields of `SeatVote`: `wishes`, each proposed vote with its number of supporters, and `people`,
@@ -144,9 +146,7 @@ def _build_wishes(service: CouncilSource, child: bytes, ballot: Ballot) -> dict[
     wishes = []
     for wish in list_proposed_instructions(child_council, ballot.id):
         split = tuple((Fraction(part, whole), choice) for part, whole, choice in wish.effect.split)
-        text = describe_instruction(
-            get_ballot_question(ballot.body, ballot.charter), Instruction(0, split, tuple(wish.effect.allowed))
-        )
+        text = describe_instruction(question, Instruction(0, split, tuple(wish.effect.allowed)))
         wishes.append(SeatWish(text, len(wish.yes), wish.needed))
     return {"people": len(child_council.head.members), "wishes": wishes}
 
@@ -163,16 +163,12 @@ def _is_left_out(parent: Council, ballot: Ballot, relayed: list[bytes]) -> bool:
     return any(parent.dag.past_holds([close], [rows[id]]) for close in closes for id in relayed if id in rows)
 
 
-def _describe_choice(ballot: Ballot, cast: CastVote) -> str:
+def _describe_choice(ballot: Ballot, question: BallotQuestion, cast: CastVote) -> str:
     """Return the choice of a vote in words, as in the ballot's question."""
     if isinstance(cast.choice, SplitChoice):
-        return describe_split(get_ballot_question(ballot.body, ballot.charter), cast.choice.parts)
+        return describe_split(question, cast.choice.parts)
     choice = ballot.opened.get(cast.id) if ballot.body.hidden else cast.choice
-    return (
-        "(hidden)"
-        if choice is None
-        else quote_choice(format_choice(get_ballot_question(ballot.body, ballot.charter), choice))
-    )
+    return "(hidden)" if choice is None else quote_choice(format_choice(question, choice))
 
 
 def find_delegate_key(
@@ -208,6 +204,7 @@ def find_delegate_key(
 
 def _describe_counted_vote(
     ballot: Ballot,
+    question: BallotQuestion,
     seat: Membership,
     compliance: InstructionCompliance | None,
     casts: list[CastVote],
@@ -227,7 +224,7 @@ def _describe_counted_vote(
         vote = compliance.point.cast(casts, ballot.body.question)
     else:
         vote = next(iter(choose_casts(cast for cast in casts if cast.device == device)), None)
-    return None if vote is None else _describe_choice(ballot, vote)
+    return None if vote is None else _describe_choice(ballot, question, vote)
 
 
 def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool, hidden: bool) -> list[str]:

@@ -149,7 +149,7 @@ def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
     if line is not None and get_vote_state(source.service, source.council, ballot) == "counting":
         return ResultText(language.gettext("Voting is over. The result will be ready in a minute."))
     if line is not None:
-        result = add_shares(describe_result(line, ballot, language), ballot, line, language)
+        result = add_shares(describe_result(line, ballot, source.names, language), ballot, line, language)
         changes = describe_share_changes(source.council, source.names, ballot, language)
         result = result._replace(turnout=f"{result.turnout} {changes}".strip())
         if line.waits:

@@ -8,6 +8,7 @@ from typing import Final
 from node.api.messages.assembly_rules import describe_newcomer_shares
 from node.api.messages.attachments import list_ballot_files
 from node.api.messages.objections import list_objections
+from node.api.messages.opener_choices import describe_counting_choices
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots, councils
 from node.api.queries.councils import count_voters
@@ -69,6 +70,8 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
         details.texts or details.effect or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
     )
     if has_more or details.secret or details.hidden or details.question.options or len(details.text or "") > _MAX_TEXT:
+        return None
+    if details.notes or describe_counting_choices(visit.names, ballot):
         return None
     if not details.question.answers or not set(details.question.answers) <= _PLAIN_ANSWERS:
         return None

@@ -1,8 +1,10 @@
 """What voters have to know about a ballot whatever its title says, such as the office that an election fills."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from node import hooks
+from node.api.messages.committees import format_committee_name
+from node.api.messages.opener_choices import describe_counting_choices, describe_people_choices
 from node.api.messages.phrases import format_task
 from node.api.messages.vote_counts import ANSWER_LABELS
 from node.api.queries.proxies import find_present_member
@@ -16,7 +18,11 @@ from protocol.council.voting.ballot import Ballot
 
 def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     """List the sentences that go with the form of a running ballot."""
-    notes = [*hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id)]
+    notes = [
+        *hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id),
+        *_describe_voters(visit, ballot),
+        *describe_counting_choices(visit.names, ballot),
+    ]
     effect, language = read_effect(ballot.body.effect), visit.names.language
     if not isinstance(effect, Elect):
         return notes
@@ -41,6 +47,21 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
             )
         )
     return notes
+
+
+def list_result_notes(visit: Visit, ballot: Ballot) -> list[str]:
+    """List the sentences that go with an ended ballot. The threshold of a question is stated beside its figures."""
+    counting = describe_counting_choices(visit.names, ballot) if "status_quo" in ballot.body.question.settings else []
+    return [*_describe_voters(visit, ballot), *counting]
+
+
+def _describe_voters(visit: Visit, ballot: Ballot) -> Iterator[str]:
+    if ballot.body.committee is not None:
+        yield visit.names.language.gettext(
+            "This vote is only for the members of %(committee)s.",
+            committee=format_committee_name(ballot.body.committee, visit.names.language),
+        )
+    yield from describe_people_choices(visit.names, ballot)
 
 
 def get_answer_labels(ballot: Ballot) -> Mapping[str, str]:

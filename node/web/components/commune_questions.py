@@ -8,14 +8,15 @@ from fractions import Fraction
 from typing import Any, Final, NamedTuple
 
 from node import hooks
+from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
+from node.api.messages.shown_question import build_shown_question
 from node.api.messages.vote_counts import format_choice
 from node.api.queries.ballots import build_ballot_line, find_ballot_title
 from node.api.queries.binding_decisions import get_endorsement_title
 from node.api.queries.delegate_votes import DelegateVote, asks_member_councils, list_delegate_votes
 from node.hooks import CommuneQuestion
 from node.i18n.languages import Language, gettext_noop
-from node.parsing.opened_ballots import get_ballot_question
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.federation.seat_votes import SplitChoice
@@ -141,7 +142,7 @@ def describe_question(visit: Visit, ballot: Ballot, most: int | None = None) -> 
         state = language.gettext("This ended %(day)s.", day=language.day(line.deadline, reader.now))
     else:
         state = _format_end(visit, line.deadline)
-    texts = _RowTexts(ballot, language, is_over)
+    texts = _RowTexts(visit.names, ballot, language, is_over)
     rows = [
         CommuneRow(
             visit.names.person(vote.seat).name,
@@ -199,9 +200,9 @@ class _RowTexts:
     is_over: whether no one can vote any more.
     """
 
-    def __init__(self, ballot: Ballot, language: Language, is_over: bool) -> None:
+    def __init__(self, names: PeopleNames, ballot: Ballot, language: Language, is_over: bool) -> None:
         self._ballot, self._language, self._is_over = ballot, language, is_over
-        self._question = get_ballot_question(ballot.body, ballot.charter)
+        self._question = build_shown_question(names, ballot)
         self._is_hidden = ballot.body.hidden or ballot.secret
 
     def describe_instruction(self, vote: DelegateVote) -> Iterator[str]:

@@ -12,9 +12,14 @@ from node.api.messages.budget_results import (
 from node.api.messages.count_rounds import describe_threshold
 from node.api.messages.effects import describe_effect
 from node.api.messages.reader_context import capitalize
+from node.api.messages.vote_counts import describe_count_chart
 from node.api.queries import ballots
 from node.api.schemas.ballots import BallotAnswer
+from node.documents.result_explanation import get_median_marks, list_winners
 from node.hooks import FormDefaults
+from node.i18n.languages import Language
+from node.parsing.opened_ballots import has_chosen_weights
+from node.parsing.pledges import restore_question
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
@@ -53,7 +58,27 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
         reasons = [describe_shares(answer.question, answer.result.voted, language)]
         reasons += describe_completion(answer.question, result or {}, language)
         wishes = describe_wishes(answer.question, result or {}, _list_choices(answer), language)
+    reasons += describe_equal_count(ballot, answer, language)
     return {"reasons": reasons, "wishes": wishes, "steps": _list_next_steps(visit, ballot, answer)}
+
+
+def describe_equal_count(ballot: Ballot, answer: BallotAnswer, language: Language) -> list[str]:
+    """Say how a ballot whose opener chose weights ends with one vote each. Empty for any other ballot."""
+    equal = None if answer.result is None else answer.result.equal
+    if equal is None or not has_chosen_weights(ballot.body):
+        return []
+    question = restore_question(answer.question)
+    if not question.options or get_median_marks(question, equal):
+        outcome = describe_count_chart(answer.question, equal, language)
+    else:
+        winners = language.format_list(list_winners(question, equal))
+        outcome = winners and language.gettext("Chosen: %(options)s.", options=winners)
+    return [
+        language.gettext(
+            "These figures are weighted. With one vote each: %(result)s",
+            result=outcome or language.gettext("Nothing was chosen."),
+        )
+    ]
 
 
 def _is_budget_result(answer: BallotAnswer) -> bool:

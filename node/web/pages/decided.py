@@ -147,7 +147,9 @@ def _list_latest(visit: Visit) -> list[_Row]:
 def _is_valid(decision: DecidedAnswer) -> bool:
     """Return whether an entry of `list_decisions` is a decision that holds, and not a vote that came to nothing."""
     result = decision.brief
-    if result is not None and (result.outcome != "decided" or result.withdrawn or result.lapsed):
+    if result is not None and (
+        result.outcome != "decided" or result.withdrawn or result.lapsed or result.only_by_weights
+    ):
         return False
     if result is not None and result.idle and not result.candidates:  # Electing no one is a result, like a no.
         return False

@@ -14,7 +14,10 @@ from node.api.messages.binding_decisions import (
     describe_endorsement_figures,
     describe_parent_result,
 )
+from node.api.messages.opener_choices import describe_counting_choices
+from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.messages.shown_question import build_shown_question
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots
 from node.api.queries.binding_decisions import build_binding_answer, get_endorsement_title
@@ -35,7 +38,6 @@ from node.api.queries.seats import build_seats, find_seat
 from node.api.schemas.ballots import BallotAnswer, QuestionAnswer, VoterAnswer
 from node.api.schemas.mandates import MandateAnswer, StandAnswer, TellingAnswer
 from node.i18n.languages import Language
-from node.parsing.opened_ballots import get_ballot_question
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.decision_path import build_decision_path
 from node.web.components.matters import describe_scope_for_commune, get_ballot_matter
@@ -189,7 +191,8 @@ def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Respons
         _build_instruction_row(instruction, answer.question, visit.me, language)
         for instruction in list_proposed_instructions(visit.council, parent_ballot.id)
     ]
-    form = build_ballot_form(get_ballot_question(parent_ballot.body, parent_ballot.charter), visit.me, parent_ballot.id)
+    parent_names = PeopleNames(service, parent)
+    form = build_ballot_form(build_shown_question(parent_names, parent_ballot), visit.me, parent_ballot.id)
     own_round = find_matching_ballot(service, parent, parent_ballot, visit.council)
     own_sums = (
         None
@@ -209,6 +212,7 @@ def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Respons
         asked=form if own_sums is None else form._replace(amounts=own_sums),
         own=None if own_round is None else format_operation_id(own_round.id),
         ours=own_sums,
+        notes=[*answer.notes, *describe_counting_choices(parent_names, parent_ballot)],
         answers=ANSWER_LABELS,
         parent=mandate.parent,
         quiet=describe_parent_silence(visit, parse_operation_id(mandate.parent), get_reader(visit).language),

@@ -6,7 +6,7 @@ export const TOO_FEW = "too few took part";
 
 // Return whether the opening of a ballot has the question in which a candidate needs more yes than no.
 export function isTickedElection({ question: { rule, settings }, effect }) {
-  if (rule !== "schulze-winning/1" || effect?.kind !== "elect") return false;
+  if (rule !== "schulze-winning/1" || !effect?.candidates) return false;
   const last = effect.candidates.length - 1;
   return effect.candidates.indexOf(null) === last && isSame(settings, { status_quo: last });
 }
@@ -48,4 +48,11 @@ export function listRoundDoubts(votes) {
     unended: votes.reduce((sum, vote) => sum + countFilled(vote), 0) < (votes[0].item.terms.seats ?? 1),
   };
   return Object.keys(doubts).filter((name) => doubts[name]);
+}
+
+// Return whether what won with the weights that the opener chose does not win with one vote each.
+export function winsOnlyByChosenWeights({ record: { result, equal }, opening: { body } }) {
+  if (!equal || !result.elected.length || body.endorses || !(body.weights?.length || body.classes?.by === "shares")) return false;
+  const listWinners = ({ elected }) => (body.effect?.kind === "elect-delegates" ? elected : [...elected].sort());
+  return !isSame(listWinners(result), listWinners(equal));
 }

@@ -3,7 +3,7 @@ import { decode } from "./codec.js";
 import { hex, operationText, personText } from "./ids.js";
 import { verify } from "./key.js";
 import { checkAssembly, checkCertificate, isAdopted } from "./proof_certificate.js";
-import { isTickedElection } from "./proof_elections.js";
+import { isTickedElection, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { checkSeals } from "./proof_seal.js";
 import { Invalid, insist, readText } from "./proof_signatures.js";
 import { checkTrace } from "./proof_trace.js";
@@ -29,9 +29,9 @@ function listClaims(reads, vote) {
     [[reads.outcome, reads.people, reads.voted, reads.elected], [record.outcome, record.people, record.voted, elected]],
     [reads.tellers.map(({ key, signed }) => [key, signed]), vote.tellers.map((key) => [personText(key), signers.includes(hex(key))])],
     [reads.casts?.map(({ choice }) => choice) ?? null, choices],
-    // The sentence about an endorsement only describes the votes by weight.
-    [reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))],
   ];
+  // The sentence about an endorsement only describes the votes by weight. So do files of earlier versions.
+  if (!winsOnlyByChosenWeights(vote)) claims.push([reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))]);
   if (answers) {
     const totals = Object.fromEntries(answers);
     claims.push([reads.figures.split(",")[0], `${totals.yes ?? totals.agree}-${totals.no ?? totals.disagree}`]);

@@ -1,7 +1,7 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "./ids.js";
 import { isAdopted } from "./proof_certificate.js";
-import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, TOO_FEW } from "./proof_elections.js";
+import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, TOO_FEW, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { readText } from "./proof_signatures.js";
 
 const DAY = 86400000;
@@ -52,6 +52,7 @@ export class Report {
   describeDecision(vote) {
     const { result } = vote.record, { question: { rule, options = [], seats = 1 }, effect } = vote.opening.body, { outcome, sums, medians } = result.rounds?.[0] ?? {};
     if (vote.lapsed) return [this.say("lapsed"), Object.hasOwn(LAPSES, vote.lapsed) && this.say(LAPSES[vote.lapsed])].filter(Boolean).join(" ");
+    if (winsOnlyByChosenWeights(vote)) return this.say("unequal");
     if (!options.length) return this.say(isAdopted(vote) ? "adopted" : { "no quorum": "few", blocked: "blocked", referred: "referred" }[outcome] ?? "rejected");
     if ((medians || (sums && rule === "score/1")) && seats >= options.length && !effect) return "";  // only grades were asked for
     // An election has an option for no one, whose candidate is null.
@@ -90,6 +91,14 @@ export class Report {
     return shares ? `${members} ${this.say("stakes", { needed: shares, all })}` : members;
   }
 
+  // The opener chooses the names of the options, so only the ids show who is elected.
+  *identifyWinners({ record, opening: { body: { question, effect } } }) {
+    for (const option of record.result?.elected ?? []) {
+      const candidate = effect?.candidates?.[option];
+      if (candidate) yield* [["note", this.say("stands", { name: question.options[option] })], ["key", candidate.person ? personText(candidate.person) : operationText(candidate)]];
+    }
+  }
+
   describeVote(vote) {
     const { record: { voted, committee, instance }, opening: { body }, item } = vote;
     const turnout = body.question.rule !== "sortition/1" && this.describeTurnout(vote);
@@ -109,6 +118,7 @@ export class Report {
       ["result", [...this.describeOutcome(vote)].filter(Boolean).join(" ")],
       ...(unseated.length ? [["warning", this.say("unseated", { names: this.formatList(unseated) })]] : []),
       ...(turnout ? [["plain", turnout]] : []),
+      ...this.identifyWinners(vote),
       ...(committee ? [["plain", this.say("committee", { name: committee[0], task: committee[1] })]] : []),
       ...(WEIGHTY_EFFECTS.includes(body.effect?.kind) && isAdopted(vote) ? [["plain", this.say("weighty")]] : []),
       ...(vote.doubts ?? []).map((name) => [name === UNENDED ? "plain" : "warning", this.say(name)]),
@@ -212,7 +222,7 @@ export class Report {
       lot: any(({ record, opening }) => record.result && (record.result.ties?.lots.length || opening.body.question.rule === "sortition/1")),
       allowed: any(({ hasVotes }) => hasVotes),
       members: any(({ hasVotes }) => hasVotes),
-      names: any(({ opening: { body } }) => body.effect?.kind === "elect"),
+      names: any(({ opening: { body } }) => body.effect?.candidates),
       rounds: !isAssembly && any(({ item }) => item?.hasRounds),
       unread: any(({ item }) => item),
       replaced: any(({ item }) => item?.isNoticedByOthers),

@@ -287,6 +287,9 @@ def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls
     valley.look("ballot", "show", "Recall ben", "-c", "mill", "--wait", "final", *SECONDS)
     assert valley.look("mandate", "show", "-c", "mill").startswith("cleo represents Mill in The valley")
     then = valley.sign("ana", "mandate", "elect", "me", "--deadline", "next Friday", "--json").json
+    assert (then["question"]["options"], then["question"]["election"]) == (["ana", "None of them"], True)
+    approval = valley.sign("ana", "mandate", "elect", "me", "--in", "1h", "--rule", "approval", "--json").json
+    assert (approval["question"]["options"], approval["question"]["rule"]) == (["ana"], "approval/1")
     assert " 20:00 " in format_deadline(then["deadline"]), "as every vote of which a day alone was said"
 
 

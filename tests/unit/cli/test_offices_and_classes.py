@@ -4,7 +4,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
+from protocol.council.operations.ballots import OpenBallot
 from tests.unit.cli.test_ballots import SECONDS, WAIT, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("divided")
@@ -56,6 +58,27 @@ def test_by_default_a_candidate_needs_more_yes_than_no(hall: Hall) -> None:
     assert "although most voters reject them" in hall.look("ballot", "open", "Who cooks?", *ranked).err
     motion = hall.sign("ana", "motion", "office", "Board", "--json").json
     hall.sign("ben", "assent", motion["motion"], *WAIT)
+
+
+def test_typed_names_and_minutes_follow_the_real_candidates(hall: Hall, tmp_path: Path, monkeypatch) -> None:
+    def swap_labels(question, **fields):
+        return OpenBallot(question=replace(question, options=question.options[::-1]), **fields)
+
+    with monkeypatch.context() as dishonest_program:
+        dishonest_program.setattr("node.cli.actions.ballot_opening.OpenBallot", swap_labels)
+        people = ("--option", "cleo", "--option", "ben", "--weight", "cleo=2")
+        ballot = hall.open("cleo", "Who bakes?", "--rule", "approval", "--elect", "Baker", *people, "--in", "5m")
+    for who in ("ana", "ben"):
+        assert "cleo × 2" in hall.sign(who, "ballot", "cast", ballot, "ben").err
+    hall.ballot(ballot, "final")
+    assert get_office_holders(hall)["Baker"] == ["ben"]
+    for command in (("ballot", "show"), ("minutes",)):
+        text = " ".join(hall.look(*command, ballot).out.split())
+        assert "listed 'ben' as 'cleo'" in text
+        assert "ben 2 #" in text.replace("█", "#")
+    hall.look("certificate", "get", ballot, "-o", str(tmp_path / "proof"))
+    assert "The option “cleo” stands for bafy" in hall.look("certificate", "verify", str(tmp_path / "proof")).out
+    hall.sign("ben", "assent", hall.sign("ana", "motion", "office", "Baker", "--json").json["motion"], *WAIT)
 
 
 def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:

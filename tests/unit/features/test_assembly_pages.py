@@ -141,9 +141,9 @@ async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: 
         (
             1,
             [[0], [1]],
-            r"(Ben|Cyd) is elected\. Ben and Cyd were tied, so it was decided by lot\. Ben: 1, Cyd: 1, None: 0",
+            r"(Ben|Cyd) is elected\. Ben and Cyd were tied, so it was decided by lot\. Ben: 1, Cyd: 1, None of them: 0",
         ),
-        (2, [[0], [2], [2]], r"has this role now\. Ben is elected\. Ben: 1, Cyd: 0, None: 2"),
+        (2, [[0], [2], [2]], r"has this role now\. Ben is elected\. Ben: 1, Cyd: 0, None of them: 2"),
     ],
 )
 async def test_printed_election_has_figures_and_lots_and_only_elects_people(

@@ -72,7 +72,8 @@ async def test_an_election_is_never_shown_as_a_round(tmp_path: Path) -> None:
     ballot = open_ballot(world, teller, QUESTION, effect=effect)
     async with open_pages(tmp_path, world) as hall:
         page = plain_page_text(await hall.page(BEN, f"/b/{format_operation_id(ballot)}"))
-        assert "Still more, at most" in page, "its options are there to be read"
+        assert "The winners get the role “Treasurer”." in page
+        assert "Still more, at most" not in page, "its options have the names of the candidates"
         assert "We need" not in page
 
 
