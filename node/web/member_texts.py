@@ -6,6 +6,7 @@ from typing import Final
 from node import hooks
 from node.api.messages.attachments import attachment_text
 from node.api.messages.current_text import find_current_text, is_version_erased
+from node.api.messages.frozen_labels import find_file_naming
 from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.comments import get_comment_subject, is_withdrawn_question
 from node.api.queries.hidden_comments import find_hide_requests
@@ -156,7 +157,7 @@ def is_shown(council: Council, id: bytes) -> bool:
         case Hide():
             return any(request.id == id for request in find_hide_requests(council, body.on)[0])
         case NameFiles():
-            naming = council.beside.names(body.on)
+            naming = find_file_naming(council, body.on)
             return naming is not None and naming.id == id and not council.erased(body.on)
     texts = None if body is None else find_feature_texts(council, id)
     return texts is None or texts.is_shown(council, id)

@@ -6,6 +6,7 @@ from weakref import WeakKeyDictionary
 
 from node.api.messages.audience_language import audience_language
 from node.api.messages.current_text import find_current_text
+from node.api.messages.frozen_labels import find_file_naming
 from node.api.schemas import FileAnswer
 from node.councils.visitor_view import CouncilSource
 from node.texts.invisible import format_code_point, is_invisible
@@ -53,7 +54,7 @@ def list_attached_files(
     if not indexes:
         return []
     envelope = service.find_envelope(council.id, operation)
-    naming = council.beside.names(operation)
+    naming = find_file_naming(council, operation)
     names_text = (
         None
         if naming is None or not isinstance(naming.body, NameFiles)

@@ -5,6 +5,7 @@ Members classify a decision with the operation `talk.rule`.
 
 from collections.abc import Iterator
 
+from node.api.messages.frozen_labels import find_rule_label
 from node.api.queries.assignments import get_assignment, list_assigned_decisions
 from node.api.queries.ballot_results import is_decision_in_force
 from protocol.council.council import Council
@@ -31,6 +32,9 @@ def is_rule(council: Council, subject: bytes) -> bool | None:
     """
     if not council.beside.classified[subject]:
         return None
+    if council.beside.classified[subject] > 1:
+        return find_rule_label(council, subject).rule
+    # Lists ask this for every decision, and a single label counts whether it is frozen or not.
     classification = council.beside.classification(subject, get_author(council, subject))
     return None if classification is None else classification[1]
 

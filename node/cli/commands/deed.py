@@ -97,8 +97,13 @@ def command(
     picked = pick_operation(signer.client, decision, signer.council.council, (*PROPOSAL_KINDS, *BALLOT_KINDS))
     on, answer = _find_decision(signer.client, signer.path, picked.id, picked.kind)
     if rule is not None:
-        subject = answer.proposal if isinstance(answer, ProposalAnswer) else answer.proposal or answer.ballot
+        subject = answer.proposal if isinstance(answer, ProposalAnswer) else _get_subject(answer)
         operation = signer.sign("talk.rule", on=subject, rule=rule)
+        if _find_decision(signer.client, signer.path, picked.id, picked.kind)[1].rule != rule:
+            raise Refused(
+                "deed-label",
+                f"{quoted_title(answer.title)} stays {'something to do' if rule else 'a rule'}, because it was decided as that, or its author says so. To change it, make a new proposal.",
+            )
         if caller.as_json:
             return print_json({"deed": operation, "on": subject})
         return print_lines(f"{quoted_title(answer.title)} is now listed as {'a rule' if rule else 'something to do'}.")
@@ -135,6 +140,11 @@ def command(
 
 def _parse_day(raw_day: str | None) -> str | None:
     return None if raw_day in (None, _CLEAR_DATE) else parse_future_day(raw_day or "", now_ms())
+
+
+def _get_subject(ballot: BallotAnswer) -> str:
+    """Return the id that carries a ballot's label: that of the proposal whose text it adopts, or else its own."""
+    return next((text.proposal for text in ballot.texts if text.role == "adopts"), ballot.ballot)
 
 
 def _find_decision(client: Client, path: str, id_text: str, kind: str) -> tuple[str, ProposalAnswer | BallotAnswer]:

@@ -4,6 +4,7 @@ from typing import Final, NamedTuple
 
 from node.api.messages import status
 from node.api.messages.assignments import describe_assignment, describe_review
+from node.api.messages.frozen_labels import find_rule_label
 from node.api.messages.reader_context import StatusText
 from node.api.queries.rules_and_tasks import find_subject, get_author
 from node.api.schemas.annotations import UndertakingAnswer
@@ -22,7 +23,7 @@ class DecisionKind(NamedTuple):
     rule: True for a rule, False for a task, None if no one has classified it.
     subject: the id to name in a `talk.rule` operation, which changes the classification.
     can_change: whether the reader can change `rule`. If the author of the proposal or ballot has set it, only the
-        author can.
+        author can. No one can once someone else has agreed or voted with it in place.
     """
 
     rule: bool | None
@@ -63,11 +64,11 @@ def build_decision_kind(visit: Visit, decision: bytes) -> DecisionKind:
     """
     subject = find_subject(visit.council, decision)
     author = get_author(visit.council, subject)
-    classification = visit.council.beside.classification(subject, author)
+    label = find_rule_label(visit.council, subject)
     return DecisionKind(
-        None if classification is None else classification[1],
+        label.rule,
         format_operation_id(subject),
-        classification is None or author == visit.me or classification[0].author != author,
+        not label.is_frozen and (label.rule is None or author == visit.me or label.author != author),
     )
 
 

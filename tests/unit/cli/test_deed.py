@@ -37,6 +37,8 @@ def test_decisions_are_assigned_to_members(tmp_path: Path) -> None:
         assert "Bins" not in run_overview(home, "deed")
         home.sign("--as", "ana", "propose", "Quiet", "--text", "From 10 pm.", "--rule", "--move")
         home.sign("--as", "ben", "assent", "Quiet", *WAIT)
+        late = home.moot("--as", "ana", "deed", "Quiet", "--to-do", passphrase=PASSPHRASE)
+        assert (late.code, "'Quiet' stays a rule" in late.err) == (1, True)
         assert "Quiet" not in run_overview(home, "deed")
         assert [one["title"] for one in home.moot("minutes", "--rules", "--json").json["decisions"]] == ["Quiet"]
 

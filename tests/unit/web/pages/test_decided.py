@@ -94,12 +94,16 @@ async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World
 
         ours, open_, doing = "This is one of our rules", "Is this a rule, or something to do?", "Who is doing it"
         assert await section(rule, BEN) == (ours, {"Save the date"})
-        assert await section(rule, ADA) == (ours, {"Save the date", "This is not a rule"}), "she proposed it"
+        assert await section(rule, ADA) == (ours, {"Save the date"}), "Ben agreed to it as a rule"
         assert await section(task, BEN) == (doing, {"I’ll do it", "Save the dates"})
         assert await section(other, BEN) == (open_, {"I’ll do it", "Save the dates", "This is a rule"})
+        world.clock -= 30 * 86_400_000  # Backdating must not hide the news.
         world.say(BEN, "talk.rule", {"on": other, "rule": True}, (other,))
+        world.clock += 30 * 86_400_000
         await hall.hears()
-        assert (await section(other, BEN))[0] == ours
+        assert (await hall.page(ADA, "")).count("has listed this as a rule") == 1
+        assert "has listed this" not in await hall.page(BEN, "")
+        assert await section(other, BEN) == (ours, {"Save the date", "This is not a rule"})
         assert "Trees" in (texts := await read_texts(hall))[texts.index("Our rules") :][1:3]
 
 
