@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from node.documents.assembly_notice import add_clock_change
 from node.parsing.ballot_question import format_threshold
 from node.parsing.durations import format_duration
 from protocol.council.rules import get_rules
@@ -96,7 +97,8 @@ def describe_assemblies(assembly: Mapping[str, Any] | None) -> list[str]:
     """
     if assembly is None:
         return []
-    notice = f"{format_duration(assembly['notice'])} before" if assembly["notice"] else "before"
+    seconds = add_clock_change(assembly["notice"], assembly["notice"])
+    notice = f"{format_duration(seconds)} before" if seconds else "before"
     majorities = [f"{name} ({format_threshold(majority['threshold'])})" for name, majority in assembly["majorities"]]
     proxies = assembly["proxies"]
     return [

@@ -187,7 +187,7 @@ def test_member_cannot_found_a_parent_council_for_someone_else(hall: RunningHall
     charter = parse_charter(decode(bytes.fromhex(drafted["body"]), MAX_ENVELOPE)["charter"])
     assert (charter.name, charter.template, charter.size.min) == ("Long Valley", "federation", 2)
     assert charter.endorsement is not None
-    assert charter.endorsement.notice == 7 * 86_400
+    assert (charter.endorsement.notice, charter.durations.notice) == (7 * 86_400, 3 * 86_400)
     assert post_json(hall, f"{path}/above/draft", {"name": " "}, **fay).status == 400
     for founding in (founding_of(GUS, drafted), wire(World(FAY).said[0])):
         headers = {"origin": hall.url, "content_type": "application/cbor", **fay}

@@ -5,6 +5,7 @@ from typing import Any, Final
 import msgspec
 
 from node.api.messages.status import SHARES_NOTE
+from node.documents.assembly_notice import add_clock_change
 from node.i18n.languages import Language, gettext_noop
 from protocol.council.assembly.charter_rules import AssemblyRules, Majority, MajoritySettings, SecondCall
 from protocol.council.charter_thresholds import Threshold
@@ -68,6 +69,11 @@ def format_span(seconds: int, language: Language) -> str:
     return language.ngettext("%(number)s minute", "%(number)s minutes", minutes, number=minutes)
 
 
+def format_notice(rules: AssemblyRules, language: Language) -> str:
+    """Format how long before an assembly everyone gets the agenda: `15 days`."""
+    return format_span(add_clock_change(rules.notice, rules.notice), language)
+
+
 def describe_quorum(rules: AssemblyRules, people: int, language: Language) -> str:
     """Say how many members have to take part in a vote at a general assembly for the vote to count.
 
@@ -114,7 +120,7 @@ def describe_assembly_rules(rules: AssemblyRules, people: int, language: Languag
     """
     sentences = [
         language.gettext(
-            "Everyone gets the agenda at least %(time)s before the assembly.", time=format_span(rules.notice, language)
+            "Everyone gets the agenda at least %(time)s before the assembly.", time=format_notice(rules, language)
         )
         if rules.notice
         else language.gettext("The agenda can be sent at any time before the assembly."),

@@ -5,10 +5,10 @@ docs/guides/assembly.md has a table of them. They are not legal advice: a group'
 
 from typing import Any, Final, NamedTuple
 
+from node.documents.assembly_notice import compute_notice_seconds
 from node.i18n.languages import gettext_noop
 from protocol.council.assembly.charter_rules import Counted
 
-_DAY: Final = 86_400
 _HALF_HOUR: Final = 1800
 _ONE_PERSON: Final = ["at_least", 1, 1_000_000]
 """A quorum that one person meets."""
@@ -90,7 +90,7 @@ def build_assembly_rules(rules: SuggestedRules) -> dict[str, Any]:
     }
     second = {} if rules.again is None else {"second": _build_quorum(rules.again, basis) | {"after": _HALF_HOUR}}
     return {
-        "notice": rules.notice * _DAY,
+        "notice": compute_notice_seconds(rules.notice),
         "vote": SHORTEST_VOTE,
         **_build_quorum(rules.quorum, basis),
         "majorities": [[name, majorities[name]] for name in sorted(majorities)],

@@ -14,7 +14,7 @@ from node.errors import Refused
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
 from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, VisitDependency
-from protocol.council.charter import NEWEST_RULES, create_charter
+from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE, decode_envelope
 
@@ -50,6 +50,7 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
         " ".join(data.name.split()),
         " ".join(data.purpose.split()),
         rules=[NEWEST_RULES],
+        durations={"notice": FEDERATION_NOTICE},
         endorsement={"threshold": ["at_least", 2, 3], "notice": _NOTICE_SECONDS},
     )
     return build_founding_draft(visit.hall.local, charter)
