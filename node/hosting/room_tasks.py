@@ -130,7 +130,9 @@ class RoomTasks:
         """
         for council in self._node.service.councils.values():
             yield from (
-                ballot.current.deadline for ballot in council.box.running.values() if ballot.current.deadline <= now
+                ballot.current.deadline
+                for ballot in council.box.running.values()
+                if ballot.current.deadline <= now and not ballot.withdrawn()
             )
 
     def _list_count_times(self) -> list[int]:

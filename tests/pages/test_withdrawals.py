@@ -67,3 +67,14 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     expect(ben.locator("samp", has_text=".ics")).to_be_visible()
     ben.get_by_role("button", name="Turn off these addresses").click()
     expect(ben.get_by_role("button", name="Create an address")).to_be_visible()
+
+
+@pytest.mark.long
+def test_a_member_asks_to_cancel_a_lot(phones: Phones, hall: RunningHall) -> None:
+    ben = phones.of(BEN)
+    ben.goto(hall.asks("Which tree do we fell?", "sortition/1", ["Oak", "Elm"]))
+    ben.get_by_text("Should this be cancelled?").click()
+    assert find_barriers(ben) == []
+    ben.get_by_role("button", name="Ask to cancel it").click()
+    expect(ben.get_by_text("Requests to cancel this: 1 of the")).to_be_visible()
+    expect(ben.get_by_role("button", name="Ask to cancel it")).to_have_count(0)

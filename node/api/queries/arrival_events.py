@@ -7,6 +7,7 @@ from node.api.messages.effects import build_effects
 from node.api.messages.operations import describe_operation
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots import build_ballot_line
+from node.api.queries.withdrawals import find_shown_refusal
 from node.api.schemas import Answer, EpochEvent, OperationEvent
 from node.api.schemas.ballots import BallotEvent
 from node.councils.council_service import CouncilService
@@ -52,7 +53,7 @@ class ArrivalReader:
         id, id_text = council.dag.ids[position], format_operation_id(council.id)
         envelope = service.find_envelope(council.id, id) if is_in_log(council, position) else None
         if envelope is not None:
-            kind, refusal = envelope.operation.kind, council.without_effect.get(id)
+            kind, refusal = envelope.operation.kind, find_shown_refusal(council, id)
             words, ballot_event, reason = kind, None, None if refusal is None else refusal.message
             # A client that resumes would meet the same fault each time, and never get past this operation.
             with service.faults.isolate("arrivals", "the description of an event"):

@@ -4,6 +4,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.redundant_actions import find_no_change_reason, find_redundant_reason
+from node.api.queries.withdrawals import find_shown_refusal
 from node.councils.visitor_view import CouncilSource
 from node.p2p.join_requests import check_join_request
 from protocol.council.council import Council
@@ -12,7 +13,7 @@ from protocol.council.voting.ballot import Ballot
 
 def reason_without_effect(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return why an operation in the log has no effect. None if it has one, or still can."""
-    refusal = council.without_effect.get(id)
+    refusal = find_shown_refusal(council, id)
     if refusal is not None:
         return refusal.message
     envelope = service.find_envelope(council.id, id)

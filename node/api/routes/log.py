@@ -12,6 +12,7 @@ from litestar.response import ServerSentEvent, Stream
 from node.api.queries import operations
 from node.api.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
 from node.api.queries.redundant_actions import find_redundant_reason, predict_redundant_reason
+from node.api.queries.withdrawals import find_shown_refusal
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.openapi import EVENT_RESPONSE, EVENT_STREAM
 from node.api.routes.signed_operations import check_signed, submit_signed
@@ -27,6 +28,7 @@ from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.serialization.council_export import pack_council
 from protocol.codec import decode
+from protocol.council.voting.withdrawal import LEFT_TO_TELLERS
 from protocol.errors import Malformed, Refusal
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ATTACHMENT, MAX_ENVELOPE, Content, decode_envelope
@@ -106,7 +108,7 @@ def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
     if prediction is not None and not isinstance(prediction, Refusal):
         return build_outcome(service, prediction)
     operation = decode_envelope(envelope).operation
-    reason = None if prediction is None else prediction.message
+    reason = None if prediction is None or prediction is LEFT_TO_TELLERS else prediction.message
     if prediction is None and operation.deps:
         reason = predict_redundant_reason(service.get_council(operation.council), operation)
     return Outcome(
@@ -125,7 +127,7 @@ def build_outcome(service: CouncilSource, result: Came) -> Outcome:
     state: Literal["accepted", "known", "waiting", "refused", "aside"]
     match result:
         case Taken(id, council, _):
-            refusal = service.get_council(council).without_effect.get(id)
+            refusal = find_shown_refusal(service.get_council(council), id)
             no_effect_reason = (
                 find_redundant_reason(service.get_council(council), id) if refusal is None else refusal.message
             )

@@ -17,21 +17,15 @@ def withdraw_ballot(signer: Signer, answer: BallotAnswer) -> str:
     title = quoted_title(answer.title)
     if answer.state not in ("waiting", "open"):
         raise Refused("ballot-over", f"The vote {title} has ended: {clean_text(answer.words)}.")
-    if answer.drawn or answer.endorsement is not None:
-        reason = "it draws lots at its deadline" if answer.drawn else "it asks councils to endorse a text"
-        raise Refused("ballot-withdraw", f"The vote {title} cannot be withdrawn: {reason}.")
-    allowed = {vote.voter.membership for vote in answer.votes} | {answer.opener.membership}
-    if signer.me.membership not in allowed:
-        raise Refused(
-            "ballot-withdraw", "Only the member who started a vote, and those who can take part in it, can withdraw it."
-        )
+    if answer.endorsement is not None:
+        raise Refused("ballot-withdraw", f"The vote {title} cannot be withdrawn: it asks councils to endorse a text.")
     return signer.sign("ballot.withdraw", ballot=answer.ballot)
 
 
 def wait_for_withdrawal(signer: Signer, ballot: str, seconds: float | None) -> BallotAnswer:
     """Wait until a ballot has ended without a result, and return it. Raise `Refused` if the time runs out first.
 
-    The tellers certify the end, except for a secret ballot: its votes stay sealed, so no certificate is needed.
+    The tellers certify the end, except for a lot, and for a secret ballot, whose votes stay sealed.
     """
     path = f"{signer.path}/ballots/{ballot}"
 

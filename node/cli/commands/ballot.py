@@ -171,7 +171,8 @@ def withdraw_(caller: CommandContext, ballot: str, wait: bool, seconds: float | 
     """Cancel a vote that was started by mistake. The vote ends without a result.
 
     If you started the vote and no one else has answered yet, you do not need anyone's agreement. Otherwise, more than
-    half of the eligible voters must type this command.
+    half of the eligible voters, or of the council's present members, must type this command. A drawing of lots always
+    needs more than half of the members.
 
     Arguments:
         BALLOT: The title of the vote, or the first characters of its id.

@@ -6,6 +6,7 @@ This follows from the log and not from arrival times, on which honest tellers co
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from ...errors import Refusal
 from ...log.dag import Dag
 from ..voting.ballot import Ballot
 from ..voting.close_attempt import CloseAttempt
@@ -28,8 +29,9 @@ class FairCloses:
 
         They give up after more rounds than dishonest tellers can waste, since earlier releases insist on all closes.
         """
-        f, settings = self.ballot.profile.f, self.ballot.rule.settings
-        return f > 0 and ("seed" in settings or "decider" in settings) and round < 2 * f + 4
+        f, rule = self.ballot.profile.f, self.ballot.rule
+        can_draw = not isinstance(rule, Refusal) and ("seed" in rule.settings or "decider" in rule.settings)
+        return f > 0 and can_draw and round < 2 * f + 4
 
     def select(self, ids: Iterable[bytes]) -> set[bytes]:
         """Return the largest subset of these closes in which each teller has made only one commitment, and f of the

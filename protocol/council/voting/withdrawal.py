@@ -1,20 +1,24 @@
 """Withdraw a ballot, so that it ends without a result.
 
-The member who opened it can do so alone until someone else has voted. Otherwise it takes more than half of the voters.
+The member who opened it can do so alone until someone else has voted. Otherwise it takes more than half of the voters,
+or of the council's present members.
 
 Nodes need not agree on whether a ballot was withdrawn: a teller that learns of it just closes the ballot at once, with
 an empty list of votes. In a secret ballot a vote counts if even one teller lists it, so tellers also refuse to decrypt
-the votes.
+the votes. A lot needs no votes, so they decline it instead of closing it.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Literal
+from typing import Final, Literal
 
+from ...errors import Refusal
 from ...ids import Membership
 from .close_attempt import CloseAttempt
 
 __all__ = [
+    "LEFT_TO_TELLERS",
+    "WITHDRAWN_RULE",
     "Withdrawal",
     "find_withdrawal_time",
     "find_withdrawer",
@@ -22,6 +26,11 @@ __all__ = [
     "is_withdrawn_in_time",
     "list_early_closers",
 ]
+
+LEFT_TO_TELLERS: Final = Refusal("withdraw-ballot", "the ballot draws lots, or does not ask this member.")
+"""The verdict on a request that has no effect under the rules, but that tellers count among those of all members."""
+WITHDRAWN_RULE: Final = "withdrawn"
+"""The rule with which a teller declines a lot that it had accepted."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,17 +73,13 @@ def find_withdrawal_time(
     roll: the members whom the ballot asks.
     received: returns when an operation arrived here.
     """
-    vote_times = [at for at in map(received, votes) if at is not None]
-    request_times = {id: at for id in said if (at := received(id)) is not None}
-    known: list[Withdrawal] = []
-    for id, at in sorted(request_times.items(), key=lambda item: (item[1], item[0])):
+    first_vote = min((at for at in map(received, votes) if at is not None), default=None)
+    requesters: set[Membership] = set()
+    for at, id in sorted((at, id) for id in said if (at := received(id)) is not None):
+        if said[id].who in roll:
+            requesters.add(said[id].who)
         # Once others have voted, the opener's request counts like anyone else's.
-        after_votes = any(vote < at for vote in vote_times)
-        known.append(Withdrawal(said[id].who, said[id].first and not after_votes))
-        if (
-            find_withdrawer([request for request in known if request.first or request.who in roll], len(roll))
-            is not None
-        ):
+        if (said[id].first and (first_vote is None or at <= first_vote)) or 2 * len(requesters) > len(roll):
             return at
     return None
 

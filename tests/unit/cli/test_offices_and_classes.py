@@ -218,3 +218,9 @@ def test_the_charter_can_restrict_who_opens_ballots(hall: Hall) -> None:
     motion = hall.sign("ana", "motion", "charter", "--openers", "", "--json").json
     hall.sign("ben", "assent", motion["motion"], *WAIT)
     hall.open("ana", "Cake?", "--in", "1h")
+
+
+def test_most_members_can_withdraw_a_lot(hall: Hall) -> None:
+    hall.sign("ana", "ballot", "open", "Who digs?", "--rule", "sortition", "--everybody", "--in", "5m", *WAIT)
+    assert "2 members of the council have to ask" in hall.sign("ana", "ballot", "withdraw", "Who digs?").out
+    assert "withdrawn by the council" in hall.sign("ben", "ballot", "withdraw", "Who digs?", *WAIT).out
