@@ -41,7 +41,7 @@ _IDLE_POLLS = 10
 """The number of consecutive polls without output after which the clock runs faster."""
 _SIMPLE_COMMAND = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
 """Matches a `moot` command that needs no shell, except to split it into words."""
-_SUMMARY = re.compile(r"(?m)^Council: .*\nYou are: .*\n(?:(?:Question|Answer|Agree to): .*\n)*")
+_SUMMARY = re.compile(r"(?m)^Council: .*\nYou are: .*\n(?:(?:Question|Counted|Effect|Answer|Agree to): .*\n)*")
 """What a command shows before it signs. Most guides leave it out."""
 
 
