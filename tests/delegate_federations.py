@@ -16,7 +16,7 @@ from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld
 from tests.federations import VALLEY, build_mandate, found_parent, submit_application
 from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, Teller, World, seed, small_charter
-from tests.vectors.council_histories import open_ballot
+from tests.vectors.council_histories import accept_anyway, open_ballot
 
 __all__ = ["DelegateFederation", "read_part"]
 
@@ -68,7 +68,10 @@ class DelegateFederation(TieredWorld):
 
         more: other fields of `ballot.open`.
         """
-        return open_ballot(self.world, self.tellers, {"rule": "majority-simple/1"}, title=title, **more)
+        ballot = open_ballot(self.world, self.tellers, {"rule": "majority-simple/1"}, title=title, **more)
+        if more.get("hidden"):
+            accept_anyway(self.world, self.tellers, ballot)
+        return ballot
 
     def vote(self, place: int, ballot: bytes, choice: str, who: int = 0) -> None:
         """Vote as the person number `who` of the commune `below[place]`, who is its delegate."""

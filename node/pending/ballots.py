@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from node.api.messages.attachments import signed_at
+from node.api.messages.ballot_status import LASTING_DECLINES
 from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.proxies import is_barred, list_represented_voters
@@ -119,7 +120,10 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         title = find_ballot_title(service, council, ballot)
         if ballot.refused():
             # The page of an assembly offers its chairs the item again.
-            if not isinstance(ballot, ItemBallot) and not snapshot.has_passed(until + _UNOPENED_NOTICE_MS):
+            can_repeat = not isinstance(ballot, ItemBallot) and LASTING_DECLINES.keys().isdisjoint(
+                ballot.declines.values()
+            )
+            if can_repeat and not snapshot.has_passed(until + _UNOPENED_NOTICE_MS):
                 yield _build_unopened_item(snapshot, ballot)._replace(title=title)
             continue
         if snapshot.has_vote_ended(until) or not is_open(service, council, ballot):

@@ -110,6 +110,8 @@ def open_item(c: Commune, who: str, on: bytes, how: int) -> bytes:
     items = [item for item in queries.list_items(c.shelf, c.council, assembly) if queries.can_open(item)]
     if queries.get_stage(assembly, c.world.clock) != "on":
         raise ImpossibleAction("the page has no button for that")
+    if assembly.start_limit is not None and c.world.clock >= assembly.start_limit:
+        raise ImpossibleAction("it is too late for a first vote")
     if c.member(who) not in queries.list_chairs(c.council, assembly) or not items or not notice.ids:
         raise ImpossibleAction("nothing can be opened")
     item = items[how % len(items)]

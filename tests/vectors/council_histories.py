@@ -6,6 +6,7 @@ from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
 from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
 from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.council.voting.ballot import hash_repeatedly
 from protocol.errors import Refusal
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
@@ -302,6 +303,15 @@ def run_tellers(world: World, tellers: list[TellerTasks], until: int, last_of: s
                 [teller.wake for teller in tellers if teller.wake is not None and teller.wake > now], default=last + 1
             )
     world.clock = max(world.clock, last)
+
+
+def accept_anyway(world: World, tellers: list[TellerTasks], ballot: bytes) -> None:
+    """Let the tellers that can count a ballot accept it without their checks, as those of earlier releases may."""
+    opened = world.council.box.ballots[ballot]
+    for teller in tellers:
+        if teller.key in opened.counting:
+            body = {"ballot": ballot, "commitment": hash_repeatedly(teller._ballots._compute_nonce(opened, 0), 1)}
+            world.insert(world.draft(teller.seed, "teller.accept", body, (ballot,)))
 
 
 def open_ballot(

@@ -71,7 +71,23 @@ _DECLINE_REASONS: Final = {
     "notice": "there was less time left to vote than the charter requires",
     "discussion": "the proposal had not been discussed for as long as the charter requires",
     "text": "its question or its text was deleted",
-    "key": "a teller no longer has the key that is needed for this secret vote",
+    "key": "a teller no longer has the key that is needed for this secret vote, or was left out",
+    "supporters": "its supporters asked for a vote on another proposal",
+    "hidden": "member councils cannot instruct or recall their delegates if votes are hidden",
+    "lot": "a lot can only fill a vacant role without special rights",
+    "lots": "another lot is about to fill this role, or its opener has filled too many roles by lot",
+    "asked": "the member councils were already being asked about this",
+    "too long": "it would have lasted too long",
+    "relay": "they could not confirm that it matches the common council's question",
+    "late": "the assembly had no vote in its first three hours",
+}
+_DECLINE_ADVICE: Final = {
+    "supporters": "collect supporters for this proposal",
+    "hidden": "open it again without hiding the votes",
+    **dict.fromkeys(("lot", "lots"), "draw lots without an effect, and confirm the result with a motion"),
+    "asked": "answer in the other vote",
+    "too long": "open it again with an earlier end",
+    "late": "call a new assembly",
 }
 
 
@@ -186,6 +202,7 @@ def _describe_status(service: CouncilSource, council: Council, ballot: Ballot, s
             advice += f" after {format_duration(ballot.charter.durations.discussion)} of discussion"
         elif "notice" in declined:
             advice += " with a later end"
+        advice = next((text for rule, text in _DECLINE_ADVICE.items() if rule in declined), advice)
         return f"not accepted by the tellers, because {' and '.join(sorted(rules))}: {advice}"
     if state == "waiting":
         accepted = len({teller for teller, _ in ballot.accepts.values()})

@@ -21,7 +21,8 @@ def build_discussion_end(local: NodeContext, council: Council, proposal: bytes) 
     declined = [
         signed_at(local.service, council, ballot.id)
         for ballot in council.box.ballots.values()
-        if ballot.body.proposal == proposal and "discussion" in ballot.declines.values()
+        if "discussion" in ballot.declines.values()
+        and council.talk.proposal_of.get(ballot.adopts or b"", ballot.body.proposal) == proposal
     ]
     if declined:
         return RipeAnswer(at=min(declined) + period_ms, sure=True)

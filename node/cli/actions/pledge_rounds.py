@@ -61,7 +61,7 @@ def set_pledge_secrecy(signer: Signer, params: Mapping[str, Any], roll: Sequence
     if any(member.sits for member in roll):
         raise Refused(
             "need-seats",
-            "Some of those asked are councils, which can only decide on their answer together if everyone can see it. Add --openly. Or add --hidden if only people should answer.",
+            "Some of those asked are councils, which can only decide on their answer together if everyone can see it. Add --openly.",
         )
     secret = len(roll) >= MIN_VOTES and signer.client.get(f"{signer.path}/secrecy", SecrecyAnswer).on
     return {**params, "secret": secret, "hidden": not secret}

@@ -101,7 +101,9 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         return render_page(visit, "assembly.html", "now", **context)
     votes, rules = list_open_votes(visit, called, items), queries.get_rules(visit.council, called)
     results = {item.place: build_result_text(visit, item) for item in items if item.state not in ("waiting", "open")}
-    ready = [item for item in items if queries.can_open(item)]
+    start_limit = context["start_limit"] = called.start_limit
+    is_late = context["is_late"] = start_limit is not None and visit.service.clock() >= start_limit
+    ready = [item for item in items if queries.can_open(item) and not is_late]
     is_chair = visit.me in queries.list_chairs(visit.council, called)
     texts = {
         vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version), in_full=True)

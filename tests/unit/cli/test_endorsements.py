@@ -74,6 +74,10 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
     shown = valley.look("show", "Heat the hall", "-c", "valley", at=valley.above)
     assert "  It waits for the member councils, which have not been asked yet.\n" in shown
     assert "Say how long the councils have" in valley.no("vera", "endorse", "ask", "Heat the hall")
+    assert "Choose an earlier end" in valley.no("vera", "endorse", "ask", "Heat the hall", "--in", "60d")
+    assert "Leave out --hidden" in valley.no("vera", "ballot", "open", "Tea?", "--hidden", "-c", "valley")
+    lot = ("mandate", "elect", "vera", "--rule", "sortition", "--for", "30d", "--in", "1h", "-c", "barn")
+    assert "A lot alone cannot appoint delegates" in valley.no("vera", *lot)
 
     output = ask_for_endorsement(valley, "Heat the hall", RUNS)
     assert "At least 2 of them have to endorse it, representing at least 3 of 4 people." in output

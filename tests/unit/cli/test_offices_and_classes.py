@@ -104,6 +104,7 @@ def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> Non
     lot = ("--rule", "sortition", "--seats", "2", "--everybody", "--elect", "Jury", "--in", "5m")
     quotas = ("--setting", "classes=a,b,b", "--setting", "shares=a:1/2,b:1/2")
     ballot = hall.open("ben", "Who judges?", *lot, *quotas)
+    assert "Another lot is about to fill this role" in hall.moot("ana", "ballot", "open", "Again?", *lot).err
     shown = hall.look("ballot", "show", ballot).out
     assert "no one votes, lots are drawn" in shown
     assert "Then lots are drawn; no one has to vote." in hall.look("ballot", "list").out
@@ -116,6 +117,7 @@ def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> Non
     assert drawn[0] == order[0]
     assert drawn[1] in order[1:]
     assert get_office_holders(hall)["Jury"] == drawn
+    assert "only fill a vacant role" in hall.moot("ana", "ballot", "open", "Again?", *lot).err
     shown = hall.look("ballot", "show", ballot).out
     assert "of the seats" in shown
     assert "could choose numbers that lead to the lot they want" in shown
@@ -195,6 +197,7 @@ def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
         (("--rule", "sortition", "--everybody", "--seats", "4"), "cannot be drawn"),
         (("--rule", "sortition", "--everybody", "--setting", "shares=a:x"), "shares=workers:1/2"),
         (("--rule", "sortition", "--everybody", "--hidden"), "no votes to hide"),
+        (("--rule", "sortition", "--everybody", "--elect", "Treasurer"), "Draw lots without --elect"),
         (("--rule", "approval", "--option", "A", "--remove", "ben"), "--elect OFFICE"),
     ],
 )

@@ -41,6 +41,23 @@ def appoint_proxy(us: AssemblyCouncil, call: bytes, who: Any, to: Any, *replaced
     return us.world.say(who, "proxy.give", body, (call, *replaced))
 
 
+async def test_the_chair_is_told_by_when_to_open_the_first_vote(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    us.reach(call)
+    async with open_pages(tmp_path, us.world) as hall:
+        page = await hall.page(ADA, build_assembly_path(call))
+        assert "Open the first vote before" in page
+        assert 'data-act="openItems"' in page
+        us.wait(181 * MINUTE)
+        page = await hall.page(ADA, build_assembly_path(call))
+        assert "so it cannot decide anything. Call a new assembly." in page
+        assert 'data-act="openItems"' not in page
+        late = us.open(call, 0)
+        await hall.hears()
+        assert "no vote in its first three hours" in await hall.page(ADA, f"/b/{format_operation_id(late)}")
+
+
 async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Path) -> None:
     us = AssemblyCouncil()
     call = us.call(ROOF, STATUTES, BOARD)

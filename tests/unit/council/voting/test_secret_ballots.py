@@ -23,6 +23,7 @@ from tests.attacks.councils import compare_orders, copy_council, membership, sig
 from tests.operation_delivery import comparable_state
 from tests.secret_ballots import CHANCE, SecretCouncil, encrypt_vote
 from tests.small_councils import seed
+from tests.vectors.council_histories import accept_anyway
 
 PLAIN = {"rule": "majority-simple/1"}
 FOUR = ("Ben", "Cyd", "Dov")
@@ -420,6 +421,7 @@ def test_a_turn_by_a_teller_whose_key_the_ballot_does_not_name_has_no_effect() -
     council = SecretCouncil(*FOUR)
     tellers = sorted(council.world.tellers, key=lambda teller: teller.key)
     ballot = council.open(PLAIN, council.council.box.keys.to_name([teller.key for teller in tellers[:2]]))
+    accept_anyway(council.world, council.tellers, ballot.id)
     assert ballot.votes is not None
     assert len(ballot.votes.sums) == 1
     accept = {"ballot": ballot.id, "commitment": bytes(32)}

@@ -29,10 +29,12 @@ async def test_a_delegate_shares_bills_with_communes_and_reads_texts_for_delegat
         assert "represents us in The valley. No one would take over until we choose someone." in page
         page = await hall.page(delegate, f"{parent_path}/money", device=5)
         assert all(format_operation_id(seat) in page for seat in valley.seats)
-        # The form warns that her commune cannot instruct her if the votes are hidden until the end.
-        assert "can only answer if everyone sees the votes straight away" in await hall.page(
-            delegate, f"{parent_path}/new?what=vote", device=5
-        )
+        # Her commune could not instruct her if the votes were hidden until the end.
+        for form in ("/new?what=vote", "/needed"):
+            page = await hall.page(delegate, parent_path + form, device=5)
+            assert "can only answer if everyone sees the votes straight away" in page
+            assert 'value="hidden"' not in page
+            assert 'value="hidden"' in await hall.page(delegate, form)
         # A council further up also identifies her by her personal key, not by her commune's name.
         address = CouncilAddress(mill.id, "The lake", ((bytes(32), ()),))
         page = await hall.page(delegate, f"{parent_path}/together?text={address.text()}", device=5)
