@@ -56,21 +56,19 @@ class Proxies:
     kept: dict[bytes, CastVote] = field(default_factory=dict)
     all: dict[bytes, CastVote] = field(default_factory=dict)
     """All appointments, including those that the log has dropped, since a teller's list may still refer to them."""
+    _revisions: dict[tuple[bytes, int], set[bytes]] = field(default_factory=dict, init=False)
 
     def add(self, give: CastVote) -> None:
         """Record a valid operation by which a member appoints or revokes a proxy for this assembly."""
         self.kept[give.id] = self.all[give.id] = give
+        self._revisions.setdefault((give.voter, give.revision), set()).add(give.id)
 
     def list_alike(self, voter: Membership, revision: int) -> set[bytes]:
         """Return the ids of the operations by which `voter` appointed or revoked a proxy with this revision number.
 
         revision: counts how often the member has changed the appointment.
         """
-        return {
-            id
-            for id, appointment in self.kept.items()
-            if (appointment.voter, appointment.revision) == (voter, revision)
-        }
+        return {id for id in self._revisions.get((voter, revision), ()) if id in self.kept}
 
 
 class ItemBallot(Ballot):

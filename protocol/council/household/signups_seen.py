@@ -42,9 +42,8 @@ def find_signup_confirmation(council: _Council, key: bytes) -> TellerAction | No
     """
     if key not in {teller.key for teller in council.head.tellers}:
         return None
-    for signup in council.signups.all():
-        seen = [id for id, tellers in signup.unconfirmed.items() if key not in tellers][:MAX_CONFIRMED]
-        if seen:
-            needs = (signup.id, *seen)
-            return TellerAction("teller.signups", {"on": signup.id, "seen": seen}, needs, about=needs)
-    return None
+    waiting = council.signups.list_unconfirmed(key)
+    if waiting is None:
+        return None
+    offer, seen = waiting[0], waiting[1][:MAX_CONFIRMED]
+    return TellerAction("teller.signups", {"on": offer, "seen": seen}, (offer, *seen), about=(offer, *seen))
