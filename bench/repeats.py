@@ -1,0 +1,91 @@
+"""Measure how a council's cost grows if one member repeats one kind of operation, or one effect.
+
+Each operation builds on the one before. The reference is a tenth of the repetitions, in the same run. Times are
+processor times of `protocol/` alone: without operations' signatures, the garbage collector, the disk and the network.
+"""
+
+import gc
+from statistics import median
+from time import process_time
+from typing import Any, Final
+
+from bench._repeated_bodies import list_bodies
+from bench._repeater import Repeater
+
+__all__ = ["run", "table"]
+
+_LIMIT: Final = 12
+"""How many times as much ten times the operations may cost."""
+_POLL_EVERY: Final = 10
+_PARTS: Final = ("replay", "teller")
+
+
+def _measure(name: str, count: int) -> dict[str, float]:
+    repeater, teller = Repeater(name, list_bodies()), 0.0
+    gc.disable()
+    try:
+        for number in range(1, count + 1):
+            repeater.write(name)
+            if number == count or (number % _POLL_EVERY == 0 and not name.endswith("teller is off")):
+                start = process_time()
+                repeater.run_teller()
+                teller += process_time() - start
+        start = process_time()
+        repeater.replay().pending()
+        replay = process_time() - start
+    finally:
+        gc.enable()
+    valid = sum(id not in repeater.council.without_effect for id in repeater.written[name])
+    return {"replay": replay, "teller": teller, "valid": valid}
+
+
+def _get_growth(row: dict[str, Any], part: str) -> float:
+    return float(row["many"][part] / row["few"][part])
+
+
+def _is_above_limit(row: dict[str, Any]) -> bool:
+    return any(_get_growth(row, part) > _LIMIT for part in _PARTS)
+
+
+def _compare(name: str, count: int) -> dict[str, Any]:
+    return {"few": _measure(name, count), "many": _measure(name, 10 * count)}
+
+
+def _compare_all(count: int) -> dict[str, Any]:
+    return {"count": count, "rows": {name: _compare(name, count) for name in list_bodies()}}
+
+
+def run(quick: bool) -> dict[str, Any]:
+    """Return `rows`, one for each kind and effect, for `count` repetitions (`few`) and ten times as many (`many`).
+
+    Each has the seconds for the `replay` of the log with its open motions, those of a `teller` that works after every tenth
+    repetition, and how many repetitions were `valid`.
+    """
+    return _compare_all(1 if quick else 1000)
+
+
+def sample() -> dict[str, Any]:
+    """Measure like `run`, with a tenth of the repetitions."""
+    return _compare_all(100)
+
+
+def table(result: dict[str, Any]) -> str:
+    """Return the measurements from `run` as a readable text."""
+    rows, count = result["rows"], result["count"]
+    lines = [
+        f"{f'{count:,} and {10 * count:,} times':<40}{'valid':>6}"
+        + "".join(f"{part + ', ms':>18}  growth" for part in _PARTS)
+    ]
+    for name, row in rows.items():
+        cells = (
+            f"{row['few'][part] * 1000:9.1f}{row['many'][part] * 1000:9.1f}{_get_growth(row, part):8.1f}"
+            for part in _PARTS
+        )
+        lines.append(f"{name:<40}{row['many']['valid']:6}{''.join(cells)}")
+    for part in _PARTS:
+        growth = [_get_growth(row, part) for row in rows.values()]
+        lines.append(
+            f"{part}: the median growth of {len(rows)} rows is {median(growth):.1f}, the highest {max(growth):.1f}"
+        )
+    above = [name for name, row in rows.items() if _is_above_limit(row)]
+    return "\n".join([*lines, f"above {_LIMIT}: {', '.join(above) or 'none'}"])
