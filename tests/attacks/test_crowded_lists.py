@@ -42,6 +42,7 @@ def test_a_delegate_cannot_crowd_out_the_instruction(valley):
     valley.says("no")
     flood_with_reports(valley)
     valley.instruct(split=YES)
+    valley.tells()  # A second carrier reports the same.
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
 
 
