@@ -109,8 +109,8 @@ class OperationValidator:
         """Operations that build on missing ones."""
         self.baseless_epochs: dict[bytes, int] = {}
         """Council -> number of an epoch that its tellers signed although it does not follow from this log."""
-        self.unknown_rules: dict[bytes, str] = {}
-        """Council -> versions of the rules that it chose and this program does not know."""
+        self.unknown_rules: dict[bytes, tuple[int, str]] = {}
+        """Council -> (the epoch at which it stopped, the rules that it chose and this program does not know)."""
         self.receipt_timer: ReceiptTimer | None = None
 
     def forget(self, council: bytes) -> None:
@@ -294,7 +294,7 @@ class OperationValidator:
                     self.waiting.add(operation.id, data, missing, source or b"")
                     change.incomplete_councils.add((council.id, source))
                 if rules:
-                    self.unknown_rules[council.id] = rules
+                    self.unknown_rules[council.id] = council.head.number, rules
                 return WaitingForDependencies(operation.id, council.id, missing, rules)
             case operation_outcomes.RefusedOperation(refusal):
                 if refusal.rule == "epoch-reasons":

@@ -6,7 +6,7 @@ from protocol.ids import format_operation_id
 from tests.former_tellers import BARN, GrownStreet
 from tests.page_client import open_pages
 from tests.real_charters import HOUR
-from tests.vectors.council_histories import replace_tellers
+from tests.vectors.council_histories import charter_change, replace_tellers
 
 pytestmark = pytest.mark.trio
 WARNING = "from an earlier counting computer"
@@ -30,3 +30,15 @@ async def test_the_warning_lasts_from_the_result_until_the_tellers_are_reappoint
         replace_tellers(street.world, street.people[2:], BARN)
         await pages.hears()
         assert WARNING not in await pages.page(reader)
+
+
+async def test_the_advice_to_update_ends_when_a_forged_charter_is_voided(tmp_path):
+    street = GrownStreet()
+    street.forge(charter_change(street.world, rules=["folkmoot/999"]))
+    async with open_pages(tmp_path, street.world) as pages:
+        service = pages.node.service
+        service.note_unknown_rules(street.council.id, "folkmoot/999")
+        assert service.find_unknown_rules(street.council.id) == "folkmoot/999"
+        replace_tellers(street.world, street.people[2:], BARN)
+        await pages.hears()
+        assert service.find_unknown_rules(street.council.id) is None
