@@ -76,6 +76,16 @@ def test_a_second_lot_does_not_replace_the_winner_of_a_running_one(found, days):
     assert street.holders("Jury") == [street.id(ada)]
 
 
+def test_a_withdrawn_lot_does_not_hold_up_the_next_one_for_its_office(found):
+    street = found()
+    ada, *_, dov = street.people
+    street.ask_to_withdraw(draw(street, dov, "Jury"), street.people[:3])
+    street.wait(HOUR)
+    draw(street, ada, "Jury")
+    street.wait(2 * DAY)
+    assert street.holders("Jury") == [street.id(ada)]
+
+
 def test_one_members_lots_neither_expire_a_motion_nor_stop_the_lots_of_others(found):
     street = found(durations={"motion_epochs": 10})
     ada, ben, cyd, dov = street.people

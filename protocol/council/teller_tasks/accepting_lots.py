@@ -42,7 +42,7 @@ def find_lot_fault(
             continue
         if isinstance(rival := read_effect(other.body.effect), Elect):
             is_running = other.id not in state.decided and other.epoch >= state.replaced and not other.left()
-            if is_running and is_same_office(rival.office, effect.office):
+            if is_running and is_same_office(rival.office, effect.office) and not other.withdrawn():
                 return "lots"
             own_count += other.opener == opener and other.body.deadline >= body.deadline - _LOT_PERIOD
     # Each office that is filled adds to the age of all open motions. A limit for the whole council would let one
