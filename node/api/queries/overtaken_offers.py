@@ -17,6 +17,7 @@ from protocol.council.operations.kinds import TellersChange
 from protocol.errors import Malformed
 from protocol.ids import Membership
 from protocol.light_client.epoch_record import read_record
+from protocol.log.operation import MAX_DEPS
 
 OFFER_LIFETIME_MS: Final = 14 * 86_400_000
 """How long an overtaken offer, and each signature for it, counts."""
@@ -30,7 +31,7 @@ def check_replacement(council: Council, data: bytes) -> ComposedEpoch | None:
     """
     try:
         record = read_record(data)
-        if not record.by_members:
+        if not record.by_members or len(record.basis) > MAX_DEPS:
             return None
         change = read_change(record.effects[0])
     except (Malformed, msgspec.ValidationError):

@@ -7,6 +7,7 @@ signed, the first node that notices it publishes the council's new state with th
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
+from typing import Final
 
 from node.api.context import NodeContext
 from node.api.messages.people import PeopleNames
@@ -27,6 +28,9 @@ from protocol.ids import digest, format_did_key, format_node_key, format_operati
 from protocol.keys import REPLACEMENT_DOMAIN, verify
 from protocol.light_client.epoch_record import read_record
 from protocol.log.operation import Envelope
+
+_MAX_OVERTAKEN_EACH: Final = 4
+"""How many overtaken offers a member keeps open by making or signing them. Each costs a pass over the log."""
 
 
 def build_replacement_record(
@@ -89,10 +93,15 @@ def offer_replacement(service: CouncilSource, council: Council, change: TellersC
     if isinstance(new, Refusal):
         raise Refused(new.rule, new.message)
     for offer in list_open_replacements(service, council):
-        record = read_record(offer.record)
-        if record.tellers == new.state.tellers_digest() and (not offer.lost or 2 * offer.signed > offer.needed):
-            return RecordAnswer(record=offer.record, number=record.number, digest=offer.digest, offer=offer.offer)
+        if is_offer_for(offer, new) and (not offer.lost or 2 * offer.signed > offer.needed):
+            number = read_record(offer.record).number
+            return RecordAnswer(record=offer.record, number=number, digest=offer.digest, offer=offer.offer)
     return RecordAnswer(record=new.data, number=new.number, digest=new.digest.hex())
+
+
+def is_offer_for(offer: ReplacementAnswer, epoch: ComposedEpoch) -> bool:
+    """Return whether an open offer appoints the same keys, nodes and addresses as `epoch`. Any key can claim a node."""
+    return read_record(offer.record).effects == list(epoch.effects)
 
 
 def list_open_replacements(service: CouncilSource, council: Council) -> list[ReplacementAnswer]:
@@ -100,8 +109,8 @@ def list_open_replacements(service: CouncilSource, council: Council) -> list[Rep
     find_loss = cache(partial(_find_loss, service, council))
     answers = [
         _build_answer(service, council, offer, signatures, epoch, find_loss)
-        for offer, signatures in _load_offers(service, council)
-        if (epoch := _find_open_epoch(service, council, offer)) is not None
+        for offer, signatures, epoch in _judge_offers(service, council)
+        if epoch is not None
     ]
     return sorted(answers, key=lambda answer: -answer.signed)
 
@@ -110,8 +119,8 @@ def list_replacements(service: CouncilSource, council: Council) -> list[Replacem
     """List all proposed replacements of tellers, and who has signed them, in the order of the log."""
     find_loss = cache(partial(_find_loss, service, council))
     return [
-        _build_answer(service, council, offer, signatures, _find_open_epoch(service, council, offer), find_loss)
-        for offer, signatures in _load_offers(service, council)
+        _build_answer(service, council, offer, signatures, epoch, find_loss)
+        for offer, signatures, epoch in _judge_offers(service, council)
     ]
 
 
@@ -147,12 +156,21 @@ def _parse_body(envelope: Envelope) -> object:
         return None
 
 
-def _find_open_epoch(service: CouncilSource, council: Council, offer: Envelope) -> ComposedEpoch | None:
-    """Return the epoch of an offer, or None if the offer is invalid, has lapsed or has taken effect."""
-    epoch = check_replacement(council, offer.get_content("record"))
-    if epoch is None or (epoch.number <= council.head.number and not _is_recent(service, offer)):
-        return None
-    return epoch
+def _judge_offers(
+    service: CouncilSource, council: Council
+) -> Iterator[tuple[Envelope, list[Envelope], ComposedEpoch | None]]:
+    """Yield each offer, its signatures, and its epoch. That is None if it is invalid, has lapsed or has taken effect."""
+    offers = _load_offers(service, council)
+    by_member: dict[bytes | None, list[bytes]] = {}
+    for offer, signatures in offers:
+        for member in {council.membership_of(one.operation.id) for one in (offer, *signatures)}:
+            by_member.setdefault(member, []).append(offer.operation.id)
+    latest = {id for ids in by_member.values() for id in ids[-_MAX_OVERTAKEN_EACH:]}
+    for offer, signatures in offers:
+        epoch = check_replacement(council, offer.get_content("record"))
+        is_next = epoch is not None and epoch.number > council.head.number
+        is_open = is_next or (offer.operation.id in latest and _is_recent(service, offer))
+        yield offer, signatures, epoch if is_open else None
 
 
 def _is_recent(service: CouncilSource, envelope: Envelope) -> bool:

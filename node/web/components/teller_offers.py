@@ -50,11 +50,14 @@ class OfferRequest(msgspec.Struct, frozen=True):
 def list_shown_offers(visit: Visit) -> list[ShownOffer]:
     """List each member's open offer with the most signatures, so that no one can flood the page or hide another's."""
     head, shown = visit.council.head, dict[str | None, ShownOffer]()
+    own = visit.hall.local.service
     for offer in list_open_replacements(visit.service, visit.council):
         if offer.by.membership in shown:
             continue
         record = read_record(offer.record)
         tellers = [] if record.tellers == head.tellers_digest() else record.effects[0]["tellers"]
+        if any(teller["node"] == own.node and teller["key"] != own.teller for teller in tellers):
+            continue  # The page would name this computer, but someone else's key would count.
         is_asked = visit.me in visit.council.branch.links[record.number - 1].members and not has_signed(visit, offer)
         shown[offer.by.membership] = ShownOffer(
             offer,

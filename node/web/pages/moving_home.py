@@ -10,7 +10,7 @@ from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import list_invitation_addresses
 from node.api.queries.group_moves import get_groups_status, list_open_votes, save_planned_move
 from node.errors import Refused
-from node.web.components.tellers import TellerOffer
+from node.web.components.tellers import TellerOffer, is_handover_to
 from node.web.council_move import HomeComputer, MovingCouncil, find_replacement, format_move_text, parse_move_text
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -110,8 +110,9 @@ def offer_home_computer(visit: VisitDependency) -> TellerOffer:
     home, council = _load_computer(visit), visit.council
     if home is None or not visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)):
         raise Refused("move-copy", "That computer does not have a copy of everything yet.")
+    motion, key = council.pending().motions.get(find_replacement(council) or b""), bytes.fromhex(home.teller)
     return TellerOffer(
-        _find_motion(visit) or "",
+        format_operation_id(motion.id) if motion is not None and is_handover_to(motion.effect, key) else "",
         "1",
         home.teller,
         home.node,

@@ -4,16 +4,21 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 
 import pytest
+from msgspec import structs
 
 from node.api.queries.teller_replacements import list_replacements
+from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES, VERSIONS
 from protocol.council.epoch.record import seal_epoch
 from protocol.council.epoch.signatures import sign_replacement
+from protocol.council.epoch.transition import compose_replacement
+from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Content
+from protocol.keys import TELLER_DOMAIN, sign
+from protocol.log.operation import MAX_DEPS, Content
 from tests.attacks.councils import new_tellers
 from tests.page_client import open_pages
-from tests.real_charters import DAY, PLAIN, Street, build_hosted_charter, build_setup_charter
+from tests.real_charters import DAY, FOUR_TELLERS, PLAIN, Street, build_hosted_charter, build_setup_charter
 from tests.small_councils import Person, Teller, build_epoch_operation, wire
 from tests.vectors.council_histories import decide
 
@@ -219,3 +224,80 @@ async def test_members_reappoint_four_tellers_with_one_offer(tmp_path):
         assert "the same counting computers again" in await dispute.pages.page(ben, "/computers")
         await dispute.pages.post(ben, "//operations", wire(dispute.build_epoch()))
         assert (dispute.followed.head.tellers, dispute.followed.head.replaced) == (tellers, number)
+
+
+@pytest.mark.parametrize("is_overtaken", [False, True])
+async def test_no_one_is_led_to_an_offer_whose_epoch_no_operation_could_publish(tmp_path, is_overtaken):
+    async with open_dispute(tmp_path) as dispute:
+        hand_over(dispute)
+        dispute.world.tellers = (BARN,)
+        basis = [dispute.world.say(dispute.ada, "merge", {}) for _ in range(MAX_DEPS + 1)]
+        dispute.make_offer(compose_replacement(dispute.council.head, new_tellers(dispute.council, BARN), basis))
+        if is_overtaken:
+            dispute.overtake()
+        dispute.sign(dispute.others[:3])
+        assert (await dispute.ask_step(dispute.others[3], "same"))["record"]
+
+
+async def test_no_one_is_led_to_an_offer_with_other_addresses(tmp_path):
+    async with open_dispute(tmp_path) as dispute:
+        hand_over(dispute)
+        change = new_tellers(dispute.council, BARN)
+        change.tellers[0] = structs.replace(change.tellers[0], addresses=["/ip4/127.0.0.1/tcp/9"])
+        dispute.make_offer(dispute.council.compose_replacement(change))
+        assert (await dispute.ask_step(dispute.others[1], "same"))["record"]
+
+
+def claim_node(council, node):
+    """Return a change of tellers to an impostor's key, under the name of someone else's node."""
+    impostor = Teller("impostor")
+    possession = sign(impostor.seed, TELLER_DOMAIN, encode([council.id, impostor.key, node]))
+    return TellersChange("1", [TellerKeys(impostor.key, node, possession)], council.head.tellers_digest())
+
+
+async def test_agreeing_to_a_motion_signs_no_offer_with_another_key_for_its_computer(tmp_path):
+    async with open_dispute(tmp_path) as dispute:
+        hand_over(dispute)
+        change, ben = new_tellers(dispute.council, Teller("mill")), dispute.others[1]
+        dispute.world.clock += 2 * DAY
+        motion = dispute.world.move(ben, change.data())
+        dispute.make_offer(dispute.council.compose_replacement(claim_node(dispute.council, change.tellers[0].node)))
+        await dispute.pages.hears()
+        _, step = await dispute.pages.press(ben, "/computers/sign", {"motion": format_operation_id(motion)})
+        assert not step["digest"]
+        assert change.tellers[0].key.hex() in step["record"]
+
+
+async def test_choosing_this_computer_agrees_to_no_motion_that_also_names_others(tmp_path):
+    async with open_dispute(tmp_path, visibility="public") as dispute:
+        ben, council = dispute.others[0], dispute.council
+        await dispute.pages.hears()
+        _, offer = await dispute.pages.press(ben, "/computers", {})
+        own = TellerKeys(*(bytes.fromhex(offer[name]) for name in ("key", "node", "possession")))
+        others, old = new_tellers(council, *FOUR_TELLERS[:3]).tellers, council.head.tellers_digest()
+        dispute.world.move(dispute.ada, TellersChange("4", [own, *others], old).data())
+        motion = dispute.world.move(dispute.ada, TellersChange("1", [own], old).data())
+        await dispute.pages.hears()
+        _, offer = await dispute.pages.press(ben, "/computers", {})
+        assert len(council.pending().motions) == 2
+        assert offer["motion"] == format_operation_id(motion)
+
+
+async def test_offer_of_another_key_in_the_name_of_this_computer_is_not_shown(tmp_path):
+    async with open_dispute(tmp_path) as dispute:
+        hand_over(dispute)
+        change = claim_node(dispute.council, dispute.pages.node.service.node)
+        dispute.make_offer(dispute.council.compose_replacement(change))
+        await dispute.pages.hears()
+        assert "collects signatures" not in await dispute.pages.page(dispute.others[1], "/computers")
+
+
+async def test_one_member_keeps_only_a_few_overtaken_offers_open_and_cannot_end_one_that_others_signed(tmp_path):
+    async with open_dispute(tmp_path) as dispute:
+        dispute.sign(dispute.others[1:2])
+        for _ in range(7):
+            dispute.make_offer(dispute.council.compose_replacement(new_tellers(dispute.council, BARN)))
+            dispute.overtake()
+        await dispute.pages.hears()
+        states = [one.state for one in list_replacements(dispute.pages.node.service, dispute.followed)]
+        assert states == ["open", *["lapsed"] * 3, *["open"] * 4]
