@@ -1,12 +1,16 @@
 """Honest tellers decline the ballots with which one member would get round the others."""
 
 import pytest
+from msgspec.structs import replace
 
 from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
+from protocol.council.teller_tasks.accepting_lots import find_lot_fault
 from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.council.voting.ballot import Ballot
 from tests.federation_ballots import FederationBallot
 from tests.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
 from tests.small_assemblies import DOV, MINUTE, AssemblyCouncil, build_item
+from tests.step_counter import count_instructions
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot
 
 
@@ -160,3 +164,16 @@ def test_a_chair_cannot_put_off_the_first_vote_until_everyone_has_left(minutes, 
     cast_in_ballot(world, ballot, DOV, build_election_choice(1, [0]))
     house.wait(HOUR)
     assert ("Board" in council.head.offices) == is_elected
+
+
+def test_declined_lots_do_not_add_to_the_cost_of_declining_the_next(found):
+    street, steps = found(), []
+    dov = street.people[3]
+    for count in (3, 30):
+        *_, last = [draw(street, dov, "Jury") for _ in range(count)]
+        body = street.council.box.ballots[last].body
+        with count_instructions() as counted:
+            assert find_lot_fault(street.council, replace(body, deadline=0), street.id(dov), Ballot.accepted) == ""
+        assert list_declines(street.council, last) == ["lots"]
+        steps.append(counted.steps)
+    assert steps[1] <= steps[0]
