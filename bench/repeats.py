@@ -5,38 +5,58 @@ processor times of `protocol/` alone: without operations' signatures, the garbag
 """
 
 import gc
+from collections.abc import Iterator
+from contextlib import contextmanager
 from statistics import median
 from time import process_time
 from typing import Any, Final
 
 from bench._repeated_bodies import list_bodies
 from bench._repeater import Repeater
+from protocol.council.council import Council
 
 __all__ = ["run", "table"]
 
 _LIMIT: Final = 12
 """How many times as much ten times the operations may cost."""
 _POLL_EVERY: Final = 10
+_TURNS: Final = 20
+"""How often the two sizes alternate. The speed of a shared machine can halve from one second to the next."""
 _PARTS: Final = ("replay", "teller")
 
 
-def _measure(name: str, count: int) -> dict[str, float]:
-    repeater, teller = Repeater(name, list_bodies()), 0.0
-    gc.disable()
-    try:
-        for number in range(1, count + 1):
+def _split(numbers: range) -> list[range]:
+    return [numbers[len(numbers) * turn // _TURNS : len(numbers) * (turn + 1) // _TURNS] for turn in range(_TURNS)]
+
+
+def _measure(name: str, count: int) -> Iterator[dict[str, float]]:
+    """Do the work in turns, equally many for any `count`, and yield the totals after each."""
+    repeater, totals = Repeater(name, list_bodies()), dict.fromkeys(_PARTS, 0.0)
+
+    @contextmanager
+    def timed(part: str) -> Iterator[None]:
+        start = process_time()
+        yield
+        totals[part] += process_time() - start
+
+    for numbers in _split(range(1, count + 1)):
+        for number in numbers:
             repeater.write(name)
             if number == count or (number % _POLL_EVERY == 0 and not name.endswith("teller is off")):
-                start = process_time()
-                repeater.run_teller()
-                teller += process_time() - start
-        start = process_time()
-        repeater.replay().pending()
-        replay = process_time() - start
-    finally:
-        gc.enable()
-    valid = sum(id not in repeater.council.without_effect for id in repeater.written[name])
-    return {"replay": replay, "teller": teller, "valid": valid}
+                with timed("teller"):
+                    repeater.run_teller()
+        yield totals
+    log = repeater.world.said
+    replica = Council.found(log[0], verified=True)
+    assert isinstance(replica, Council), replica
+    for indexes in _split(range(1, len(log))):
+        with timed("replay"):
+            for index in indexes:
+                replica.insert(log[index], verified=True)
+        yield totals
+    with timed("replay"):
+        replica.pending()
+    yield {**totals, "valid": sum(id not in replica.without_effect for id in repeater.written[name])}
 
 
 def _get_growth(row: dict[str, Any], part: str) -> float:
@@ -48,7 +68,12 @@ def _is_above_limit(row: dict[str, Any]) -> bool:
 
 
 def _compare(name: str, count: int) -> dict[str, Any]:
-    return {"few": _measure(name, count), "many": _measure(name, 10 * count)}
+    gc.disable()
+    try:
+        *_, (few, many) = zip(_measure(name, count), _measure(name, 10 * count), strict=True)
+    finally:
+        gc.enable()
+    return {"few": few, "many": many}
 
 
 def _compare_all(count: int) -> dict[str, Any]:
