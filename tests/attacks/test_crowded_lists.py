@@ -3,6 +3,7 @@
 import pytest
 
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
+from protocol.council.teller_tasks.list_shares import select_reports
 from protocol.tellers import ballot_close
 from tests.federation_ballots import SIMPLE, YES, FederationBallot
 from tests.federations import VALLEY, decide
@@ -38,6 +39,12 @@ def flood_with_reports(valley):
         parent.clock = clock
 
 
+def test_reports_of_one_standpoint_take_one_place(valley):
+    report = valley.instruct(split=YES)
+    point = valley.parent.council.box.ballots[valley.ballot].standpoints.of(report)
+    assert select_reports([(report, point), (b"another report", point)], SHARE) == [report]
+
+
 def test_a_delegate_cannot_crowd_out_the_instruction(valley):
     valley.says("no")
     flood_with_reports(valley)
@@ -61,7 +68,7 @@ def test_repetitions_do_not_displace_the_first_report_of_an_instruction(valley):
     ballot = valley.parent.council.box.ballots[valley.ballot]
     (close,) = ballot.current.closes.values()
     assert len(close.casts) == SHARE
-    assert ballot.standpoints.told[report] in close.casts
+    assert ballot.standpoints.of(report) in close.casts
 
 
 def test_a_recalled_delegate_cannot_crowd_out_the_vote_of_his_successor(valley):

@@ -87,7 +87,8 @@ async def _crawl_pages(hall: PageClient, c: Commune, name: str, ids: Set[str]) -
         for button in find_buttons(html, at):
             kinds = signs()[button.act]
             offered |= {(kind, id) for kind in kinds for id in button.about | button.page}
-            pressed += [(button.act, id, kinds) for id in button.about & ids if kinds - UNDECLARED_KINDS]
+            if button.act != "askNoMore":  # Anyone may ask to cancel a vote, which answers no question.
+                pressed += [(button.act, id, kinds) for id in button.about & ids if kinds - UNDECLARED_KINDS]
     return _PageActions(offered, pressed)
 
 

@@ -66,6 +66,7 @@ def test_next_member_moves_up_after_a_cancellation_or_a_departure() -> None:
     trip.join(BEN, CYD, DOV, BEN)
     trip.answer(DOV, slot=1)
     assert (trip.show(), trip.show(1)) == ("Ben | Cyd Dov", "Dov?")
+    assert trip.world.council.signups.all() == [trip.world.council.signups.find(trip.on)]
     trip.answer(BEN, "no")
     trip.join(BEN)
     assert trip.show() == "Cyd | Dov Ben"
