@@ -68,7 +68,7 @@ def test_repetitions_do_not_displace_the_first_report_of_an_instruction(valley):
     ballot = valley.parent.council.box.ballots[valley.ballot]
     (close,) = ballot.current.closes.values()
     assert len(close.casts) == SHARE
-    assert ballot.standpoints.of(report) in close.casts
+    assert ballot.standpoints.told[report] in close.casts
 
 
 def test_a_recalled_delegate_cannot_crowd_out_the_vote_of_his_successor(valley):
