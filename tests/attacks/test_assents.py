@@ -194,7 +194,7 @@ def test_many_old_motions_lapse_over_several_epochs(rules: Rules) -> None:
         record = elect(world, n, ada, ben)
         assert record is not None
         lapsed.append(len(record.effects) - 1)
-    # Newer rules count a motion's age in decisions, so the first election already makes the motions too old (7.6).
+    # Newer rules count a motion's age in decisions, so the first election already makes the motions too old (7.7).
     assert lapsed == ([MAX_LAPSES, 50, 0, 0] if rules.decisions_in_sequence else [0, MAX_LAPSES, 50, 0])
 
 
@@ -209,7 +209,7 @@ def test_an_assent_by_a_device_that_was_revoked_does_not_count(rules: Rules) -> 
     world.assent(ben, motion, device=1)
     assert get_supporters(world, motion) == {membership(world, ada), membership(world, ben)}
     revoke(world, ben, 1)
-    # The motion had passed before the device was revoked (7.6). Older rules judge it by the roll before the epoch (7.2).
+    # The motion had passed before the device was revoked (7.6). Older rules judge it by the roll before the epoch (A.2).
     record = world.epoch()
     assert record is not None
     kinds = ["charter", "revoke-device"] if rules.decisions_in_sequence else ["revoke-device", "charter"]

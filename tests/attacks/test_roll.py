@@ -200,7 +200,7 @@ def test_a_member_cannot_agree_to_her_own_removal(rules: Rules) -> None:
     world.assent(dov, motion)  # Her assent does not count.
     count = world.council.count(world.council.pending().motions[motion])
     assert (set(count.yes), count.met) == ({membership(world, ada)}, False)
-    # Under all rules but the first, more than half of all four have to agree (7.2, 7.7).
+    # Under all rules but the first, more than half of all four have to agree (7.7).
     assert (count.of, count.needed) == ((4, 3) if rules.minimum_of_all_members else (3, 2))
     world.assent(ben, motion)
     if rules.minimum_of_all_members:
@@ -230,7 +230,7 @@ def test_two_members_who_remove_each_other_do_not_empty_the_council(rules: Rules
     remove(world, ben, ada)
     remove(world, ada, ben)
     record = world.epoch()
-    if rules.minimum_of_all_members:  # One of two is not more than half (7.2).
+    if rules.minimum_of_all_members:  # One of two is not more than half (7.7).
         assert record is None
         return
     assert record is not None
@@ -303,7 +303,7 @@ def test_a_forming_council_postpones_most_decisions(rules: Rules) -> None:
     assert kinds[:2] == ["admit", "absent"]
     if (
         rules.decisions_in_sequence
-    ):  # They are checked by ascending id, and an adoption ends the assents to erase (7.6).
+    ):  # They are checked by ascending id, and an adoption ends the assents to erase (7.11).
         assert sorted(kinds[2:]) == (["adopt", "charter"] if waiting[1] < waiting[2] else ["charter", "erase", "lapse"])
     else:
         assert kinds[2:] == ["erase", "lapse", "charter"]
@@ -335,7 +335,7 @@ def test_absent_members_are_counted_once_they_assent(who: str, rules: Rules) -> 
     assert (len(count.yes), count.of, count.needed) == ((1, 5, 3) if rules.minimum_of_all_members else (1, 2, 2))
     world.assent(Person(who), motion)
     count = world.council.count(world.council.pending().motions[motion])
-    if rules.minimum_of_all_members:  # More than half of all five have to agree, whether or not they are away (7.2).
+    if rules.minimum_of_all_members:  # More than half of all five have to agree, whether or not they are away (7.7).
         assert (len(count.yes), count.of, count.needed, count.met) == (2, 5, 3, False)
         world.assent(eva, motion)
         assert sign_due_changes(world) == ["charter"]

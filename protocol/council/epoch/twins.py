@@ -1,4 +1,4 @@
-"""Count the assents to twins together: open motions whose effects are equal (7.10).
+"""Count the assents to twins together: open motions whose effects are equal (7.7).
 
 Members who are apart can each move the same thing. Assents are kept sorted for each device, so the cost of one count
 depends on the number of devices, and not on the number of twins.

@@ -232,7 +232,7 @@ export class Ballot {
     const { f } = this.profile;
     const { extension, extensions } = this.charter.durations;
     const chosen = values.get(value).map((id) => closes.get(id));
-    // If the profile tolerates no lying teller, the ballot is extended at most once and then counted (chapter 7.8).
+    // If the profile tolerates no lying teller, the ballot is extended at most once and then counted (chapter 10.2).
     // Endorsements are excluded, because there a missing vote counts as a no.
     const countsAnyway = isLasting(this.charter) && f === 0 && !this.endorses;
     const missed = chosen.filter((close) => close.attended).length < 2 * f + 1;

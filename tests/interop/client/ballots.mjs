@@ -348,7 +348,7 @@ export class BallotBox {
     }
   }
 
-  /** Whether a member who was admitted after a ballot opened may vote in it (chapter 7.7). */
+  /** Whether a member who was admitted after a ballot opened may vote in it (chapter 10.2). */
   mayJoin(ballot, who) {
     const { state } = this.council.epoch(this.council.persons.since.get(who));
     if (ballot.endorses) return endorsers(ballot.body, state).roll.has(who);

@@ -51,13 +51,13 @@ export const SECRET = "folkmoot/secret/1";
 export const GROUP = "folkmoot/group/1";
 export const ASSEMBLY = "folkmoot/assembly/1";
 export const SHARES = "folkmoot/shares/1";
-/** Whether operations are applied in turn, so that a decision ends earlier assents on its subject (chapter 7.6). */
+/** Whether operations are applied in turn, so that a decision ends earlier assents on its subject (appendix A.2). */
 export const isInTurn = (charter) => charter.rules.includes("folkmoot/3") || isPrompt(charter);
-/** Whether decisions apply as soon as they are made, and members who have left are not counted (chapter 7.7). */
+/** Whether decisions apply as soon as they are made, and members who have left are not counted (appendix A.3). */
 export const isPrompt = (charter) => charter.rules.includes("folkmoot/4") || isLasting(charter);
-/** Whether timely votes count however rarely the tellers are online, and erased texts cannot be adopted (chapter 7.8). */
+/** Whether timely votes count however rarely the tellers are online, and erased texts cannot be adopted (A.4). */
 export const isLasting = (charter) => charter.rules.includes("folkmoot/5") || isSixth(charter);
-/** Whether equal motions count together, shares protect their owners, and assemblies are convened (chapter 7.10). */
+/** Whether equal motions count together, shares protect their owners, and assemblies are convened (appendix A.5). */
 export const isSixth = ({ rules }) => rules.includes("folkmoot/6");
 const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
 const FIELDS = ["version", "template", "name", "purpose", "visibility", "size", "thresholds", "tellers", "ballots", "durations", "limits", "rules"];

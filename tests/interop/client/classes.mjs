@@ -30,7 +30,7 @@ export const divide = ({ of }, roll) => {
 /** Map each membership to the weight of its vote. A class's total weight is its share of the number of voters. */
 export const weightsOf = ({ of }, division) => {
   const people = sum([...division.values()].map((members) => fraction(members.length)));
-  // The shares of the non-empty classes are scaled so that they add up to 1 (chapter 7.7).
+  // The shares of the non-empty classes are scaled so that they add up to 1 (chapter 10.2).
   const present = of.filter(({ name }) => division.has(name));
   const { top, bottom } = sum(present.map(({ share }) => fraction(...share)));
   const scale = times(people, fraction(bottom, top));

@@ -1,4 +1,4 @@
-// The effects of motions and ballots (chapter 7.2). Each one either changes the state or lapses with a reason.
+// The effects of motions and ballots (chapter 7.10). Each one either changes the state or lapses with a reason.
 
 import { Refused, hex, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";

@@ -2,7 +2,7 @@
 
 import { isSixth } from "./charter.mjs";
 
-/** Whether an effect of this kind and matter also needs more than half of the shares (chapter 7.10). */
+/** Whether an effect of this kind and matter also needs more than half of the shares (chapter 18.9). */
 export const protects = (charter, kind, matter) =>
   isSixth(charter) && charter.shares !== undefined && (["admit", "seat"].includes(kind) ? charter.shares === 1 : kind === "believe" || ["charter", "rekey", "removal"].includes(matter));
 

@@ -1,4 +1,4 @@
-// A lapse is the reason why an effect that is due does not take place (chapter 7.2).
+// A lapse is the reason why an effect that is due does not take place (chapter 7.10).
 
 export class Lapse extends Error {}
 

@@ -1,4 +1,4 @@
-// A council's decisions about its parent councils (chapters 7.2, 15.3, 15.4 and 15.7).
+// A council's decisions about its parent councils (chapters 7.10, 15.3, 15.4 and 15.7).
 
 import { hex, isBlank, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";

@@ -1,4 +1,4 @@
-// Which memberships belong to the same person, and who may vote in a ballot (chapter 7.7).
+// Which memberships belong to the same person, and who may vote in a ballot (chapter 10.2).
 
 import { hex } from "./bytes.mjs";
 

@@ -205,7 +205,7 @@ class Sequence {
     for (const twin of motion === undefined ? [] : this.twins(motion)) this.end(twin, [...twin.assents].filter(([, entry]) => entry.who === who).map(([id]) => id));
   }
 
-  /** Return a motion and its twins, by time and id (chapter 7.10). */
+  /** Return a motion and its twins, by time and id (chapter 7.7). */
   twins(motion) {
     if (!isSixth(this.previous.charter) || this.isOld(motion)) return [motion];
     const name = twinName(motion.effect);
@@ -252,7 +252,7 @@ class Sequence {
     const { state } = this;
     state.motions.delete(motion.id);
     const retracted = this.seen(by, true);
-    // An erasure also counts if its author did not yet know of the decision (chapter 7.8).
+    // An erasure also counts if its author did not yet know of the decision (chapter 7.10).
     const isErased = (version) => isLasting(this.previous.charter) && this.erasures.some((fact) => hex(fact.body.operation) === version && !this.knows(fact.id, by));
     const effect = this.apply("motion", motion.effect, { ...retracted, erased: (version) => retracted.erased(version) || isErased(version) });
     const behind = new Set(assents.map((assent) => motion.assents.get(assent).who));

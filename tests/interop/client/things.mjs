@@ -1,4 +1,4 @@
-// The things that effects concern (chapter 7.6), and when two effects are equal.
+// The things that effects concern (chapter 7.11), and when two effects are equal.
 
 import { hex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
@@ -36,7 +36,7 @@ const UNORDERED = {
   tellers: (tellers) => tellers.map(({ key, node }) => [key, node]).sort((one, other) => Buffer.compare(...[one, other].map(Buffer.concat))),
 };
 
-/** Return a key that is equal for the effects of twins (chapter 7.10). Only the order of three lists is ignored. */
+/** Return a key that is equal for the effects of twins (chapter 7.7). Only the order of three lists is ignored. */
 export const twinName = (effect) => {
   const isMissing = ([name, value]) => value === null || (value.length === 0 && ["matter", "why", "split", "allowed"].includes(name));
   const present = (map) => Object.entries(map).filter((field) => !isMissing(field));
@@ -47,7 +47,7 @@ export const twinName = (effect) => {
 
 /**
  * Return a key that is equal for equal effects.
- * prompt: whether to ignore the `matter` of an adoption (chapter 7.7).
+ * prompt: whether to ignore the `matter` of an adoption (chapter 7.11).
  */
 export const nameOf = (effect, prompt = false) => {
   const isIgnored = (name) => LEFT_OUT.includes(name) || (prompt && effect.kind === "adopt" && name === "matter");
