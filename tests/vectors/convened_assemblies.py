@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from functools import partial
 from typing import Any, Final
+from unittest.mock import patch
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import decode_envelope
@@ -55,6 +56,7 @@ def _refuse_operations() -> ConvenedEvening:
     return evening
 
 
+@patch.object(ConvenedEvening, "version", "folkmoot/6")  # so that a new version of the rules changes no file
 def build_convened_vectors() -> dict[str, dict[str, Any]]:
     """Return the vectors by the names of their files."""
     rounds, chairs = ConvenedEvening(test_convened_files.ROUNDS), _HastyEvening(_TWO_CHAIRS, "3-absence", shares=1)

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from protocol.council.assembly.elections import ELECTION_RULE
-from protocol.council.charter import LASTING_RULES, NEWEST_RULES
+from protocol.council.charter import LASTING_RULES
 from tests.assembly_evenings import BEGINS, DAY, AssemblyEvening
 from tests.convened_evenings import OFFICE, ConvenedEvening
 
@@ -121,7 +121,7 @@ def hold_older_call() -> AssemblyEvening:
     evening = AssemblyEvening(story, ends=False)
     assert attempt_call(evening, "assembly.convene", {"how": "ordinary"}) == "call-rules"
     evening.run(10)
-    change_rules(evening, NEWEST_RULES)
+    change_rules(evening, ConvenedEvening.version)
     evening.happen(
         "-20 10:00 Ben calls barn=ordinary chaired by Ben", "-19 10:00 Ben reads news", "-10 10:00 council adopts rules",
         "0 20:05 Ana opens money 5 Gil/Eve/nobody", "0 20:06 Ana,Ben,Cleo,Dov vote money Eve>Gil", "0 20:20 Ben opens barn 5",
