@@ -13,7 +13,14 @@ from ..operations.kinds import Adopt, CharterChange, Elect, Erase, Office, SetSh
 from ..operations.seats import Believe, ElectDelegates, HandUp, Instruct, Join, Mandated, Part, Recall, Suspend
 from .record import EpochState
 
-__all__ = ["EffectSubject", "encode_normalized_effect", "is_already_in_force", "list_settled_subjects", "list_subjects"]
+__all__ = [
+    "EffectSubject",
+    "encode_normalized_effect",
+    "is_already_in_force",
+    "is_spent",
+    "list_settled_subjects",
+    "list_subjects",
+]
 
 EffectSubject = tuple[Any, ...]
 _IGNORED_FIELDS: Final = ("why", "since", "until")
@@ -85,6 +92,19 @@ def is_already_in_force(state: EpochState, effect: Any) -> bool:
                 proposed,
             )
     return False
+
+
+def is_spent(state: EpochState, effect: Any) -> bool:
+    """Return whether an effect is in force, and what it replaces is not.
+
+    Assents to it are then ignored. They would otherwise wait until the decision is undone, and repeat it.
+    """
+    if not state.charter.behaviour.one_door or not is_already_in_force(state, effect):
+        return False
+    if isinstance(effect, Adopt):
+        return effect.replaces != effect.version
+    current = state.charter.digest() if isinstance(effect, CharterChange) else state.tellers_digest()
+    return bool(effect.replaces != current)
 
 
 def encode_normalized_effect(effect: Any, *, prompt: bool = False) -> bytes:

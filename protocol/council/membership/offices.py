@@ -5,7 +5,7 @@ from typing import Final
 
 from ...text import fold_case, trim
 
-__all__ = ["TREASURER", "can_fill_by_lot", "is_same_office", "is_treasurer_office"]
+__all__ = ["TREASURER", "can_fill_by_lot", "gives_rights", "is_same_office", "is_treasurer_office"]
 
 TREASURER: Final = "treasurer"
 """The office of the members who manage what belongs to everyone. Its capitalization does not matter."""
@@ -21,10 +21,15 @@ def is_treasurer_office(office: str) -> bool:
     return is_same_office(office, TREASURER)
 
 
+def gives_rights(office: str, openers: str) -> bool:
+    """Return whether an office is the treasurer's, or `openers`, whose holders open ballots."""
+    return is_treasurer_office(office) or is_same_office(office, openers)
+
+
 def can_fill_by_lot(office: str, occupied: Iterable[str], openers: str) -> bool:
     """Return whether an office is vacant and gives no rights.
 
     occupied: the names of the offices that have holders.
     openers: the office whose holders open ballots, or an empty string.
     """
-    return not any(is_same_office(office, other) for other in (TREASURER, openers, *occupied))
+    return not gives_rights(office, openers) and not any(is_same_office(office, other) for other in occupied)

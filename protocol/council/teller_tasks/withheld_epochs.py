@@ -1,13 +1,15 @@
 """Find certificates that former tellers signed out of term, and the epochs that honest tellers therefore withhold.
 
-Every version of the rules gives such a certificate its effect, until the members appoint tellers by their own
+Rules without a door give such a certificate its effect, until the members appoint tellers by their own
 signatures (7.3). Withholding an epoch stops all other decisions too, so it is kept for attempts to take over.
 """
+
+from dataclasses import replace
 
 from ..charter import UnknownRules
 from ..core import CoreCouncil
 from ..epoch.branch import BranchEpoch
-from ..epoch.door import changes_who_decides, has_enough_signatures, is_accepted_in_term
+from ..epoch.door import changes_who_decides, ends_first_day, has_enough_signatures, has_share_majority
 from ..epoch.record import ComposedEpoch
 from ..voting.ballot import Ballot
 from ..voting.ballot_consent import read_consent
@@ -45,21 +47,24 @@ def list_ballots_out_of_term(council: CoreCouncil) -> list[Ballot]:
 
 
 def _is_takeover(council: CoreCouncil, ballot: Ballot, certificate: bytes) -> bool:
-    if not _is_out_of_term(council, ballot):
+    head = council.head
+    if head.charter.behaviour.one_door or not _is_out_of_term(council, ballot):
         return False
     _, certified = ballot.certificates[certificate]
     effect = ballot.effect(certified)
-    if not changes_who_decides(effect):
+    if not changes_who_decides(effect) or ends_first_day(head.charter, effect):
         return False
-    consent = read_consent(ballot, certified, _find_beginning(council, ballot))
-    return not has_enough_signatures(council.head, effect, consent)
+    begun = _find_beginning(council, ballot)
+    consent = replace(read_consent(ballot, certified, begun), begun=begun.members)
+    return not (has_enough_signatures(head, effect, consent) and has_share_majority(head, effect, consent))
 
 
 def _is_out_of_term(council: CoreCouncil, ballot: Ballot) -> bool:
     if ballot.epoch < council.head.replaced:
         return False
-    acceptances = [(author, {one.key for one in link.tellers}) for author, link in _list_acceptances(council, ballot)]
-    return not is_accepted_in_term(set(ballot.tellers), ballot.profile.q, acceptances)
+    acceptances, tellers = _list_acceptances(council, ballot), set(ballot.tellers)
+    in_term = {author for author, link in acceptances if {teller.key for teller in link.tellers} == tellers}
+    return len(in_term) < ballot.profile.q
 
 
 def _find_beginning(council: CoreCouncil, ballot: Ballot) -> BranchEpoch:
