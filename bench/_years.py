@@ -27,9 +27,9 @@ from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT,
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.charter import SECRET_RULES, TURN_RULES, create_charter
 from protocol.council.council import Council
-from protocol.council.epoch.transition import leave_message
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
+from protocol.council.operations.members import leave_message
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.units import MINUTES
 from protocol.errors import Refusal

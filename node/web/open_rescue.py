@@ -21,7 +21,7 @@ from node.web.log_copies import is_copied
 from node.web.rescue_uploads import is_on_roll, is_replacement, submit_upload
 from node.web.staged_log import StagedLog
 from protocol.council.council import Council
-from protocol.council.epoch.transition import compose_replacement
+from protocol.council.epoch.effects import compose_replacement
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.errors import Refusal
 from protocol.ids import digest

@@ -12,9 +12,9 @@ from .accounting.subject import Accounting
 from .charter import Charter
 from .core_fold import CoreFold
 from .epoch.branch import Branch
+from .epoch.decision_sequence import DecisionSequence
 from .epoch.known_at_decision import Precedence
 from .epoch.record import EpochState, GoverningOperation
-from .epoch.transition_v3 import DecisionSequence
 from .household.archives import Archives
 from .household.idea_questions import IdeaQuestions
 from .household.lists import Lists

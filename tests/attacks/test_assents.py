@@ -5,8 +5,8 @@ Assents cannot be reused, hoarded or stolen.
 
 from typing import Any
 
+from protocol.council.epoch.conclusion import MAX_LAPSES
 from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.transition import MAX_LAPSES
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
 from protocol.council.rules import Rules

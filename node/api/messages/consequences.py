@@ -10,9 +10,9 @@ from node.api.schemas import ConsequenceAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council
+from protocol.council.epoch.effects import predict_lapse
 from protocol.council.epoch.record import EpochState
 from protocol.council.epoch.teller_owners import list_owned_tellers
-from protocol.council.epoch.transition import predict_lapse
 from protocol.council.member_classes import divide_roll
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Admit, Adopt

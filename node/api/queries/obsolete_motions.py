@@ -13,8 +13,8 @@ from node.api.messages.phrases import TASKS
 from node.support.name_matching import normalized_name
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.epoch.effects import predict_lapse
 from protocol.council.epoch.record import EpochState, Motion
-from protocol.council.epoch.transition import predict_lapse
 from protocol.council.federation.mandates import list_eligible_delegates
 from protocol.council.federation.seats import find_applicant
 from protocol.council.operations.ballot_effects import read_effect

@@ -11,8 +11,8 @@ import msgspec
 
 from node.api.queries.cache import cached_by_epochs
 from protocol.council.council import Council
+from protocol.council.epoch.effects import compose_replacement
 from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.transition import compose_replacement
 from protocol.council.operations.kinds import TellersChange
 from protocol.errors import Malformed
 from protocol.ids import Membership

@@ -7,8 +7,9 @@ Saying "I am away" a second time is redundant, for example.
 from typing import Final
 
 from protocol.council.council import Council
+from protocol.council.epoch.own_acts import apply_own_act
 from protocol.council.epoch.record import OWN_ACT_BODIES, GoverningOperation
-from protocol.council.epoch.transition import MAX_ACTS, apply_own_act
+from protocol.council.epoch.transition import MAX_ACTS
 from protocol.council.operations.kinds import (
     Absent,
     EnrolDevice,

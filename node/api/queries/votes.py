@@ -17,7 +17,7 @@ from node.councils.visitor_view import CouncilSource
 from node.parsing.choice import format_choice
 from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
 from protocol.council.council import Council
-from protocol.council.epoch.transition import is_revocation_signed
+from protocol.council.epoch.own_acts import is_revocation_signed
 from protocol.council.operations.ballots import CastBody
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.ballot import Ballot

@@ -10,8 +10,8 @@ from msgspec import structs
 
 from node.web.json_file import JsonFile
 from protocol.council.council import Council
-from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations.kinds import enrolment_message
+from protocol.council.operations.members import revocation_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, verify
 
 

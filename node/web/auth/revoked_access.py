@@ -14,7 +14,7 @@ from litestar.params import JSONBody
 from node.api.schemas import PersonAnswer
 from node.web.admin.restored_backup import find_backup_time
 from node.web.visits import Visit, VisitDependency
-from protocol.council.epoch.transition import is_revocation_signed
+from protocol.council.epoch.own_acts import is_revocation_signed
 from protocol.council.operations.members import RevokeDevice
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id, parse_did_key, parse_operation_id

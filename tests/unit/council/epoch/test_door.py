@@ -6,7 +6,8 @@ import pytest
 from msgspec import structs
 
 from node.councils.founding_rules import build_usual_charter
-from protocol.council.epoch.door import Consent, has_enough_signatures, is_accepted_in_term
+from protocol.council.epoch.consent import Consent
+from protocol.council.epoch.door import find_fault, has_enough_signatures, has_share_majority
 from protocol.council.membership.roll import Member
 from protocol.council.operations.kinds import Admit, CharterChange, Office, Remove
 from protocol.council.operations.seats import Believe
@@ -31,14 +32,7 @@ def build_state(charter=None, **changes):
 
 
 def signed_by(names, **more):
-    return Consent({name.encode(): name.upper().encode() for name in names}, **more)
-
-
-def test_acceptances_count_once_for_each_teller_and_only_under_exactly_the_ballots_tellers():
-    tellers = {b"x", b"y", b"z"}
-    assert is_accepted_in_term(tellers, 2, [(b"x", tellers), (b"y", tellers), (b"z", {b"z"})])
-    assert not is_accepted_in_term(tellers, 2, [(b"x", tellers), (b"x", tellers)])
-    assert not is_accepted_in_term(tellers, 2, [(b"x", tellers), (b"y", tellers | {b"w"})])
+    return Consent("ballot", {name.encode(): name.upper().encode() for name in names}, **more)
 
 
 @pytest.mark.parametrize(
@@ -51,8 +45,16 @@ def test_acceptances_count_once_for_each_teller_and_only_under_exactly_the_ballo
         pytest.param({"f": {"since": 1}}, signed_by("abc"), True, id="a newcomer is not needed"),
         pytest.param({"f": {"since": 1}}, signed_by("abf"), False, id="a newcomer does not count"),
         pytest.param({"d": {"devices": frozenset()}}, signed_by("abcd"), False, id="revoked before"),
-        pytest.param({"d": {"devices": frozenset()}}, signed_by("abcd", enrolled={b"D"}), True, id="revoked since"),
-        pytest.param({}, Consent(dict.fromkeys([b"a", b"b", b"c", b"d"], b"")), True, id="instructions"),
+        pytest.param(
+            {"d": {"devices": frozenset()}}, signed_by("abcd", begun=build_state().members), True, id="revoked since"
+        ),
+        pytest.param(
+            {"d": {"devices": frozenset(), "person": b"new"}},
+            signed_by("abcd", begun=build_state().members),
+            False,
+            id="new keys since",
+        ),
+        pytest.param({}, Consent("ballot", dict.fromkeys([b"a", b"b", b"c", b"d"], b"")), True, id="instructions"),
         pytest.param({}, signed_by("abcde", unknown_others=1), True, id="secret"),
         pytest.param({}, signed_by("abcdx", unknown_others=1), False, id="secret, with a former member"),
     ],
@@ -72,10 +74,10 @@ def test_a_lower_threshold_of_the_charter_suffices():
 
 def test_the_signers_need_most_of_todays_shares_except_for_new_keys():
     state = build_state(structs.replace(build_setup_charter(), shares=1), e={"shares": 3})
-    assert has_enough_signatures(state, REMOVAL, signed_by("abce"))
-    assert not has_enough_signatures(state, REMOVAL, signed_by("abcd"))
-    assert not has_enough_signatures(state, REMOVAL, signed_by("abcde", unknown_others=1))
-    assert has_enough_signatures(state, Believe(b"e", b""), signed_by("abcd"))
+    assert has_share_majority(state, REMOVAL, signed_by("abce"))
+    assert not has_share_majority(state, REMOVAL, signed_by("abcd"))
+    assert not has_share_majority(state, REMOVAL, signed_by("abcde", unknown_others=1))
+    assert has_share_majority(state, Believe(b"e", b""), signed_by("abcd"))
 
 
 def test_a_founder_alone_can_end_the_first_day_but_change_nothing_else():
@@ -84,7 +86,7 @@ def test_a_founder_alone_can_end_the_first_day_but_change_nothing_else():
 
     def passes(**changes):
         effect = CharterChange(charter={**usual, **changes}, replaces=charter.digest())
-        return has_enough_signatures(build_state(charter), effect, signed_by("a"))
+        return not find_fault(build_state(charter), effect, signed_by("a"))
 
     assert passes()
     assert not passes(name="Ada's Street")

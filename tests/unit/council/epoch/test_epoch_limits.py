@@ -3,7 +3,7 @@
 import pytest
 
 from protocol.council.charter import UnknownRules
-from protocol.council.epoch.transition_v3 import MAX_EPOCH_DECISIONS
+from protocol.council.epoch.decision_sequence import MAX_EPOCH_DECISIONS
 from tests.attacks.councils import remove
 from tests.attacks.test_roll import sign_due_changes
 from tests.councils_v3 import V3World, cashier_effect

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.transition_v3 import MAX_EPOCH_DECISIONS
+from protocol.council.epoch.decision_sequence import MAX_EPOCH_DECISIONS
 from tests.account_entries import write_entry
 from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.attacks.test_roll import enrol

@@ -1,0 +1,135 @@
+"""Apply the certified result of a ballot to the next epoch, if it passes the door (7.8)."""
+
+from dataclasses import replace
+from typing import Any
+
+from msgspec import structs
+
+from .. import lapse_reasons
+from ..charter import UnknownRules
+from .agenda_effects import complete_effect, find_round_lapse, record_result
+from .committees import apply_committee_decision
+from .decision_history import SettledSubject
+from .door import pass_door
+from .draft import EpochDraft
+from .effect_subjects import list_settled_subjects, list_subjects
+from .open_motions import OpenMotions
+from .record import BallotOutcome, Decision, LapsedEffect
+from .reserved_subjects import reserve_for_assemblies
+
+__all__ = ["apply_certificate"]
+
+
+def apply_certificate(draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision) -> None:
+    """Record what follows from a ballot's result: its effect, or why that lapses. Raises `UnknownRules`.
+
+    certificate: the id of the operation that proves `decision`.
+    """
+    if decision.ballot in draft.state.decided:
+        return  # Several tellers may publish the same certificate.
+    draft.absorb_passive()
+    ballot, before = decision.ballot, draft.state
+    accepted = {id: acceptance for id, acceptance in before.accepted.items() if id != ballot}
+    draft.state = replace(before, decided=before.decided | {ballot}, accepted=accepted)
+    dropped: list[bytes] = []
+    try:
+        if decision.opened < before.replaced:
+            raise LapsedEffect(lapse_reasons.TELLERS_REPLACED)
+        if draft.rules.one_door:
+            consent = replace(decision.consent, begun=before.begun.get(ballot, draft.previous.members))
+            effect, dropped = pass_door(before, structs.replace(decision, consent=consent))
+            decision = structs.replace(decision, effect=effect)
+        entry = _apply_once(draft, motions, certificate, decision, dropped)
+    except LapsedEffect as lapse:
+        entry = draft.build_lapse_record(lapse, decision.effect)
+    except UnknownRules:
+        draft.state = before
+        raise
+    draft.decision_count += 1
+    # An instruction is about another council's ballot, and keeps that ballot's id.
+    entry = {"ballot": ballot, **entry, "record": decision.record, "reason": certificate}
+    draft.record_decision(entry, certificate, is_quiet=_is_quiet_lot(draft, decision))
+
+
+def _apply_once(
+    draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision, dropped: list[bytes]
+) -> dict[str, Any]:
+    """Apply a result unless its agenda item has one already, and return its entry. Raises `LapsedEffect`."""
+    if decision.item is not None:
+        if decision.item in draft.state.items:
+            raise LapsedEffect(lapse_reasons.ITEM_DECIDED)
+        draft.state = replace(draft.state, items=draft.state.items | {decision.item})
+    if decision.round is None:
+        return _apply_result(draft, motions, certificate, decision, dropped)
+    if why := find_round_lapse(draft.state, decision.round):
+        return {"kind": "lapse", "why": why}
+    try:
+        entry = _apply_result(draft, motions, certificate, decision, dropped)
+    except LapsedEffect as lapse:  # The vote still counts as a round on its item.
+        entry = draft.build_lapse_record(lapse, decision.effect)
+    draft.state = record_result(draft.state, decision.round, decision.effect, entry)
+    return {**entry, "step": decision.round.step}
+
+
+def _apply_result(
+    draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision, dropped: list[bytes]
+) -> dict[str, Any]:
+    outcome = _get_outcome(decision)
+    if decision.committee is not None:
+        return _apply_committee_result(draft, decision, decision.committee)
+    if decision.effect is not None:
+        entry = _apply_effect(draft, motions, certificate, decision)
+        return {**entry, "dropped": dropped} if dropped else entry
+    if dropped:
+        raise LapsedEffect(lapse_reasons.NO_WINNER_BACKED)
+    if outcome.unwanted is not None:
+        motions.refuse_effect(outcome.unwanted, outcome.against, certificate)
+    elif outcome.kept is not None and not _is_outvoted(draft, motions, decision, outcome.kept):
+        settled = SettledSubject(certificate, decision.ballot, outcome.voters, motions.encode_effect(outcome.kept))
+        motions.end_rival_assents(list_subjects(outcome.kept), settled)
+    return {"kind": "decision"}
+
+
+def _apply_effect(draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision) -> dict[str, Any]:
+    effect, outcome = decision.effect, _get_outcome(decision)
+    if _is_outvoted(draft, motions, decision, effect):
+        raise LapsedEffect(lapse_reasons.DECIDED_OTHERWISE)
+    if decision.round is not None:
+        effect = complete_effect(draft.state, decision.round, effect)
+    if effect is None:
+        return {"kind": "decision"}
+    is_assembly = decision.item is not None or decision.round is not None
+    state = reserve_for_assemblies(draft.state, effect, "assembly" if is_assembly else "ballot", decision.opened)
+    cause = decision.announced or decision.ballot
+    entry = draft.apply_effect(state, effect, cause, by_ballot=True, spared=outcome.spared)
+    if not _is_quiet_lot(draft, decision):
+        settled = SettledSubject(certificate, decision.ballot, outcome.voters, motions.encode_effect(effect))
+        motions.end_rival_assents(list_settled_subjects(effect), settled)
+    return entry
+
+
+def _apply_committee_result(draft: EpochDraft, decision: Decision, committee: str) -> dict[str, Any]:
+    state, entry = apply_committee_decision(draft.state, decision.ballot, committee, decision.opened)
+    members = state.committees[committee].members
+    if any(member in state.members and member not in members for member in _get_outcome(decision).asked):
+        raise LapsedEffect(lapse_reasons.COMMITTEE_MEMBER_REMOVED)
+    draft.state = state
+    return entry
+
+
+def _is_outvoted(draft: EpochDraft, motions: OpenMotions, decision: Decision, effect: Any) -> bool:
+    """Return whether a conflicting decision overrides the effect that a ballot would have."""
+    if decision.round is not None:
+        return False  # Such an election adds to the holders of the office, whoever they are by now.
+    voters, encoded = len(_get_outcome(decision).voters), motions.encode_effect(effect)
+    return motions.rivals.is_ballot_outvoted(draft.state, decision.ballot, voters, effect, encoded)
+
+
+def _is_quiet_lot(draft: EpochDraft, decision: Decision) -> bool:
+    """Return whether this is a lot that neither ages motions nor ends assents, because one member can cause it."""
+    return draft.rules.one_door and decision.consent.way == "lot"
+
+
+def _get_outcome(decision: Decision) -> BallotOutcome:
+    assert decision.outcome is not None
+    return decision.outcome

@@ -1,0 +1,281 @@
+"""Compute the next epoch (7.6). Read `door.py` first: every motion and certificate has to pass it.
+
+Decisions take effect one after the other, as if an epoch had followed each, so the result does not depend on how often
+the tellers sign an epoch. This module hands each operation to `open_motions.py`, `certificates.py` or `act_queue.py`,
+which change one `EpochDraft`. The rules `folkmoot/1` and `/2` have a path of their own, in `transition.py`.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, Final, Literal
+
+from ...log.causal_order import CausalOrder
+from ..charter import UnknownRules
+from ..federation.adopted_texts import AdoptedText
+from ..federation.carried_epochs import CarriedEpochs
+from ..federation.seats import absorb_carried_epochs
+from ..federation.waiting_effects import has_to_wait
+from ..operations.kinds import (
+    Accept,
+    Admit,
+    Assent,
+    Choose,
+    Leave,
+    Move,
+    RevokeDevice,
+    Uninvite,
+    Withdraw,
+    WithdrawProposal,
+)
+from .act_queue import MAX_ACTS_EACH, ActQueue
+from .agenda_effects import apply_notice
+from .agenda_state import AgendaNotice
+from .certificates import apply_certificate
+from .conclusion import conclude_epoch
+from .decision_history import DecisionHistory
+from .draft import MAX_EFFECTS, MAX_EPOCH_DECISIONS, EpochDraft
+from .effects import apply_effect
+from .motions import MotionCount
+from .open_motions import OpenMotions
+from .record import (
+    MAX_TURNS,
+    OWN_ACT_BODIES,
+    BallotAcceptance,
+    ComposedEpoch,
+    Decision,
+    EffectVote,
+    EpochState,
+    GoverningOperation,
+    LapsedEffect,
+    Motion,
+    absorb_operations,
+)
+
+__all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "MAX_EPOCH_DECISIONS", "DecisionSequence", "is_retraction"]
+
+_RETRACTING_BODIES: Final = (Withdraw, EffectVote, Uninvite, WithdrawProposal)
+_BODIES_NEEDING_ROLL: Final = (*_RETRACTING_BODIES, Move, Assent)
+"""Operations that have no effect if their author, or the author's device, no longer belongs to the council.
+
+Under the rules `folkmoot/4` this includes motions, and signatures in favour of them.
+"""
+
+
+def is_retraction(fact: GoverningOperation) -> bool:
+    """Return whether an operation revokes a device, leaves the council, withdraws support, or votes against a change.
+
+    If several operations became known at the same time, such retractions and their ancestors are applied first.
+    """
+    body = fact.body
+    return isinstance(body, RevokeDevice | Leave | Withdraw) or (isinstance(body, EffectVote) and body.against)
+
+
+class DecisionSequence:
+    """The decisions that the next epoch will apply, one by one.
+
+    previous: the latest epoch.
+    facts: the new operations that can change the council, in the order in which they became known.
+    notice: determines this order, and which operations knew of which.
+    """
+
+    def __init__(self, previous: EpochState, facts: Sequence[GoverningOperation], notice: CausalOrder) -> None:
+        self._draft = EpochDraft(previous, notice)
+        self._motions, self._acts = OpenMotions(self._draft), ActQueue(self._draft)
+        self._members_only_bodies = (
+            _BODIES_NEEDING_ROLL if self._draft.rules.assents_need_enrolled_device else _RETRACTING_BODIES
+        )
+        self._waiting: list[GoverningOperation] = []
+        self._complete_state: EpochState | None = None
+        self.decided_twins = self._motions.decided_twins
+        """A motion whose assents ended because its twin was decided -> that twin."""
+        self.unknown: UnknownRules | None = None
+        """The error if a charter that is to be adopted requires rules that this program does not know, otherwise None.
+        """
+        self._start([*previous.history.waiting, *facts])
+
+    @property
+    def effects(self) -> list[dict[str, Any]]:
+        """The effects of the decisions, in order."""
+        return self._draft.effects
+
+    @property
+    def is_due(self) -> bool:
+        """False if `record` would return None."""
+        return self._draft.needs_epoch or self.unknown is not None
+
+    @property
+    def adopted(self) -> Mapping[bytes, AdoptedText]:
+        """The adopted texts of `state`, without the cost of computing the rest of it."""
+        return self._draft.state.adopted
+
+    def extend(self, facts: Sequence[GoverningOperation]) -> bool:
+        """Process further operations, each of which builds on all earlier ones.
+
+        Return False, and change nothing, if they could alter what was computed: epochs of other councils apply first.
+        """
+        applying: list[GoverningOperation] = []
+        for fact in facts:
+            if not isinstance(fact.body, CarriedEpochs):
+                continue
+            if fact.body.seat in self._draft.previous.seats:
+                pool = self._pools.get(fact.body.seat)
+                if pool is None or pool.taking(fact.id, fact.body) != pool:
+                    return False
+            elif self._draft.decision_count:
+                return False
+            else:
+                applying.append(fact)
+        self._draft.effects = list(self.effects)  # Callers may still have the earlier list.
+        self._complete_state = None
+        self._draft.passive += applying
+        self._process_facts(facts)
+        return True
+
+    def record(self, basis: Iterable[bytes]) -> ComposedEpoch | None:
+        """Compose the next epoch from the decisions made since the last one.
+
+        The result has the record that the tellers sign. None if no decision or urgent change calls for a new epoch.
+        Raises `UnknownRules` if a charter that is to be adopted requires rules that this program does not know.
+
+        basis: the ids of the operations on which the epoch builds.
+        """
+        if self.unknown is not None:
+            raise self.unknown
+        if not self._draft.needs_epoch:
+            return None
+        state, expired = self._build_next_state(), self._motions.list_expired()
+        return conclude_epoch(self._draft.previous, basis, state, list(self.effects), expired)
+
+    def motions(self) -> Mapping[bytes, Motion]:
+        """Return all motions that no epoch has decided, with their supporters, including those that have passed."""
+        return {**self._motions.open, **self._motions.passed}
+
+    def passed(self, motion: bytes) -> bool:
+        """Return whether enough members support a motion, so that it takes effect or lapses with the next epoch."""
+        return motion in self._motions.passed
+
+    def count(self, motion: Motion) -> tuple[Sequence[Motion], MotionCount]:
+        """Return the motions whose assents count for `motion`, and their count, as `OpenMotions.count` does."""
+        return self._motions.count(motion)
+
+    def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
+        """Return why an assent no longer counts although it was not withdrawn, as `OpenMotions.ended` does."""
+        return self._motions.ended(motion, assent)
+
+    def state(self) -> EpochState:
+        """Return the council's last signed state (epoch), updated with the decisions that were made since.
+
+        The result lacks the open motions, and the number and digest that it gets when it is signed as an epoch.
+        """
+        if self._complete_state is None:
+            self._draft.absorb_passive()
+            self._complete_state = self._acts.complete_state()
+        return self._complete_state
+
+    def _build_next_state(self) -> EpochState:
+        turns, count = tuple(self._draft.turns[-MAX_TURNS:]), self._draft.forgotten_count + len(self._draft.turns)
+        history = DecisionHistory(
+            dict(self._motions.rivals.settled),
+            dict(self._motions.refused),
+            self._draft.retractions.known,
+            turns,
+            count,
+            tuple(self._waiting),
+            dict(self._draft.late),
+            dict(self.decided_twins),
+        )
+        return replace(self.state(), motions=self._motions.open, history=history)
+
+    # --- the order of decisions -------------------------------------------------------------------
+
+    def _start(self, facts: list[GoverningOperation]) -> None:
+        # Epochs of other councils are absorbed once, so that each council advances by one step in an epoch.
+        self._draft.state = absorb_operations(
+            self._draft.state, [fact for fact in facts if isinstance(fact.body, CarriedEpochs)]
+        )
+        self._pools = self._draft.state.carried
+        self._draft.state, carried, self._draft.needs_epoch = absorb_carried_epochs(self._draft.state)
+        self._draft.record_effects(carried)
+        self._acts.retry()
+        self._process_facts(facts)
+
+    def _process_facts(self, facts: Sequence[GoverningOperation]) -> None:
+        operations = [fact for fact in facts if not isinstance(fact.body, CarriedEpochs)]
+        self._motions.prepare(operations)
+        for index, fact in enumerate(operations):
+            if self._draft.is_finished():
+                self._waiting += self._list_postponed(operations[index:])
+                return
+            was_forming = self._draft.state.forming
+            try:
+                self._process_fact(fact)
+                if was_forming and not self._draft.state.forming:
+                    # These were on hold while the council was below its minimum size.
+                    self._acts.retry()
+                    self._motions.apply_all_due(fact.id)
+            except UnknownRules as error:
+                self.unknown, self._waiting = error, self._list_postponed(operations[index:])
+                return
+
+    def _list_postponed(self, facts: list[GoverningOperation]) -> list[GoverningOperation]:
+        """Return copies of the operations (`facts`) that did not fit into this epoch, for use in the next epoch.
+
+        An epoch is a numbered, signed state of the council. The operations take effect after everything that this epoch
+        decides, so if their `epoch` field names the previous epoch, it is changed to this one.
+        """
+        previous = self._draft.previous.number
+        return [replace(fact, epoch=self._draft.number) if fact.epoch == previous else fact for fact in facts]
+
+    def _process_fact(self, fact: GoverningOperation) -> None:
+        body, member = fact.body, fact.membership
+        if isinstance(body, self._members_only_bodies) and not self._draft.is_author_on_roll(fact):
+            return  # The author could not have signed this with knowledge of the latest decisions.
+        if isinstance(body, BallotAcceptance) and self._draft.rules.one_door and not self._is_in_term(body):
+            return
+        if isinstance(body, Decision):
+            apply_certificate(self._draft, self._motions, fact.id, body)
+        elif isinstance(body, AgendaNotice):
+            self._draft.state, effect = apply_notice(self._draft.state, self._draft.number, fact, body)
+            if effect is not None:
+                self._draft.record_decision(effect, fact.id)
+        elif isinstance(body, OWN_ACT_BODIES):
+            self._acts.add(fact)
+        elif isinstance(body, Move):
+            self._motions.add_motion(fact, body)
+        elif isinstance(body, Assent | Withdraw | EffectVote):
+            assert member is not None
+            if isinstance(body, Assent):
+                self._motions.add_assent(fact, body.motion, member)
+            elif isinstance(body, EffectVote):
+                self._motions.apply_effect_vote(fact.id, body, member)
+            else:
+                self._motions.withdraw_assent(body.assent, member)
+        elif self._draft.retractions.note(self._draft.state, fact):
+            self._draft.passive.append(fact)
+            if isinstance(body, Choose) and len(self._draft.state.members) == 1:
+                self._draft.absorb_passive()  # The choice of the only member is a decision.
+            elif isinstance(body, Accept):
+                self._admit_chosen(fact)
+
+    def _is_in_term(self, acceptance: BallotAcceptance) -> bool:
+        return set(acceptance.tellers) == {teller.key for teller in self._draft.previous.tellers}
+
+    def _admit_chosen(self, request: GoverningOperation) -> None:
+        """Admit an applicant at once if the council's only member had selected them in advance with `council.choose`.
+
+        Applicants who were selected while the council had several members still need the members' signatures.
+        """
+        invitation = self._draft.state.invitations.get(request.subject or b"")
+        if (
+            invitation is None
+            or not invitation.decided
+            or has_to_wait(self._draft.state, Admit(request.id), by_ballot=False)
+        ):
+            return
+        self._draft.absorb_passive()
+        try:
+            self._draft.state, effect = apply_effect(self._draft.state, self._draft.number, Admit(request.id))
+        except LapsedEffect:
+            return  # The members can still admit the applicant later, for example when there is room again.
+        self._draft.decision_count += 1
+        self._draft.record_decision({**effect, "reason": request.id}, request.id)
