@@ -2,7 +2,7 @@
 enough of its communes have endorsed it, which means that they agree. Keys and signatures are real.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -10,7 +10,15 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.tellers.ballot_question import BallotQuestion
 
-from .federations import VALLEY, decide, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
+from .federations import (
+    VALLEY,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    submit_application,
+)
 from .small_councils import Person, World, attachment, seed
 from .vectors.council_histories import PunctualWitness, run_tellers
 
@@ -30,7 +38,9 @@ class TieredWorld:
     def __init__(self, world: World, people: Sequence[Person], below: Sequence["TieredWorld"] = ()) -> None:
         self.world, self.people, self.below = world, people, below
         self.tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
-        self.seats = [seat_council(world, child.world, child.people) for child in below]
+        self.seats: list[bytes] = []
+        for child in below:
+            self.seats.append(self.seat(child))
 
     @property
     def id(self) -> bytes:
@@ -43,6 +53,48 @@ class TieredWorld:
         needs: the operations to which it refers.
         """
         return decide(self.world, self.people, effect, *needs)
+
+    def enact(self, effect: dict[str, Any], *needs: bytes) -> dict[str, Any]:
+        """Decide a change, let all member councils endorse it if it waits, and return its last entry in a record."""
+        entry = self.decide(effect, *needs)
+        if entry["kind"] == "referred":
+            return self.endorse(entry["subject"])
+        return self.endorse(entry.get("version") or entry["charter"]) if "referred" in entry else entry
+
+    def endorse(self, subject: bytes, answers: Mapping[int, str] | None = None) -> dict[str, Any]:
+        """Ask the member councils about something that waits, count, and return the entry in the record.
+
+        answers: by place in `below`. By default, all that are asked say yes, after asking their own member councils.
+        """
+        rule = self.world.council.charter.endorsement
+        assert rule is not None
+        return self.hear(self.ask(subject, deadline=self.world.clock + 1000 * (rule.notice + WINDOW)), answers)
+
+    def hear(self, ballot: bytes, answers: Mapping[int, str] | None = None) -> dict[str, Any]:
+        """Do as `endorse`, in a ballot that is open already."""
+        asking = self.world.council.box.ballots[ballot]
+        assert asking.body.endorses is not None
+        if answers is None:
+            answers = {place: "yes" for place, seat in enumerate(self.seats) if seat in asking.roll}
+        for place, answer in answers.items():
+            child = self.below[place]
+            if not child.world.council.head.refers:
+                self.answer(place, ballot, answer)
+                continue
+            relay = child.ask(asking.body.endorses, effect={"kind": "instruct", "parent": self.id, "ballot": ballot})
+            child.hear(relay, dict.fromkeys(range(len(child.seats)), answer))
+            self.bring(place)
+            self.tells(place, ballot)
+        self.world.clock = max(self.world.clock, asking.body.deadline - 1000 * WINDOW)
+        self.count(ballot)
+        return self.came_of(ballot)
+
+    def seat(self, child: "TieredWorld") -> bytes:
+        """Let a council join this one, with the endorsements that both need; return its seat."""
+        child.enact({"kind": "join", "parent": self.id})
+        application = submit_application(self.world, self.world.founder, child.world)
+        assert self.enact({"kind": "seat", "application": application}, application)["kind"] == "seat"
+        return application
 
     def adopt(self, proposal: bytes | None = None, **more: Any) -> tuple[bytes, bytes]:
         """Propose and adopt a text in this council, or a new version of `proposal`; return the ids of the proposal and

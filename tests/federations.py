@@ -167,7 +167,7 @@ def decide(world: World, people: Sequence[Person], effect: dict[str, Any], *need
         world.assent(other, motion)
     record = world.epoch()
     assert record is not None
-    return next(effect for effect in record.effects if effect["reason"] == motion)
+    return next(effect for effect in record.effects if effect.get("reason") == motion)
 
 
 def pack_epochs(epochs: Iterable[tuple[bytes, bytes, bytes | None]]) -> bytes:

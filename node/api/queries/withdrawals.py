@@ -3,8 +3,8 @@
 from typing import NamedTuple
 
 from protocol.council.council import Council
+from protocol.council.voting.all_ballots import REQUESTS_TO_TELLERS
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.withdrawal import LEFT_TO_TELLERS
 from protocol.errors import Refusal
 
 
@@ -31,6 +31,6 @@ def count_withdrawers(ballot: Ballot, member: bytes) -> WithdrawalCount | None:
 
 
 def find_shown_refusal(council: Council, operation: bytes) -> Refusal | None:
-    """Return why an operation has no effect, or None. A request to withdraw that tellers honour counts as having one."""
+    """Return why an operation has no effect, or None. A request that tellers honour counts as having one."""
     refusal = council.without_effect.get(operation)
-    return None if refusal == LEFT_TO_TELLERS else refusal
+    return None if refusal in REQUESTS_TO_TELLERS else refusal

@@ -28,7 +28,7 @@ from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.serialization.council_export import pack_council
 from protocol.codec import decode
-from protocol.council.voting.withdrawal import LEFT_TO_TELLERS
+from protocol.council.voting.all_ballots import REQUESTS_TO_TELLERS
 from protocol.errors import Malformed, Refusal
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ATTACHMENT, MAX_ENVELOPE, Content, decode_envelope
@@ -108,7 +108,7 @@ def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
     if prediction is not None and not isinstance(prediction, Refusal):
         return build_outcome(service, prediction)
     operation = decode_envelope(envelope).operation
-    reason = None if prediction is None or prediction is LEFT_TO_TELLERS else prediction.message
+    reason = None if prediction is None or prediction in REQUESTS_TO_TELLERS else prediction.message
     if prediction is None and operation.deps:
         reason = predict_redundant_reason(service.get_council(operation.council), operation)
     return Outcome(

@@ -8,6 +8,7 @@ from .. import lapse_reasons
 from ..federation.entry_into_force import release_endorsed
 from ..federation.mandates import end_mandates
 from ..federation.reviews import apply_second_readings, suspend_reviewer
+from ..federation.waiting_effects import return_unasked
 from .record import ComposedEpoch, EpochState, seal_epoch
 
 __all__ = ["MAX_LAPSES", "conclude_epoch"]
@@ -33,4 +34,5 @@ def conclude_epoch(
     state, ended = end_mandates(state)
     state, second_readings = apply_second_readings(suspend_reviewer(state), previous.number + 1)
     state, released = release_endorsed(state, previous.number + 1)
-    return seal_epoch(previous, basis, [*effects, *ended, *second_readings, *released], state)
+    state, returned = return_unasked(state)
+    return seal_epoch(previous, basis, [*effects, *ended, *second_readings, *released, *returned], state)

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any, Final
 
 from ...codec import encode
@@ -9,10 +10,9 @@ from ...ids import Membership
 from ...log.causal_order import CausalOrder
 from .. import lapse_reasons
 from ..federation.mandates import end_mandates
-from ..federation.waiting_effects import apply_or_refer, release_after_join
+from ..federation.waiting_effects import apply_or_refer, release_after_join, return_unasked
 from ..operations.committees import prune_committees
 from .effect_subjects import is_already_in_force
-from .effects import apply_effect
 from .record import (
     QUIET_EFFECTS,
     EpochState,
@@ -65,12 +65,14 @@ class EpochDraft:
         self, state: EpochState, effect: Any, cause: bytes, *, by_ballot: bool, spared: bool = False
     ) -> dict[str, Any]:
         """Apply an effect that has passed the door, or let it wait. Return its entry, or raise `LapsedEffect`."""
-
-        def apply(state: EpochState, change: Any) -> tuple[EpochState, dict[str, Any]]:
-            return self.retractions.apply(state, self.number, change, cause, spared=spared)
-
-        self.state, entry = apply_or_refer(state, self.number, effect, apply, by_ballot=by_ballot)
+        apply = partial(self._apply_at_once, spared=spared)
+        self.state, entry = apply_or_refer(state, effect, cause, apply, by_ballot=by_ballot)
         return entry
+
+    def _apply_at_once(
+        self, state: EpochState, effect: Any, cause: bytes, *, spared: bool = False
+    ) -> tuple[EpochState, dict[str, Any]]:
+        return self.retractions.apply(state, self.number, effect, cause, spared=spared)
 
     def record_decision(self, effect: dict[str, Any], cause: bytes, *, is_quiet: bool = False) -> None:
         """Add a decided change to the record of the next epoch, and apply its consequences.
@@ -99,9 +101,10 @@ class EpochDraft:
         # Former members must be out of their offices and committees before the next decision is applied.
         committees = prune_committees(state.members, state.committees)
         state = assign_shares(replace(state, offices=prune_offices(state), committees=committees))
-        self.state, ended = end_mandates(state)
-        self.record_effects(ended)
-        if released := release_after_join(self.state, lambda state, change: apply_effect(state, self.number, change)):
+        state, ended = end_mandates(state)
+        self.state, returned = return_unasked(state)
+        self.record_effects([*ended, *returned])
+        if released := release_after_join(self.state, self._apply_at_once):
             self.state, entry = released
             self.record_decision(entry, cause)
 

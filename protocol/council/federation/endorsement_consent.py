@@ -1,30 +1,52 @@
 """The door's check of an endorsement, which counts today's member councils instead of today's members."""
 
-from ...ids import Membership
 from .. import lapse_reasons
 from ..epoch.consent import Consent
 from ..epoch.state import EpochState
-from ..operations.seats import Believe
+from ..operations.kinds import Remove
+from ..operations.seats import Believe, Suspend
 from .adopted_texts import EndorsementReply, EndorsementResult
-from .waiting_effects import is_endorsed
+from .matters import list_bound_seats
 
-__all__ = ["find_endorsement_fault"]
+__all__ = ["find_concerned_seat", "find_endorsement_fault", "is_endorsed"]
 
 
 def find_endorsement_fault(state: EpochState, effect: EndorsementResult | EndorsementReply, consent: Consent) -> str:
     """Return why too few of the councils that an effect would bind today were asked or agreed, or an empty string."""
-    matter, is_given, waiting = "", effect.given, None
+    matter, is_given, unheard = "", effect.given, None
     if isinstance(effect, EndorsementResult):
-        matter, waiting = state.waiting().get(effect.subject, ""), state.pending.get(effect.subject)
-        is_given = is_given if waiting is None else is_endorsed(state, waiting.effect, effect)
-    bound = {
-        who
-        for who, member in state.list_voters().items()
-        if member.seat is not None and (not matter or (state.council, matter) in state.seats[who].matters)
-    }
-    if bound and 2 * len(bound & consent.asked) <= len(bound):
+        if effect.subject not in state.waiting():
+            return ""  # It lapses with a reason that says more.
+        matter, is_given = state.waiting()[effect.subject], is_endorsed(state, effect)
+        unheard = _find_unheard_seat(state, effect.subject)
+    bound = list_bound_seats(state, matter).intersection(state.list_voters())
+    if 2 * len(bound & consent.asked) <= len(bound):
         return lapse_reasons.TOO_FEW_ASKED
-    if waiting is not None and isinstance(waiting.effect, Believe):
-        bound.discard(Membership(waiting.effect.seat))  # That council cannot be heard yet.
-    is_enough = not is_given or not bound or 2 * len(bound & consent.signers.keys()) > len(bound)
-    return "" if is_enough else lapse_reasons.TOO_FEW_AGREED
+    heard = bound - {unheard}
+    is_too_few = is_given and heard and 2 * len(heard.intersection(consent.signers)) <= len(heard)
+    return lapse_reasons.TOO_FEW_AGREED if is_too_few else ""
+
+
+def is_endorsed(state: EpochState, result: EndorsementResult) -> bool:
+    """Return whether enough councils agreed. A dead or lying council cannot block a decision about its own seat."""
+    seat, rules = find_concerned_seat(state, result.subject), state.charter.endorsement
+    if seat is None or rules is None:
+        return result.given
+    yes, others = len(result.yes - {seat}), len(result.asked - {seat})
+    if yes == others and seat == _find_unheard_seat(state, result.subject):
+        return True
+    return (yes == others or rules.threshold.met(yes, others)) and 2 * len(result.yes) > len(result.asked)
+
+
+def find_concerned_seat(state: EpochState, subject: bytes) -> bytes | None:
+    """Return the present seat that a waiting effect would remove, suspend, restore or believe, or None."""
+    match state.pending[subject].effect if subject in state.pending else None:
+        case Remove(membership=seat) | Suspend(seat=seat) | Believe(seat=seat) if seat in state.seats:
+            return seat
+    return None
+
+
+def _find_unheard_seat(state: EpochState, subject: bytes) -> bytes | None:
+    """Return the seat that cannot answer until this waiting effect has made the council believe its new tellers."""
+    waiting = state.pending.get(subject)
+    return waiting.effect.seat if waiting is not None and isinstance(waiting.effect, Believe) else None

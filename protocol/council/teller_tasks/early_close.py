@@ -3,6 +3,8 @@
 The opener requests this before anyone else votes, and the tellers agree. The rules that all nodes check are not
 affected: tellers only close earlier, and count as always. They announce their agreement first, since tellers with an
 older program wait until the deadline and would list votes that the others do not have.
+
+From `folkmoot/7` on, an endorsement ends without any request once all councils have said yes.
 """
 
 from collections.abc import Set
@@ -14,13 +16,18 @@ from ..core import CoreCouncil
 from ..voting.ballot import Ballot
 from .base import TellerEnvironment
 
-__all__ = ["VOTE_CHANGE_PERIOD", "EarlyCloseTasks"]
+__all__ = ["VOTE_CHANGE_PERIOD", "EarlyCloseTasks", "ends_when_all_agree"]
 
 VOTE_CHANGE_PERIOD: Final = 600_000
 """The time, in ms, in which people can still change their votes before an early end.
 
 It begins when the last member has voted, or when those who had not have left.
 """
+
+
+def ends_when_all_agree(ballot: Ballot) -> bool:
+    """Return whether an endorsement ends early if every council says yes. A reviewer keeps its time for questions."""
+    return ballot.endorsing and ballot.charter.behaviour.delegates_only_propose and ballot.charter.check is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +62,8 @@ class EarlyCloseTasks:
 
         lost: (membership, device) pairs whose votes no longer count.
         """
+        if ballot.endorsing:
+            return self._find_unanimous_end(ballot)
         times: dict[Membership, int] = {}
         for id, cast in ballot.casts.items():
             at = 0 if self.key in ballot.seen.get(id, ()) else self.surroundings.received(id)
@@ -64,6 +73,18 @@ class EarlyCloseTasks:
         if not {ballot.place(member) for member in ballot.roll} <= times.keys():
             return None
         return max([*times.values(), *self._list_departure_times(ballot, times.keys())], default=0) + VOTE_CHANGE_PERIOD
+
+    def _find_unanimous_end(self, ballot: Ballot) -> int | None:
+        """Return when an endorsement can end, ms, or None unless the latest answer of each council is yes."""
+        head, standpoints = self.council.head, ballot.standpoints
+        if head.charter.check is not None or not ballot.roll:
+            return None
+        reports, times = standpoints.list_standing_yeses(), self._list_departure_times(ballot, frozenset())
+        for seat in ballot.roll:
+            if seat not in reports or standpoints.lack(seat, head.seats[seat], frozenset()):
+                return None
+            times.append(min(self.surroundings.received(id) or 0 for id in reports[seat]))
+        return max(times) + VOTE_CHANGE_PERIOD
 
     def _list_departure_times(self, ballot: Ballot, voted: Set[Membership]) -> list[int]:
         """Return when this teller learned of the departures of members who left without voting, ms.
