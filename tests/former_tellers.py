@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from copy import copy
 from typing import Any
 
-from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council, new_tellers
 from tests.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN, Street, build_setup_charter
@@ -12,6 +11,7 @@ from tests.small_councils import Person, Teller, World
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 BARN = FOUR_TELLERS[0]
+LAST_WITHOUT_DOOR = "folkmoot/6"
 
 
 def copy_world(world: World) -> World:
@@ -27,7 +27,9 @@ class GrownStreet(Street):
     tellers: the present ones. None stands for the first teller.
     """
 
-    def __init__(self, tellers: Sequence[Teller | None] = (BARN,), rules: str = NEWEST_RULES, early: int = 3) -> None:
+    def __init__(
+        self, tellers: Sequence[Teller | None] = (BARN,), rules: str = LAST_WITHOUT_DOOR, early: int = 3
+    ) -> None:
         super().__init__(build_setup_charter(rules=[rules]), early)
         self.old, self.first_teller = copy_world(self.world), self.world.teller
         self.grow(6)
@@ -44,17 +46,25 @@ class GrownStreet(Street):
 
     def vote_in_old_copy(self, effect: Any, voters: Sequence[Person], *needs: bytes, question: Any = PLAIN) -> bytes:
         """Let the first teller certify a ballot in the old copy, without signing an epoch. Return the ballot's id."""
+        ballot = self.open_in_old_copy(effect, *needs, question=question)
+        self.certify_in_old_copy(ballot, voters)
+        return ballot
+
+    def open_in_old_copy(self, effect: Any, *needs: bytes, question: Any = PLAIN) -> bytes:
         old = self.old
         body = {"title": 0, "epoch": old.council.head.digest, "question": question, "effect": effect}
         body["deadline"] = old.clock + DAY + HOUR
         ballot = old.say(self.people[0], "ballot.open", body, needs, texts=("A <small> matter",))
+        run_tellers(old, [TellerTasks(old.council, self.first_teller.seed, self.witness)], 20)
+        return ballot
+
+    def certify_in_old_copy(self, ballot: bytes, voters: Sequence[Person]) -> None:
+        old = self.old
         tasks = [TellerTasks(old.council, self.first_teller.seed, self.witness)]
-        run_tellers(old, tasks, 20)
         for person in voters:
             cast_in_ballot(old, ballot, person, "yes")
         run_tellers(old, tasks, 2 * DAY // 1000, "teller.certify")
         assert old.said[-1].operation.kind == "teller.certify"
-        return ballot
 
     def take_in(self, other: World) -> None:
         """Hand a copy's operations to the council, and let the founder refer to them."""

@@ -139,11 +139,11 @@ class SecretCouncil:
         part = encrypt_vote(ballot, membership(self.world, who), choice, self.chance)
         return self.hand_in(ballot, who, part, **more)
 
-    def hand_in(self, ballot: Ballot, who: Person, part: bytes, **more: Any) -> bytes:
+    def hand_in(self, ballot: Ballot, who: Person, part: bytes, device: int = 0, **more: Any) -> bytes:
         """Cast an already encrypted vote as `who`; return the operation's id. more: other fields of the vote."""
         needs = (ballot.id, *([more["replaces"]] if "replaces" in more else []))
         body = {"ballot": ballot.id, "revision": 0, "choice": None, "sealed": 0, **more}
-        envelope = self.world.draft(who.device_seed(), "ballot.cast", body, needs, contents=(Content(b"", part),))
+        envelope = self.world.draft(who.device_seed(device), "ballot.cast", body, needs, contents=(Content(b"", part),))
         self.world.insert(envelope)
         return envelope.operation.id
 

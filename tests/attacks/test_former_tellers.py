@@ -8,14 +8,15 @@ from protocol.council.teller_tasks.withheld_epochs import is_next_epoch_withheld
 from protocol.log.operation import Content
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import copy_council, new_tellers, revoke
-from tests.former_tellers import GrownStreet, copy_world
+from tests.former_tellers import LAST_WITHOUT_DOOR, GrownStreet, copy_world
 from tests.operation_delivery import comparable_state
 from tests.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN
 from tests.small_councils import Person, Teller
 from tests.vectors.council_histories import charter_change, decide, replace_tellers, run_tellers
 
 ONE_OF_FOUR = (None, *FOUR_TELLERS[1:])
-newest = pytest.mark.versions(NEWEST_RULES)
+before_door = pytest.mark.versions(LAST_WITHOUT_DOOR)
+both = pytest.mark.versions(LAST_WITHOUT_DOOR, NEWEST_RULES)
 
 
 def read_power(street):
@@ -33,7 +34,7 @@ def reappoint(street):
 
 
 def assert_takeover_fails(street, effect, *needs):
-    """Two of six hand in a certificate. The other four choose a cook meanwhile, and then reappoint the tellers."""
+    """Two of six hand in a certificate. The other four choose a cook, and reappoint the tellers if there is no door."""
     before, ballot = read_power(street), street.forge(effect, *needs)
     decide(street.world, street.people[2:], {"kind": "office", "office": "Cook", "members": [street.council.id]})
     for _ in range(2):
@@ -42,9 +43,10 @@ def assert_takeover_fails(street, effect, *needs):
         assert read_power(street) == before
         street.start_tellers()
     assert len(street.council) == written
-    assert read_alarm(copy_council(street.world)) == ([ballot], True)
-    reappoint(street)
-    street.wait(HOUR)
+    if not street.council.charter.behaviour.one_door:
+        assert read_alarm(copy_council(street.world)) == ([ballot], True)
+        reappoint(street)
+        street.wait(HOUR)
     assert read_power(street) == before
     assert ballot in street.council.head.decided
     assert street.holders("Cook") == [street.council.id]
@@ -63,20 +65,20 @@ def test_four_tellers_do_not_sign_a_charter_that_the_first_teller_certified(tell
     assert_takeover_fails(street, charter_change(street.world, name="Ada's Street"))
 
 
-@newest
-def test_a_former_teller_cannot_appoint_itself():
-    street = GrownStreet()
+@both
+def test_a_former_teller_cannot_appoint_itself(rules):
+    street = GrownStreet(rules=rules.version)
     assert_takeover_fails(street, new_tellers(street.council, street.first_teller).data())
 
 
-@newest
-def test_a_former_teller_cannot_admit_an_invented_person():
-    street = GrownStreet()
+@both
+def test_a_former_teller_cannot_admit_an_invented_person(rules):
+    street = GrownStreet(rules=rules.version)
     request = street.old.request(street.old.invite(street.people[0]), Person("Invented"))
     assert_takeover_fails(street, {"kind": "admit", "request": request}, request)
 
 
-@newest
+@before_door
 def test_a_forged_charter_with_unknown_rules_raises_the_alarm_and_can_be_voided():
     street = GrownStreet()
     ballot = street.forge(charter_change(street.world, rules=["folkmoot/999"]))
@@ -84,7 +86,7 @@ def test_a_forged_charter_with_unknown_rules_raises_the_alarm_and_can_be_voided(
     reappoint(street)
     street.wait(HOUR)
     assert ballot in street.council.head.decided
-    assert list(street.council.charter.rules) == [NEWEST_RULES]
+    assert list(street.council.charter.rules) == [LAST_WITHOUT_DOOR]
 
 
 def collect_prevotes(street, record):
@@ -98,7 +100,7 @@ def collect_prevotes(street, record):
     return set(agreed.agreement.prevotes[0])
 
 
-@newest
+@before_door
 @pytest.mark.parametrize("is_overtaken", [False, True])
 def test_tellers_do_not_vote_for_a_takeover_that_another_teller_proposes(is_overtaken):
     """If the charter has changed meanwhile, the certificate lapses in the honest tellers' own record."""
@@ -116,7 +118,7 @@ def test_tellers_do_not_vote_for_a_takeover_that_another_teller_proposes(is_over
     assert street.council.charter.name == before.name
 
 
-@newest
+@before_door
 @pytest.mark.parametrize("is_forged", [False, True])
 def test_one_teller_cannot_void_the_members_signatures_with_epochs_that_omit_the_certificate(is_forged):
     street = GrownStreet(FOUR_TELLERS)
@@ -132,13 +134,13 @@ def test_a_former_tellers_lot_raises_the_alarm_but_does_not_stop_the_council(rul
     effect = {"kind": "elect", "office": "Jester", "candidates": [street.council.id]}
     ballot = street.forge(effect, voters=0, question={"rule": "sortition/1", "options": ["Ada"]})
     street.wait(HOUR)
-    assert street.holders("Jester") == [street.council.id]
-    assert read_alarm(street.council) == ([ballot], False)
+    assert street.holders("Jester") == ([] if rules.one_door else [street.council.id])
+    assert read_alarm(street.council) == ([] if rules.one_door else [ballot], False)
     reappoint(street)
     assert read_alarm(street.council) == ([], False)
 
 
-@newest
+@before_door
 def test_a_forged_certificate_that_lapses_anyway_does_not_stop_the_council():
     street = GrownStreet()
     ballot = street.forge({**charter_change(street.world, name="Ada's Street"), "replaces": bytes(32)})
@@ -147,7 +149,7 @@ def test_a_forged_certificate_that_lapses_anyway_does_not_stop_the_council():
     assert read_alarm(street.council) == ([ballot], False)
 
 
-@newest
+@before_door
 @pytest.mark.parametrize("is_revoked", [False, True])
 def test_a_phone_that_was_revoked_before_the_ballot_does_not_complete_the_majority(is_revoked):
     street = GrownStreet(early=6)
@@ -159,7 +161,7 @@ def test_a_phone_that_was_revoked_before_the_ballot_does_not_complete_the_majori
     assert len(street.council.head.members) == (6 if is_revoked else 5)
 
 
-@newest
+@before_door
 @pytest.mark.parametrize("is_slow", [False, True])
 def test_an_honest_ballot_outlasts_a_change_of_tellers_and_a_revoked_phone(is_slow):
     """A slow line keeps the acceptances from the epoch that replaces the fourth teller. Four of six vote yes."""

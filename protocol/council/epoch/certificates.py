@@ -36,7 +36,7 @@ def apply_certificate(draft: EpochDraft, motions: OpenMotions, certificate: byte
         if decision.opened < before.replaced:
             raise LapsedEffect(lapse_reasons.TELLERS_REPLACED)
         if draft.rules.one_door:
-            consent = replace(decision.consent, begun=before.begun.get(ballot, draft.previous.members))
+            consent = replace(decision.consent, begun=draft.previous.find_start(ballot))
             effect, dropped = pass_door(before, structs.replace(decision, consent=consent))
             decision = structs.replace(decision, effect=effect)
         entry = _apply_once(draft, motions, certificate, decision, dropped)

@@ -1,33 +1,38 @@
 """Compute the next epoch (7.6). Read `door.py` first: every motion and certificate has to pass it.
 
 Decisions take effect one after the other, as if an epoch had followed each, so the result does not depend on how often
-the tellers sign an epoch. This module hands each operation to `open_motions.py`, `certificates.py` or `act_queue.py`,
-which change one `EpochDraft`. The rules `folkmoot/1` and `/2` have a path of their own, in `transition.py`.
+the tellers sign an epoch. This module hands each operation to `open_motions.py`, `certificates.py` or `own_acts.py`,
+and an `EpochDraft` has the result. The rules `folkmoot/1` and `/2` have a path of their own, in `transition.py`.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Literal
 
+from ...ids import Membership
 from ...log.causal_order import CausalOrder
-from ..charter import UnknownRules
+from ..charter import TELLER_PROFILES, UnknownRules
 from ..federation.adopted_texts import AdoptedText
 from ..federation.carried_epochs import CarriedEpochs
 from ..federation.seats import absorb_carried_epochs
 from ..federation.waiting_effects import has_to_wait
 from ..operations.kinds import (
+    Absent,
     Accept,
     Admit,
     Assent,
     Choose,
+    EnrolDevice,
+    EnrolProgram,
     Leave,
     Move,
+    Return,
     RevokeDevice,
     Uninvite,
     Withdraw,
     WithdrawProposal,
 )
-from .act_queue import MAX_ACTS_EACH, ActQueue
 from .agenda_effects import apply_notice
 from .agenda_state import AgendaNotice
 from .certificates import apply_certificate
@@ -37,6 +42,8 @@ from .draft import MAX_EFFECTS, MAX_EPOCH_DECISIONS, EpochDraft
 from .effects import apply_effect
 from .motions import MotionCount
 from .open_motions import OpenMotions
+from .own_acts import apply_own_act
+from .postponed_acts import PostponedActs
 from .record import (
     MAX_TURNS,
     OWN_ACT_BODIES,
@@ -52,6 +59,13 @@ from .record import (
 )
 
 __all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "MAX_EPOCH_DECISIONS", "DecisionSequence", "is_retraction"]
+
+MAX_ACTS_EACH: Final = 8
+"""The maximum number of changes of one kind that a member can make to their own status in one epoch.
+
+This stops one member from filling an epoch. Revocations of devices and leaving are exempt. The member's later changes
+are postponed too, since an earlier operation could otherwise bring back a node that they have revoked.
+"""
 
 _RETRACTING_BODIES: Final = (Withdraw, EffectVote, Uninvite, WithdrawProposal)
 _BODIES_NEEDING_ROLL: Final = (*_RETRACTING_BODIES, Move, Assent)
@@ -80,7 +94,11 @@ class DecisionSequence:
 
     def __init__(self, previous: EpochState, facts: Sequence[GoverningOperation], notice: CausalOrder) -> None:
         self._draft = EpochDraft(previous, notice)
-        self._motions, self._acts = OpenMotions(self._draft), ActQueue(self._draft)
+        self._motions = OpenMotions(self._draft)
+        self._postponed_acts = PostponedActs(previous.acts)
+        self._barred: set[tuple[Membership, bytes]] = set()  # In addition to those of the latest epoch.
+        self._acts: Counter[tuple[Membership, type]] = Counter()
+        self._postponed_members: set[Membership] = set()  # Their further acts wait for the next epoch.
         self._members_only_bodies = (
             _BODIES_NEEDING_ROLL if self._draft.rules.assents_need_enrolled_device else _RETRACTING_BODIES
         )
@@ -169,7 +187,9 @@ class DecisionSequence:
         """
         if self._complete_state is None:
             self._draft.absorb_passive()
-            self._complete_state = self._acts.complete_state()
+            earlier = self._draft.previous.barred
+            barred = earlier | self._barred if self._barred else earlier
+            self._complete_state = replace(self._draft.state, acts=self._postponed_acts.freeze(), barred=barred)
         return self._complete_state
 
     def _build_next_state(self) -> EpochState:
@@ -196,7 +216,7 @@ class DecisionSequence:
         self._pools = self._draft.state.carried
         self._draft.state, carried, self._draft.needs_epoch = absorb_carried_epochs(self._draft.state)
         self._draft.record_effects(carried)
-        self._acts.retry()
+        self._retry_own_acts()
         self._process_facts(facts)
 
     def _process_facts(self, facts: Sequence[GoverningOperation]) -> None:
@@ -211,7 +231,7 @@ class DecisionSequence:
                 self._process_fact(fact)
                 if was_forming and not self._draft.state.forming:
                     # These were on hold while the council was below its minimum size.
-                    self._acts.retry()
+                    self._retry_own_acts()
                     self._motions.apply_all_due(fact.id)
             except UnknownRules as error:
                 self.unknown, self._waiting = error, self._list_postponed(operations[index:])
@@ -239,7 +259,7 @@ class DecisionSequence:
             if effect is not None:
                 self._draft.record_decision(effect, fact.id)
         elif isinstance(body, OWN_ACT_BODIES):
-            self._acts.add(fact)
+            self._add_own_act(fact)
         elif isinstance(body, Move):
             self._motions.add_motion(fact, body)
         elif isinstance(body, Assent | Withdraw | EffectVote):
@@ -258,7 +278,10 @@ class DecisionSequence:
                 self._admit_chosen(fact)
 
     def _is_in_term(self, acceptance: BallotAcceptance) -> bool:
-        return set(acceptance.tellers) == {teller.key for teller in self._draft.previous.tellers}
+        """Return whether a ballot's tellers, and their quorum, are exactly those who sign this epoch."""
+        previous = self._draft.previous
+        serving = {teller.key for teller in previous.tellers}
+        return set(acceptance.tellers) == serving and acceptance.quorum == TELLER_PROFILES[previous.profile].q
 
     def _admit_chosen(self, request: GoverningOperation) -> None:
         """Admit an applicant at once if the council's only member had selected them in advance with `council.choose`.
@@ -279,3 +302,47 @@ class DecisionSequence:
             return  # The members can still admit the applicant later, for example when there is room again.
         self._draft.decision_count += 1
         self._draft.record_decision({**effect, "reason": request.id}, request.id)
+
+    # --- members' own acts ------------------------------------------------------------------------
+
+    def _add_own_act(self, fact: GoverningOperation) -> None:
+        """Apply an act, or postpone it."""
+        if self._must_wait(fact):
+            self._postponed_acts.add(fact)
+        else:
+            self._apply_own_act(fact)
+
+    def _retry_own_acts(self) -> None:
+        """Apply the postponed acts that no longer have to wait."""
+        for fact, is_delayed in self._postponed_acts.take(self._must_wait):
+            if is_delayed:
+                self._draft.delayed.add(fact.id)
+            self._apply_own_act(fact)
+
+    def _must_wait(self, fact: GoverningOperation) -> bool:
+        """Return whether an act is postponed. If it exceeds `MAX_ACTS_EACH`, so are the member's later ones."""
+        member = fact.membership
+        assert member is not None
+        is_exempt = isinstance(fact.body, RevokeDevice | Leave)
+        is_on_hold = self._draft.state.forming and isinstance(fact.body, Absent | Return)
+        if not is_exempt and self._acts[member, type(fact.body)] == MAX_ACTS_EACH:
+            self._postponed_members.add(member)
+        return is_on_hold or self._draft.size >= MAX_EFFECTS or (not is_exempt and member in self._postponed_members)
+
+    def _apply_own_act(self, fact: GoverningOperation) -> None:
+        body, member = fact.body, fact.membership
+        assert member is not None
+        if isinstance(body, EnrolDevice | EnrolProgram):
+            key = body.membership, body.device
+            if key in self._barred or key in self._draft.previous.barred:
+                return
+        if isinstance(body, Leave) and len(self._draft.state.members) == 2:
+            self._draft.absorb_passive()  # Earlier choices must not count as those of the only member.
+        state, effect = apply_own_act(self._draft.state, fact)
+        if state.barred:  # Left in the state, all would be copied for each further one.
+            self._barred |= state.barred
+            state = replace(state, barred=frozenset())
+        self._draft.state = state
+        if effect is not None:
+            self._acts[member, type(body)] += 1
+            self._draft.record_decision({**effect, "reason": fact.id}, fact.id)

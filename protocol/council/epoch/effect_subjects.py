@@ -103,8 +103,9 @@ def is_spent(state: EpochState, effect: Any) -> bool:
         return False
     if isinstance(effect, Adopt):
         return effect.replaces != effect.version
-    current = state.charter.digest() if isinstance(effect, CharterChange) else state.tellers_digest()
-    return bool(effect.replaces != current)
+    if isinstance(effect, CharterChange):
+        return effect.replaces != state.charter.digest() and encode(effect.charter) == encode(state.charter.data())
+    return bool(effect.replaces != state.tellers_digest())
 
 
 def encode_normalized_effect(effect: Any, *, prompt: bool = False) -> bytes:

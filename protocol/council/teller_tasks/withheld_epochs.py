@@ -9,6 +9,7 @@ from dataclasses import replace
 from ..charter import UnknownRules
 from ..core import CoreCouncil
 from ..epoch.branch import BranchEpoch
+from ..epoch.consent import BallotStart
 from ..epoch.door import changes_who_decides, ends_first_day, has_enough_signatures, has_share_majority
 from ..epoch.record import ComposedEpoch
 from ..voting.ballot import Ballot
@@ -40,7 +41,8 @@ def is_next_epoch_withheld(council: CoreCouncil) -> bool:
 def list_ballots_out_of_term(council: CoreCouncil) -> list[Ballot]:
     """List the certified ballots, applied or not, that their tellers did not accept in term, sorted by id.
 
-    Those that were opened before the members last appointed tellers by their signatures are left out.
+    There are none under rules with a door, where they lapse. Those that were opened before the members last appointed
+    tellers by their signatures are left out.
     """
     certified = (ballot for ballot in council.box.ballots.values() if ballot.certificates)
     return sorted((ballot for ballot in certified if _is_out_of_term(council, ballot)), key=lambda ballot: ballot.id)
@@ -48,19 +50,19 @@ def list_ballots_out_of_term(council: CoreCouncil) -> list[Ballot]:
 
 def _is_takeover(council: CoreCouncil, ballot: Ballot, certificate: bytes) -> bool:
     head = council.head
-    if head.charter.behaviour.one_door or not _is_out_of_term(council, ballot):
+    if not _is_out_of_term(council, ballot):
         return False
     _, certified = ballot.certificates[certificate]
     effect = ballot.effect(certified)
     if not changes_who_decides(effect) or ends_first_day(head.charter, effect):
         return False
     begun = _find_beginning(council, ballot)
-    consent = replace(read_consent(ballot, certified, begun), begun=begun.members)
+    consent = replace(read_consent(ballot, certified, begun), begun=BallotStart(begun.members, head.devices_ever))
     return not (has_enough_signatures(head, effect, consent) and has_share_majority(head, effect, consent))
 
 
 def _is_out_of_term(council: CoreCouncil, ballot: Ballot) -> bool:
-    if ballot.epoch < council.head.replaced:
+    if council.charter.behaviour.one_door or ballot.epoch < council.head.replaced:
         return False
     acceptances, tellers = _list_acceptances(council, ballot), set(ballot.tellers)
     in_term = {author for author, link in acceptances if {teller.key for teller in link.tellers} == tellers}

@@ -46,11 +46,14 @@ def signed_by(names, **more):
         pytest.param({"f": {"since": 1}}, signed_by("abf"), False, id="a newcomer does not count"),
         pytest.param({"d": {"devices": frozenset()}}, signed_by("abcd"), False, id="revoked before"),
         pytest.param(
-            {"d": {"devices": frozenset()}}, signed_by("abcd", begun=build_state().members), True, id="revoked since"
+            {"d": {"devices": frozenset()}},
+            signed_by("abcd", begun=build_state().find_start(b"")),
+            True,
+            id="revoked since",
         ),
         pytest.param(
             {"d": {"devices": frozenset(), "person": b"new"}},
-            signed_by("abcd", begun=build_state().members),
+            signed_by("abcd", begun=build_state().find_start(b"")),
             False,
             id="new keys since",
         ),

@@ -29,7 +29,7 @@ def test_withdrawing_a_superseded_assent_changes_nothing(between: bool) -> None:
 
 
 def test_an_invitation_withdrawn_by_two_admits_no_one_after_either_withdrawal() -> None:
-    street = V3World()
+    street = V3World(rules=["folkmoot/6"])
     world, (ada, ben, cyd, dov, eve) = street.world, street.people
     invitation = world.invite(ada)
     request = world.request(invitation, Person("Ida"))
