@@ -51,13 +51,14 @@ def test_offer_vectors_match() -> None:
             (DeviceOffer if text.startswith("mootdevice1") else CouncilAddress).parse(text)
 
 
-def test_ticket_vectors_match() -> None:
-    data = load_vectors("tickets")
+@pytest.mark.parametrize(("name", "version"), [("tickets", NEWER_RULES_VERSION), ("tickets-door", 7)])
+def test_ticket_vectors_match(name: str, version: int) -> None:
+    data = load_vectors(name)
     ticket = parse_ticket(data["text"])
     assert ticket.encode().hex() == data["data"]
     assert format_ticket(ticket) == data["text"]
     newer = parse_ticket(data["newer"]["text"])
-    assert newer == replace(ticket, version=NEWER_RULES_VERSION)
+    assert newer == replace(ticket, version=version)
     assert newer.encode().hex() == data["newer"]["data"]
     for text in data["also"]:
         assert parse_ticket(text) == ticket

@@ -190,6 +190,9 @@ def _ask_about_texts(tickets: dict[str, Any], papers: dict[str, Any]) -> Iterato
     for text in texts:
         data = tickets["newer"]["data"] if text == tickets["newer"]["text"] else tickets["data"]
         yield Question(12, f"ticket {text[:30]!r}", {"ask": "ticket", "text": text}, {"valid": True, "data": data})
+    newest = _load_vector("tickets-door")["newer"]
+    asked = {"ask": "ticket", "text": newest["text"]}
+    yield Question(12, "ticket of version 7", asked, {"valid": True, "data": newest["data"]})
     for text in tickets["refused"]:
         yield Question(12, f"damaged ticket {text[:30]!r}", {"ask": "ticket", "text": text}, _REFUSED)
     for text in (*[one["text"] for one in papers["texts"]], *papers["also"]):

@@ -1,6 +1,7 @@
 """Write the test vectors: `python -m tests.vectors.make`. The files are the same every time.
 
 After a new kind of operation, `python -m tests.vectors.make shapes` is enough. It also records the fields of the kind.
+`python -m tests.vectors.make rules-door rules-waiting` writes only the `rules-` files whose names begin like that.
 
 Byte strings are hexadecimal. In CBOR values a byte string is `{"bytes": hex}`.
 """
@@ -12,7 +13,13 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
-from node.serialization.invitation_ticket import NEWER_RULES_VERSION, Ticket, TicketNode, format_ticket
+from node.serialization.invitation_ticket import (
+    NEWER_RULES_VERSION,
+    Ticket,
+    TicketNode,
+    format_ticket,
+    get_ticket_version,
+)
 from protocol import keys
 from protocol.codec import decode, encode
 from protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_charter, parse_charter
@@ -50,6 +57,7 @@ from tests.vectors.council_histories import (
 from tests.vectors.council_vectors import build_council_vector, jsonable
 from tests.vectors.counting import counting_vector, long_lots_vector
 from tests.vectors.currency_units import currencies_vector
+from tests.vectors.door_cases import DOOR_RULES
 from tests.vectors.early_close import early_close_history
 from tests.vectors.endorsements import endorsements_history
 from tests.vectors.envelopes import envelopes_vector
@@ -393,8 +401,8 @@ def programs_vector() -> dict[str, Any]:
     return build_council_vector(what, *refused_programs())
 
 
-def tickets_vector() -> dict[str, Any]:
-    """Return the test vector of tickets, which are invitation codes as text, with what they contain."""
+def tickets_vector(version: int = NEWER_RULES_VERSION) -> dict[str, Any]:
+    """Return the test vector of tickets. version: that of the ticket `newer`."""
     node = Person("Ada").node
     ticket = Ticket(
         seed("council"),
@@ -405,7 +413,7 @@ def tickets_vector() -> dict[str, Any]:
         2,
         (TicketNode(node, ("/ip4/192.0.2.7/tcp/4747",)),),
     )
-    newer = replace(ticket, version=NEWER_RULES_VERSION)
+    newer = replace(ticket, version=version)
     text = format_ticket(ticket)
     index = next(i for i in range(40, 80) if text[i] != text[i + 1])
     swapped = text[:index] + text[index + 1] + text[index] + text[index + 2 :]
@@ -417,6 +425,13 @@ def tickets_vector() -> dict[str, Any]:
         "also": [text.upper(), f"{text[:30]} {text[30:]}", f"{text[:30]}-\n{text[30:]}"],
         "refused": [text[:-1], text + "0", swapped, "moot2" + text[5:], "hello"],
     }
+
+
+def door_tickets_vector() -> dict[str, Any]:
+    """Return the test vector of a ticket to a council under `folkmoot/7`."""
+    version = get_ticket_version([DOOR_RULES])
+    assert version == 7
+    return tickets_vector(version) | {"what": "As `tickets.json`, but `newer` is to a council under `folkmoot/7`."}
 
 
 def federation_vector() -> dict[str, Any]:
@@ -473,7 +488,7 @@ def build_files() -> dict[str, str]:
     """Return the text of each file with test vectors, by file name."""
     builders = {
         "codec": codec_vector, "ids": ids_vector, "keys": signatures_vector, "operations": envelopes_vector, "charter": charters_vector,
-        "council": council_vector, "tickets": tickets_vector, "seats": light_clients_vector, "federation": federation_vector, "federation-ballot": instructions_vector, "federation-endorsement": endorsement_vector, "federation-check": reviews_vector, "counting": counting_vector, "counting-lots": long_lots_vector, "bundles": bundles_vector,
+        "council": council_vector, "tickets": tickets_vector, "tickets-door": door_tickets_vector, "seats": light_clients_vector, "federation": federation_vector, "federation-ballot": instructions_vector, "federation-endorsement": endorsement_vector, "federation-check": reviews_vector, "counting": counting_vector, "counting-lots": long_lots_vector, "bundles": bundles_vector,
         "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector,
         "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
         "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
@@ -488,9 +503,14 @@ def _to_json(vector: dict[str, Any]) -> str:
     return json.dumps({"version": 1, **vector}, indent=1, ensure_ascii=False) + "\n"
 
 
+@default_rules("folkmoot/1")
+def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
+    builders = {"shapes": bodies_vector, "tickets-door": door_tickets_vector, **RULE_COUNCILS}
+    files = {f"{name}.json": _to_json(make()) for name, make in builders.items() if name.startswith(prefixes)}
+    return files or sys.exit(f"Give no name, or the beginning of one of these: {', '.join(builders)}.")
+
+
 if __name__ == "__main__":
     add_new_kinds()
-    for name, text in (
-        {"shapes.json": _to_json(bodies_vector())} if sys.argv[1:] == ["shapes"] else build_files()
-    ).items():
+    for name, text in (_build_selected_files(tuple(sys.argv[1:])) if sys.argv[1:] else build_files()).items():
         (FOLDER / name).write_text(text)

@@ -5,6 +5,15 @@ from typing import Any
 
 from tests.vectors.agreement_rules import agreement_rules_vector
 from tests.vectors.decision_rules import decision_rules_vector
+from tests.vectors.door_elections import door_elections_vector
+from tests.vectors.door_rules import (
+    door_assembly_vector,
+    door_founding_vector,
+    door_secret_vector,
+    door_shares_vector,
+    door_vector,
+)
+from tests.vectors.door_terms import door_motions_vector, door_tellers_vector
 from tests.vectors.federation_rules import parent_rules_vector, seat_rules_vector
 from tests.vectors.limits import (
     full_epoch_v1_vector,
@@ -39,6 +48,14 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-ballot-terms": opening_rules_vector,
     "rules-ballot-counts": agreement_rules_vector,
     "rules-secret": sealed_vote_rules_vector,
+    "rules-door": door_vector,
+    "rules-door-assembly": door_assembly_vector,
+    "rules-door-elections": door_elections_vector,
+    "rules-door-founding": door_founding_vector,
+    "rules-door-motions": door_motions_vector,
+    "rules-door-secret": door_secret_vector,
+    "rules-door-shares": door_shares_vector,
+    "rules-door-tellers": door_tellers_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

@@ -7,6 +7,7 @@ import { limitsOf } from "./assemblies.mjs";
 import { charterDigest, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
 import { matterOf, minAssents, removes } from "./compose.mjs";
+import { isElection, isFor } from "./consent.mjs";
 import { isTicked, roundOf } from "./convened.mjs";
 import { fraction, sum, times, written } from "./fraction.mjs";
 import { protects, sharesOf, votersOf } from "./holdings.mjs";
@@ -22,7 +23,6 @@ const MAX_LIST_BYTES = 120 * 1024;
 const THRESHOLD_MATTERS = ["charter", "rekey", "removal", "tellers"];
 
 export const isAgainst = (choice) => ["no", "disagree", "block"].includes(choice);
-const isFor = (choice) => choice === "yes" || choice === "agree";
 
 /** Return the largest number of casts that the tellers list for one voter. */
 export const shareOf = (people, hidden) => Math.min(64, Math.floor(MAX_LIST_BYTES / (people * (hidden ? 35 + 437 : 35))));
@@ -345,8 +345,12 @@ export class Ballot {
     if (this.votes !== null && signers.size < 3) return encode({ ...fields, outcome: "no quorum" });
     if (this.votes !== null && opened === null) return encode({ ...fields, outcome: "sealed" });
     const votes = opened && { votes: hash(encode(opened.map(({ vote }) => vote))) };
-    const counted = opened && this.item?.seats ? opened.map(({ choice }) => ({ choice: isTicked(choice, this.body.question) ? choice : [] })) : opened;
-    return encode({ ...fields, outcome: "decided", ...votes, ...this.results(counted ?? casts, number, value, claimed) });
+    return encode({ ...fields, outcome: "decided", ...votes, ...this.results(this.blankUnticked(opened) ?? casts, number, value, claimed) });
+  }
+
+  /** Return decrypted votes as they count: in an assembly's election, a ranking that is no list of ticks abstains. */
+  blankUnticked(opened) {
+    return opened && this.item?.seats ? opened.map(({ choice }) => ({ choice: isTicked(choice, this.body.question) ? choice : [] })) : opened;
   }
 
   results(casts, number, value, claimed) {
@@ -386,14 +390,15 @@ export class Ballot {
     // yeses.
     const isRefused = choices.filter(isAgainst).length > choices.filter(isFor).length;
     const against = effect === null || !this.isClosed ? [] : casts.filter(({ choice }) => (this.body.hidden ? isAgainst(choice) : isRefused));
-    const elected = effect?.kind === "elect" ? (decode(record).result?.elected ?? []) : [];
+    const elected = isElection(effect) ? (decode(record).result?.elected ?? []) : [];
     const kept = elected.length > 0 && elected.every((option) => effect.candidates[option] === null) ? effect : null;
     const { result, equal } = decode(record);
     const endorses = this.endorses && result !== undefined ? { subject: hex(this.body.endorses), opened: this.epoch, adopted: [result, equal].every((count) => count?.elected.length > 0) } : null;
     const round = this.item?.convened ? roundOf(this, decode(record)) : null;
     const item = this.item?.convened === false && this.hasResult(decode(record)) ? `${hex(this.body.call)} ${this.body.item} ${this.version ?? ""}` : null;
     return {
-      item, round, ...(this.announced && { announced: this.announced }), endorses, kept, ballot: this.id, opened: this.epoch, effect: this.due(number, value, record, opened), committee,
+      item, round, ...(this.announced && { announced: this.announced }), endorses, endorsing: this.endorses, kept, ballot: this.id, opened: this.epoch, effect: this.due(number, value, record, opened), committee,
+      count: { ...this.terms(number, value), casts, opened: this.blankUnticked(opened) },
       asked: [...this.terms(number, value).roll.keys()], voters: casts.map(({ voter, by = voter }) => by), against: against.map(({ voter, by = voter }) => by), wanted: effect, days: this.days ?? BigInt(deadline) - BigInt(this.time),
     };
   }
@@ -405,6 +410,11 @@ export class Ballot {
     const results = result === undefined ? [] : [result, ...(this.of === "both" ? [equal] : []), ...classes.map(([, , , classResult]) => classResult)];
     if (effect === null || results.length === 0 || results.some((count) => count.elected.length === 0)) return null;
     const crossCheck = this.stated ? equal : result;
+    if (effect.kind === "elect-delegates") {
+      const { candidates, ...term } = effect;
+      const delegates = result.elected.map((option) => candidates[option]).filter((candidate) => candidate !== null).slice(0, 8);
+      return delegates.length && crossCheck.elected.join() === result.elected.join() ? { ...term, kind: "mandate", delegates } : null;
+    }
     if (effect.kind === "elect") {
       if ([...crossCheck.elected].sort().join() !== [...result.elected].sort().join()) return null;
       const members = result.elected.map((option) => effect.candidates[option]).filter((candidate) => candidate !== null);

@@ -7,6 +7,7 @@ import { Assemblies, checkRevision } from "./assemblies.mjs";
 import { Ballot, isAgainst, shareOf, valueOf } from "./ballot.mjs";
 import { SECRET, isInTurn, profileNamed } from "./charter.mjs";
 import { askedOf } from "./committees.mjs";
+import { consentOfBallot, isElection } from "./consent.mjs";
 import { resultsOf } from "./convened.mjs";
 import { endorsers } from "./endorsing.mjs";
 import { votersOf } from "./holdings.mjs";
@@ -52,11 +53,12 @@ const checkBoxes = (part, tellers) => {
   require(list.every(([teller, box]) => tellers.includes(hex(teller)) && box.length === BOX_BYTES), "cast-boxes");
 };
 
-const checkElection = ({ office, candidates }, { rule, options = [] }, members) => {
-  const people = candidates.filter((candidate) => candidate !== null).map(hex);
+const checkElection = ({ kind, office, candidates, since }, { question: { rule, options = [] }, deadline }, members) => {
+  const people = candidates.filter((candidate) => candidate !== null).map((candidate) => hex(candidate.person ?? candidate));
   require(isChoosing(rule) && candidates.length === options.length, "ballot-election");
-  require(people.length > 0 && new Set(people).size === people.length && people.every((person) => members.has(person)), "ballot-election");
-  require(!isBlank(office), "ballot-election");
+  require(people.length > 0 && new Set(people).size === people.length, "ballot-election");
+  if (kind === "elect") require(!isBlank(office) && people.every((person) => members.has(person)), "ballot-election");
+  else require(since <= deadline, "ballot-mandate");
 };
 
 const checkDivision = ({ weights = [], classes = null, question }, charterClasses, members, inTurn) => {
@@ -82,7 +84,7 @@ export const checkTerms = (body, { members, charter }, asked, committee) => {
   checkQuestion(question);
   if (effect !== null) {
     require(isBallotEffect(effect), "ballot-effect");
-    if (effect.kind === "elect") checkElection(effect, question, members);
+    if (isElection(effect)) checkElection(effect, body, members);
     else {
       require(isQuestion(question.rule), "ballot-effect");
       const { threshold } = question.settings ?? {};
@@ -191,7 +193,7 @@ export class BallotBox {
     if (committee === null && body.call === undefined) this.checkBacking({ proposal, supports }, who, state);
     const asked = committee === null ? members : new Map([...members].filter(([member]) => committee.members.includes(member)));
     checkTerms(body, state, asked, committee);
-    const refusal = effect === null || effect.kind === "elect" ? null : this.judgeEffect(effect, deps, body.deadline);
+    const refusal = effect === null || isElection(effect) ? null : this.judgeEffect(effect, deps, body.deadline);
     require(refusal === null, refusal);
     const ballot = new Ballot(id, this.council, { number, state }, body, committee);
     if (body.secret !== undefined) ballot.votes = this.secretVotes(ballot, deps, state);
@@ -344,7 +346,7 @@ export class BallotBox {
       require(casts.every((cast) => ballot.isVote(cast)) && this.council.dag.holds(deps, casts), "seen-casts");
     } else if (kind === "teller.accept") {
       ballot.accepts.set(id, { teller: author, commitment: body.commitment });
-      Object.assign(fact, { opened: ballot.epoch, quorum: ballot.profile.q });
+      Object.assign(fact, { opened: ballot.epoch, quorum: ballot.profile.q, tellers: ballot.tellers });
     }
   }
 
@@ -425,8 +427,7 @@ export class BallotBox {
     const { round, signatures } = readSignatures(places[body.signatures].bytes);
     require(round === body.round, "certify-round");
     if (body.turn !== undefined) {
-      const decision = this.certifyOpened(ballot, fact, { deps }, record, signatures);
-      fact.decision = { ...this.present(ballot, fact, decision), record: hash(record) };
+      fact.decision = this.complete(ballot, fact, this.certifyOpened(ballot, fact, { deps }, record, signatures), record);
       return;
     }
     const instance = ballot.instances[body.instance];
@@ -438,7 +439,13 @@ export class BallotBox {
     require(allValid && signatures.length >= ballot.profile.q, "certify-signatures");
     require(ballot.outcome(body.instance, value).extended === undefined && decode(record).outcome !== "sealed", "certify-extended");
     ballot.certificates.set(id, { instance: body.instance, record });
-    fact.decision = { ...this.present(ballot, fact, ballot.decision(body.instance, value, record)), record: hash(record) };
+    fact.decision = this.complete(ballot, fact, ballot.decision(body.instance, value, record), record);
+  }
+
+  /** Return a decision with the parts that depend on its certificate. */
+  complete(ballot, fact, { count, ...decision }, record) {
+    const consent = consentOfBallot(ballot, count, this.council.epoch(fact.epoch).state.members);
+    return { ...this.present(ballot, fact, decision), consent, record: hash(record) };
   }
 
   /** From `folkmoot/4` on, an elected member who has left and returned holds the office under their current membership. */

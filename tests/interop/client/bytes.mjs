@@ -36,5 +36,9 @@ export const require = (condition, rule, message) => {
   if (!condition) throw new Refused(rule, message);
 };
 
-/** Whether a text is only white space as chapter 6 defines it, which differs from JavaScript's definition. */
-export const isBlank = (text) => /^[\t-\r\x1c-\x20\x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]*$/.test(text);
+/** White space as chapter 6 defines it, which differs from JavaScript's definition. */
+const SPACES = /[\t-\r\x1c-\x20\x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+/.source;
+
+export const trim = (text) => text.replace(new RegExp(`^${SPACES}|${SPACES}$`, "g"), "");
+
+export const isBlank = (text) => trim(text) === "";

@@ -1,6 +1,6 @@
 // Charters (chapter 6).
 
-import { Refused, hash, isBlank, require } from "./bytes.mjs";
+import { Refused, hash, isBlank, require, same } from "./bytes.mjs";
 import { encode, isInteger, isMap } from "./cbor.mjs";
 import { checkClasses } from "./classes.mjs";
 import { operationText, parseOperation } from "./texts.mjs";
@@ -45,7 +45,7 @@ const checkThreshold = (value) => {
 };
 const isAttainable = ([comparison, a, b]) => (comparison === "at_least" ? a <= b : a < b);
 
-const VERSIONS = ["folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5", "folkmoot/6"];
+const VERSIONS = ["folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5", "folkmoot/6", "folkmoot/7"];
 export const SECRET = "folkmoot/secret/1";
 /** The rules under which members can choose people whose keys they know (chapter 7.9). */
 export const GROUP = "folkmoot/group/1";
@@ -58,7 +58,9 @@ export const isPrompt = (charter) => charter.rules.includes("folkmoot/4") || isL
 /** Whether timely votes count however rarely the tellers are online, and erased texts cannot be adopted (A.4). */
 export const isLasting = (charter) => charter.rules.includes("folkmoot/5") || isSixth(charter);
 /** Whether equal motions count together, shares protect their owners, and assemblies are convened (appendix A.5). */
-export const isSixth = ({ rules }) => rules.includes("folkmoot/6");
+export const isSixth = (charter) => charter.rules.includes("folkmoot/6") || hasDoor(charter);
+/** Whether every decision is checked against today's members (chapter 7.2), and delegates only propose (chapter 15.6). */
+export const hasDoor = ({ rules }) => rules.includes("folkmoot/7");
 const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
 const FIELDS = ["version", "template", "name", "purpose", "visibility", "size", "thresholds", "tellers", "ballots", "durations", "limits", "rules"];
 const YEAR_SECONDS = 31_536_000;
@@ -209,6 +211,13 @@ export const readCharter = (charter) => {
   require(charter.rules.some((rule) => VERSIONS.includes(rule)), "charter-rules");
   require(encode(charter).length <= 8192, FORM);
   return charter;
+};
+
+/** Whether an effect only lowers `size.min`, perhaps with a new reason (chapter 7.7). */
+export const lowersMinimum = (charter, effect) => {
+  const size = effect.charter?.size;
+  const isLower = isInteger(size?.min) && size.min >= 0 && size.min < charter.size.min && size.max === charter.size.max;
+  return isLower && same(encode(effect.charter), encode({ ...charter, size }));
 };
 
 export const charterDigest = (charter) => hash(encode(charter));

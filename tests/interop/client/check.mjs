@@ -1,7 +1,7 @@
 // The self-test of a Folkmoot client that was written from docs/protocol.md alone:
 //
-//   node check.mjs FOLDER       check the test vectors, and print one line for each file
-//   node check.mjs --log FILE   recompute every epoch and the state digest of a log from `moot export`
+//   node check.mjs FOLDER [PREFIX...]   check the test vectors, or those whose names begin so, and print a line for each
+//   node check.mjs --log FILE           recompute every epoch and the state digest of a log from `moot export`
 //
 // Exits with status 1 on a mismatch.
 
@@ -31,9 +31,9 @@ const attempt = (name, work) => {
   }
 };
 
-const checkVectors = (folder) =>
+const checkVectors = (folder, prefixes) =>
   readdirSync(folder)
-    .filter((file) => file.endsWith(".json"))
+    .filter((file) => file.endsWith(".json") && (prefixes.length === 0 || prefixes.some((prefix) => file.startsWith(prefix))))
     .sort()
     .map((file) => {
       const check = VECTORS[file.replace(/\.json$|-.*$/g, "")];
@@ -47,8 +47,8 @@ const checkVectors = (folder) =>
 
 const [first, second] = process.argv.slice(2);
 if (first === undefined || (first === "--log" && second === undefined)) {
-  console.error("usage: node check.mjs FOLDER | node check.mjs --log FILE");
+  console.error("usage: node check.mjs FOLDER [PREFIX...] | node check.mjs --log FILE");
   process.exit(2);
 }
-const passed = first === "--log" ? attempt(second, () => checkLog(readFileSync(second))) : checkVectors(first);
+const passed = first === "--log" ? attempt(second, () => checkLog(readFileSync(second))) : checkVectors(first, process.argv.slice(3));
 process.exitCode = passed ? 0 : 1;

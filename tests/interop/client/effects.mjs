@@ -26,7 +26,7 @@ const admit = (state, number, { request }, retracted) => {
   const id = hex(request);
   unless(!state.requests.has(id), "the request was used already, or is not proven");
   const { invitation, time, body } = state.requests.get(id);
-  const { uses, used, withdrawn, expires } = state.invitations.get(invitation);
+  const { uses, used, expires } = state.invitations.get(invitation);
   unless(retracted.uninvited(invitation), "the invitation was withdrawn");
   unless(used >= uses, "the invitation is used up");
   unless(expires !== null && time > expires, "the invitation had expired");
@@ -35,7 +35,7 @@ const admit = (state, number, { request }, retracted) => {
   unless(state.members.size >= state.charter.size.max, "the council is full");
   const device = hex(body.device);
   state.requests.delete(id);
-  state.invitations.set(invitation, { uses, expires, withdrawn, used: used + 1 });
+  state.invitations.set(invitation, { ...state.invitations.get(invitation), used: used + 1 });
   state.devicesEver.add(device);
   state.members.set(id, { membership: id, person: hex(body.person), since: number, devices: new Set([device]), nodes: nodesOf(body), absent: false });
   return { membership: request, person: body.person, device: body.device };
@@ -144,6 +144,14 @@ const STANDS = {
 
 /** Whether the adopted text, the charter or the tellers already are what the effect would make them. */
 export const stands = (state, effect) => STANDS[effect.kind]?.(state, effect) ?? false;
+
+/** Whether an effect is in force, and what it replaces is not. Assents to it are then ignored (chapter 7.7). */
+export const isSpent = (state, effect) => {
+  if (!stands(state, effect)) return false;
+  const { kind, version, replaces = null } = effect;
+  const current = kind === "adopt" ? version : kind === "charter" ? charterDigest(state.charter) : tellersDigest(state.profile, state.tellers);
+  return replaces === null || !same(replaces, current);
+};
 
 /** Return tests for what authors have retracted. Every retraction that the state has taken in counts. */
 const allRetractions = (state) => ({

@@ -16,6 +16,8 @@ export const isReferring = ({ charter, seats }) => charter.endorsement !== undef
 /** Return the version of a text that is in force, or null. */
 const forceOf = (state, proposal) => (state.referred.has(proposal) ? state.referred.get(proposal).force : state.adopted.get(proposal)?.version ?? null);
 
+export const isInForce = (state, version) => [...state.adopted.keys()].some((proposal) => forceOf(state, proposal) === version);
+
 /** Map each subject that waits for endorsement to its proposal, or to null if it is a charter. */
 const waiting = (state) =>
   new Map([...[...state.referred.keys()].map((proposal) => [state.adopted.get(proposal).version, proposal]), ...(state.amendment === null ? [] : [[hex(charterDigest(state.amendment.charter)), null]])]);

@@ -1,13 +1,16 @@
 // Computes the next epoch under `folkmoot/3` (chapter 7.6). Operations are applied one by one, each to the state that
 // the earlier ones left.
 
+import { isAccepted, isInTerm } from "./acceptances.mjs";
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { ASSEMBLY, isInTurn, isLasting, isPrompt, isSixth } from "./charter.mjs";
+import { ASSEMBLY, hasDoor, isInTurn, isLasting, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
 import { committeesOf, resolve } from "./committees.mjs";
 import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
+import { consentOfMotion } from "./consent.mjs";
 import { addResult, isOnAgenda, takeNotice, whyNoResult, withReplaced, withWinners } from "./convened.mjs";
-import { apply, lapsing, stands } from "./effects.mjs";
+import { dropWinners, passesMotion, whyRefused } from "./door.mjs";
+import { apply, isSpent, lapsing, stands } from "./effects.mjs";
 import { endorse } from "./endorsing.mjs";
 import { inOrder } from "./order.mjs";
 import { endMandates } from "./parents.mjs";
@@ -25,21 +28,22 @@ const RETRACTION_FIELDS = { "council.uninvite": "invitation", "proposal.withdraw
 
 class Sequence {
   constructor(previous, dag) {
-    Object.assign(this, { previous, dag, state: copyOf(previous), number: previous.number + 1, effects: [], bytes: 0, decisions: 0, acts: new Map(), later: new Set(), forming: isForming(previous), passed: new Map(), fresh: new Set() });
+    Object.assign(this, { previous, dag, state: copyOf(previous), number: previous.number + 1, effects: [], bytes: 0, decisions: 0, acts: new Map(), later: new Set(), forming: isForming(previous), passed: new Map(), fresh: new Set(), hasDoor: hasDoor(previous.charter) });
   }
 
   hasRoom() {
     const [now, before] = [this.state.charter, this.previous.charter];
-    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && isInTurn(now) && isPrompt(now) === isPrompt(before) && isLasting(now) === isLasting(before) && isSixth(now) === isSixth(before);
+    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor].every((has) => has(now) === has(before));
   }
 
-  add(effect) {
+  /** Add an effect to the record. ages: whether it makes motions older. */
+  add(effect, ages = isTurning(effect)) {
     const { state } = this;
     this.effects.push(effect);
     this.bytes += encode(effect).length;
     // Members who joined or returned in this same epoch are counted in it only if they assent.
     if (ARRIVALS.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
-    if (isTurning(effect)) state.decisionsIn = [...state.decisionsIn, this.number];
+    if (ages) state.decisionsIn = [...state.decisionsIn, this.number];
     Object.assign(state, { offices: officesOf(state), committees: committeesOf(state) });
     for (const ended of effect.kind === "carried" ? [] : endMandates(state)) {
       this.effects.push(ended);
@@ -77,11 +81,19 @@ class Sequence {
     return this.state.members.get(who)?.devices.has(author) === true;
   }
 
+  /** False if tellers accept a ballot outside their term, or a member withdraws an invitation that she may not. */
+  isEntitled({ kind, who, body, tellers }) {
+    if (kind === "teller.accept") return isInTerm(this.previous, tellers);
+    const invitation = kind === "council.uninvite" ? this.state.invitations.get(hex(body.invitation)) : undefined;
+    return invitation === undefined || invitation.decided || invitation.inviter === who || !this.state.members.has(invitation.inviter);
+  }
+
   take(fact) {
     const { kind, body } = fact;
     this.current = fact.id;
     const needsDevice = ["motion.withdraw", "ballot.cast", "council.uninvite", "proposal.withdraw", ...(isPrompt(this.previous.charter) ? ["motion.move", "motion.assent"] : [])];
     if (needsDevice.includes(kind) && !this.speaks(fact)) return;
+    if (this.hasDoor && !this.isEntitled(fact)) return;
     if (isAct(kind)) this.act(fact);
     else if (kind === "ballot.cast") this.vote(fact);
     else if (kind === "teller.certify") this.certify(fact);
@@ -169,6 +181,7 @@ class Sequence {
       for (const [thing, last] of state.last) if (last.motion === name) state.last.set(thing, { ...last, behind: new Set(last.behind).add(who) });
       return;
     }
+    if (this.hasDoor && isSpent(state, motion.effect)) return;
     const against = state.against.get(`${who} ${this.name(motion.effect)}`);
     if (against !== undefined && !this.knows(id, against)) return;
     const active = [...motion.assents].find(([assent, { device }]) => device === author && !motion.withdrawn.has(assent));
@@ -222,11 +235,12 @@ class Sequence {
   due(motion) {
     const { state, number, fresh } = this;
     const { effect } = motion;
-    if (this.isOld(motion) || (isForming(state) && !FORMING.includes(effect.kind))) return null;
+    const helpsForming = FORMING.includes(effect.kind) || (this.hasDoor && lowersMinimum(state.charter, effect));
+    if (this.isOld(motion) || (isForming(state) && !helpsForming)) return null;
     const isNew = (member) => (matterOf(effect) === "admission" || fresh.size > 0) && member.since === number;
     const isAway = (member) => member.absent || fresh.has(member.membership);
     const assents = standing(state, motion, undefined, isNew, isAway);
-    if (assents === null) return null;
+    if (assents === null || (this.hasDoor && !passesMotion(state, effect, consentOfMotion(motion, assents)))) return null;
     const outweighs = (last) => assents.length > this.behind(last) || standing(state, motion, (id) => this.knows(id, last.by), isNew, isAway) !== null;
     return thingsOf(effect).every((thing) => !state.last.has(thing) || outweighs(state.last.get(thing))) ? assents : null;
   }
@@ -280,18 +294,19 @@ class Sequence {
    * effect: the effect as it appears in the record.
    * moved: the effect as it was proposed.
    * last: who decided, and by which operation.
+   * isQuiet: whether it neither ends assents nor ages motions.
    */
-  decided(effect, moved, last) {
+  decided(effect, moved, last, isQuiet = false) {
     const { state } = this;
     this.decisions += 1;
     if (effect.kind === "lapse" && moved !== null && stands(state, moved)) effect.why = "the same was decided already";
     if (effect.kind === "adopt") state.withdrawn.delete(hex(effect.proposal));
-    const things = effect.kind === "lapse" || moved === null ? [] : decidedBy(moved);
+    const things = effect.kind === "lapse" || moved === null || isQuiet ? [] : decidedBy(moved);
     for (const thing of things) state.last.set(thing, { ...last, name: this.name(moved) });
     for (const motion of state.motions.values()) {
       if (thingsOf(motion.effect).some((thing) => things.includes(thing))) this.end(motion, [...motion.assents.keys()].filter((id) => this.knows(last.by, id)));
     }
-    this.add(effect);
+    this.add(effect, !isQuiet && isTurning(effect));
   }
 
   // --- ballots --------------------------------------------------------------------------------------
@@ -311,22 +326,36 @@ class Sequence {
     }
   }
 
-  certify({ id, decision }) {
+  /** Return a decision with `refusal`, why it lapses at once or null, and without the winners whom the door has `dropped`. */
+  passDoor(decision) {
+    const { state, previous } = this;
+    const { ballot, opened, effect, endorsing } = decision;
+    const isUnaccepted = this.hasDoor && !isAccepted(state, ballot);
+    if (opened < state.replaced || isUnaccepted) return { ...decision, refusal: "the members replaced the tellers after it was opened" };
+    if (!this.hasDoor) return { ...decision, refusal: null, dropped: [] };
+    const consent = { ...decision.consent, begun: state.begun.get(ballot) ?? previous.members };
+    return { ...decision, refusal: endorsing ? null : whyRefused(state, decision, consent), ...dropWinners(state, effect, consent) };
+  }
+
+  certify({ id, decision: certified }) {
     const { state } = this;
-    const { ballot, record, voters } = decision;
+    const { ballot, record, voters, consent } = certified;
     if (state.decided.has(ballot)) return;
+    const decision = this.passDoor(certified);
     state.accepted.delete(ballot);
     state.decided.add(ballot);
     const { round } = decision;
-    const isRound = round !== null && decision.opened >= state.replaced;
+    const isRound = round !== null && decision.refusal === null;
     const why = isRound ? whyNoResult(state, round) : null;
     const kind = isRound ? decision.effect?.kind : null;
     const due = kind === "office" ? withWinners(state, round, decision.effect) : kind === "adopt" ? withReplaced(state, decision.effect) : decision.effect;
-    const outcome = why === null ? this.outcome(id, { ...decision, effect: due }) : { kind: "lapse", why };
+    const outcome = why === null ? this.outcome(id, { ...decision, effect: due, isUnbacked: decision.effect === null && certified.effect !== null }) : { kind: "lapse", why };
     const effect = isRound && why === null ? addResult(state, decision, outcome) : outcome;
     const keeps = effect.kind === "decision" && decision.kept !== null && !this.isLate(decision, decision.kept);
     const last = { by: id, behind: new Set(voters), motion: null, ballot };
-    this.decided({ ballot: unhex(ballot), ...effect, record, reason: unhex(id) }, keeps ? decision.kept : why === null ? due : null, last);
+    const dropped = effect.kind !== "lapse" && decision.dropped.length > 0 && { dropped: decision.dropped };
+    const moved = keeps ? decision.kept : why === null ? due : null;
+    this.decided({ ballot: unhex(ballot), ...effect, ...dropped, record, reason: unhex(id) }, moved, last, this.hasDoor && consent.way === "lot");
   }
 
   /**
@@ -342,13 +371,14 @@ class Sequence {
   outcome(id, decision) {
     const { ballot, opened, effect, committee, asked, against, wanted, days } = decision;
     const { state } = this;
-    if (opened < state.replaced) return { kind: "lapse", why: "the members replaced the tellers after it was opened" };
+    if (decision.refusal !== null) return { kind: "lapse", why: decision.refusal };
     if (decision.item) {
       if (state.items.has(decision.item)) return { kind: "lapse", why: "the item was decided already" };
       state.items.add(decision.item);
     }
     if (decision.endorses !== null) return lapsing(() => endorse(state, decision.endorses));
     if (committee !== null) return lapsing(() => ({ kind: "decision", ...resolve(state, { ballot, committee, opened, asked }) }));
+    if (decision.isUnbacked) return { kind: "lapse", why: "too few votes were for any of the winners" };
     if (effect === null) {
       for (const who of against) this.oppose(id, who, this.name(wanted));
       return { kind: "decision" };

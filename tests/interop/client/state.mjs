@@ -1,5 +1,6 @@
 // The state of a council in one epoch, including what is pending (chapter 7).
 
+import { noteAccepted } from "./acceptances.mjs";
 import { hash, hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { charterDigest } from "./charter.mjs";
@@ -48,6 +49,8 @@ export const foundingState = (operation, charter) => {
     // against it, `takenBack` maps a target to its retractions, `decisionsIn` lists the epoch of each decision, and
     // `waiting` holds the facts that did not fit into the epoch.
     items: new Set(), results: new Map(), holds: new Map(), reserved: new Set(), shares: new Map(), last: new Map(), against: new Map(), takenBack: new Map(), decisionsIn: [], waiting: [],
+    // For `folkmoot/7`: `begun` maps an accepted ballot to the roll with which it began.
+    begun: new Map(),
   };
 };
 
@@ -70,10 +73,10 @@ const TAKE = {
   "seat.apply": noteCarried,
   "seat.carry": noteCarried,
   "council.request": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
-  "council.invite": (state, { id, body }) => state.invitations.set(id, { uses: body.uses, expires: body.expires ?? null, used: 0, withdrawn: false }),
+  "council.invite": (state, { id, who, body }) => state.invitations.set(id, { inviter: who, uses: body.uses, expires: body.expires ?? null, used: 0, withdrawn: false }),
   "council.accept": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
   // A person whom the sole member chooses counts as admitted by the council.
-  "council.choose": (state, { id }) => state.invitations.set(id, { uses: 1, expires: null, used: 0, withdrawn: false, decided: state.members.size === 1 }),
+  "council.choose": (state, { id, who }) => state.invitations.set(id, { inviter: who, uses: 1, expires: null, used: 0, withdrawn: false, decided: state.members.size === 1 }),
   "council.uninvite": (state, { body }) => {
     const invitation = hex(body.invitation);
     if (state.invitations.has(invitation)) state.invitations.set(invitation, { ...state.invitations.get(invitation), withdrawn: true });
@@ -154,6 +157,7 @@ export const isTurning = ({ kind }) => !QUIET.includes(kind);
 export const seal = (previous, basis, before, after) => {
   const number = previous.number + 1;
   const effects = [...before, ...endMandates(after), ...endEpoch(after, number)];
+  noteAccepted(previous, after);
   const data = encode({
     version: 1, council: unhex(previous.council), number, previous: previous.digest, basis: [...basis].sort().map(unhex), effects,
     roll: rollDigest(after.members), charter: charterDigest(after.charter), tellers: tellersDigest(after.profile, after.tellers),

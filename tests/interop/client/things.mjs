@@ -8,6 +8,7 @@ const THINGS = {
   form: ({ committee }) => [`remit ${committee}`, `members ${committee}`],
   dissolve: ({ committee }) => [`remit ${committee}`, `members ${committee}`],
   elect: ({ office }) => [`office ${office}`],
+  "elect-delegates": ({ parent }) => [`delegates ${hex(parent)}`],
   join: ({ parent }) => [`council ${hex(parent)}`],
   part: ({ parent }) => [`council ${hex(parent)}`],
   mandate: ({ parent, delegates }) => [`delegates ${hex(parent)}`, ...delegates.map(({ person }) => `delegate ${hex(parent)} ${hex(person)}`)],
