@@ -19,10 +19,10 @@ from .federations import (
     found_test_commune,
     submit_application,
 )
-from .small_councils import Person, World, attachment, seed
+from .small_councils import Person, World, attachment, seed, small_charter
 from .vectors.council_histories import PunctualWitness, run_tellers
 
-__all__ = ["MORE_THAN_HALF", "TieredWorld", "found_commune", "found_federation"]
+__all__ = ["MORE_THAN_HALF", "TieredWorld", "found_commune", "found_federation", "found_named_commune"]
 
 MORE_THAN_HALF: Final[dict[str, Any]] = {"threshold": ["more_than", 1, 2], "notice": 0}
 WINDOW: Final = 600
@@ -178,6 +178,15 @@ class TieredWorld:
 def found_commune(name: str, people: int = 3) -> TieredWorld:
     """Found a commune with this many people, for tests. No other council is a member of it."""
     return TieredWorld(*found_test_commune(name, *(f"{name} {number}" for number in range(people))))
+
+
+def found_named_commune(name: str, people: int) -> TieredWorld:
+    """Found a commune as `found_commune` does, whose charter has this name too."""
+    who = [Person(f"{name} {number}") for number in range(people)]
+    world = World(who[0], small_charter(name, durations={"notice": 0, "discussion": 0}))
+    for place in range(1, people):
+        world.admit(who[place], *who[:place])
+    return TieredWorld(world, who)
 
 
 def found_federation(*below: TieredWorld, name: str = "The valley", **more: Any) -> TieredWorld:

@@ -153,11 +153,13 @@ def _wait_for_motion(home: Home, council: str, motion: str) -> None:
     wait_until(home, lambda: any(one["motion"] == motion for one in home.moot(*motions).json["motions"]))
 
 
-def join_federation(valley: TwoComputers, child: str, parent: str, folder: Path, *who: str) -> None:
+def join_federation(
+    valley: TwoComputers, child: str, parent: str, folder: Path, *who: str, endorse: Callable[[], None] = lambda: None
+) -> None:
     """Make the council `child` a member of `parent`, one of Vera's federations.
 
     folder: where a file for the application is put. who: the child's members at Vera's computer; if there are none, the
-    child is the council Mill.
+    child is the council Mill. endorse: lets the child's own member councils agree, if they have to.
     """
     invitation = valley.above.moot("seat", "invite", "-c", parent, "--json").json["way"]
     file, home = folder / f"{child}.seat", valley.above if who else valley.mill
@@ -168,6 +170,7 @@ def join_federation(valley: TwoComputers, child: str, parent: str, folder: Path,
         if motion:  # otherwise the next member would make a second motion, and each would have one yes
             _wait_for_motion(valley.home(member), child, motion)
         motion = valley.sign(member, "seat", "join", invitation, "-c", child, "--json").json["motion"]
+    endorse()
     wait_until(home, lambda: bool(home.moot("seat", "list", "-c", child, "--json").json["parents"]))
     assert home.moot("seat", "apply", str(file), "-c", child).code == 0
     valley.sign("vera", "seat", "bring", str(file), "-c", parent)

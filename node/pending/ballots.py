@@ -157,9 +157,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 def _is_unused_by_others(ballot: Ballot) -> bool:
     """Return whether no one but the opener has voted in a ballot, and no one has asked to withdraw it.
 
-    The opener can then withdraw it alone.
+    The opener can then withdraw it alone. False if the ballot cannot be withdrawn at all.
     """
-    return not ballot.withdrawals and not ballot.votes_of_others()
+    return not ballot.asks_councils and not ballot.withdrawals and not ballot.votes_of_others()
 
 
 def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingItem:

@@ -53,6 +53,9 @@ _VOTE_MISSING: Final = gettext_noop("%(words)s is voting on this %(until)s witho
 _MANDATE_ENDS: Final = gettext_noop(
     "%(name)s represents us in %(words)s %(until)s. Who would like to do it after that?"
 )
+_EFFECT_PROPOSED: Final = gettext_noop(
+    "%(words)s asks whether we agree. We can answer %(until)s. Nothing changes unless enough councils agree."
+)
 _ASK_TO_CONTINUE: Final = gettext_noop("You represent us in %(words)s %(until)s. Would you like to carry on?")
 _DELEGATE_PHONE_LOST: Final = gettext_noop(
     "The phone you lost can still represent us in %(words)s. Use a new key there."
@@ -67,7 +70,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     endorsements = build_endorsements(service, council)
     for text in endorsements.waits:
         # If the charter sets a period, the teller asks by itself (node/federation/endorsement_ballots.py).
-        if text.state == "waits" and not text.notice and text.councils:
+        is_automatic = text.kind != "adopt" and council.charter.behaviour.delegates_only_propose
+        if text.state == "waits" and not text.notice and text.councils and not is_automatic:
             request = ActionRequest("ask", snapshot.voters, text.since or 0)
             yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.voters})
     for asked in endorsements.asked:
@@ -79,7 +83,10 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         ):
             is_decided = asked.answer.state != "deciding"
             request = ActionRequest(
-                "endorse", NO_MEMBERS, words=text.council_name, says=_ANSWER_DISPUTED if is_decided else None
+                "endorse",
+                NO_MEMBERS,
+                words=text.council_name,
+                says=_ANSWER_DISPUTED if is_decided else None if text.kind == "adopt" else _EFFECT_PROPOSED,
             )
             yield _build_instruction_item(snapshot, parse_operation_id(text.ballot), request, is_decided)._replace(
                 title=text.title, until=text.deadline
@@ -106,6 +113,7 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         and council.count(motion).yes
         and not find_superseded_reason(council, motion, snapshot.now)
     }
+    handled |= {one.effect.parent for one in council.head.pending.values() if isinstance(one.effect, Mandated)}
     # No one has to volunteer while a vote to choose the delegate is open.
     for ballot in council.box.running.values():
         effect = read_effect(ballot.body.effect)

@@ -19,8 +19,8 @@ FINAL = ("--wait", "final", "--seconds", "200")
 class Tiers:
     """Councils on three tiers: Mill and Barn belong to the Valley, and the Valley and Coast belong to the Region."""
 
-    def __init__(self, village: DemoNetwork) -> None:
-        self.village = village
+    def __init__(self, village: DemoNetwork, clock: Clock) -> None:
+        self.village, self.clock = village, clock
         village.build(list(PEOPLE))
         run_in_parallel(PEOPLE, self._found_commune)
         self.valley, address = self._found_federation("Valley", "Mill", "Ana")
@@ -28,9 +28,15 @@ class Tiers:
         self._grant_seats("Valley", "Mill", ("Ana", "Ben"), ("Mill", "Barn"))
         self.region, address = self._found_federation("Region", "Coast", "Eva")
         self._join_federation(address, "Coast")
-        self.above("seat", "join", address)
-        offer = village["Mill"].moot_as("Ben", "mandate", "stand", "-c", "Valley")["offer"]
-        self.above("mandate", "give", offer, "--for", "180d")
+        village["Mill"].moot_as("Ben", "seat", "join", address, "--delegate", "me", "--for", "90d", "-c", "Valley")
+        village.wait_until_synced(self.valley, ("Mill", "Barn"))
+        chosen = village["Barn"].moot_as(
+            "Dan", "seat", "join", "Region", "--delegate", "Mill", "-c", "Valley", "--wait"
+        )
+        assert (chosen["kind"], chosen["state"]) == ("mandate", "waiting")
+        titles = ("represent Valley in Region", "Let Valley join Region")
+        ballots = [self.agree(commune, title) for title in titles for commune in ("Mill", "Barn")]
+        self.count("Valley", *ballots[::2])
         self._grant_seats("Region", "Coast", ("Eva", "Finn"), ("Coast", "Valley"))
 
     def decide(self, commune: str, *words: str) -> Any:
@@ -40,13 +46,23 @@ class Tiers:
             second, "assent", hall.moot_as(first, *words, "-c", commune)["motion"], "-c", commune, "--wait"
         )
 
-    def above(self, *words: str) -> Any:
-        """Let the delegates of Mill and Barn agree to something in the federation to which both belong.
+    def agree(self, commune: str, title: str) -> str:
+        """Let a commune say yes to a question from above once it arrives, and return the id of its ballot."""
+        hall = self.village[commune]
 
-        words: the `moot` command that starts the motion.
-        """
-        motion = self.village["Mill"].moot_as("Ben", *words, "-c", "Valley")["motion"]
-        return self.village["Barn"].moot_as("Dan", "assent", motion, "-c", "Valley", "--wait")
+        def list_ballots() -> list[str]:
+            asked = [one["endorsement"] for one in hall.moot_unsigned("endorse", "-c", commune)["asked"]]
+            return [one["ballot"] for one in asked if title in one["title"]]
+
+        self.village.wait_until(hall, None, lambda: bool(list_ballots()))
+        self.decide(commune, "endorse", title, "yes")
+        return list_ballots()[0]
+
+    def count(self, council: str, *ballots: str) -> None:
+        """Let time pass until these ballots of a federation are final."""
+        with self.clock.hurrying():
+            for ballot in ballots:
+                self.village["Mill"].moot_unsigned("ballot", "show", ballot, *FINAL, "-c", council)
 
     def meet(self) -> None:
         """Wait until all nodes in the Region, and all nodes in the Valley, hold the same operations."""
@@ -92,7 +108,7 @@ class Tiers:
 def tiers(tmp_path: Path, village_clock: Clock) -> Iterator[Tiers]:
     village = DemoNetwork(tmp_path)
     try:
-        yield Tiers(village)
+        yield Tiers(village, village_clock)
     finally:
         village.close()
 
@@ -114,7 +130,7 @@ def test_decision_of_the_highest_council_reaches_the_communes(tiers: Tiers, vill
     tiers.meet()
     tiers.decide("Coast", "endorse", "A railway", "yes")
     # The Valley does not answer on behalf of its communes: it asks them.
-    mill.moot_as("Ben", "endorse", "A railway", "yes", "--in", "2m", "--wait", "-c", "Valley")
+    mill.moot_as("Ben", "endorse", "A railway", "yes", "--wait", "-c", "Valley")
     tiers.meet()
     run_in_parallel(("Mill", "Barn"), lambda name: tiers.decide(name, "endorse", "A railway", "yes"))
     pending = mill.moot_unsigned("endorse", "show", "A railway", "-c", "Region")
@@ -137,3 +153,9 @@ def test_decision_of_the_highest_council_reaches_the_communes(tiers: Tiers, vill
         ("Barn", "yes"),
     ]
     assert trace["mine"] is True
+
+    # Barn also reads what new rules would change.
+    motion = coast.moot_as("Finn", "motion", "charter", "--endorsement", "none", "-c", "Region")["motion"]
+    assert mill.moot_as("Ben", "assent", motion, "-c", "Region", "--wait")["state"] == "waiting"
+    tiers.agree("Barn", "New rules for Region")
+    assert "The communes lose the last word" in barn.moot_unsigned("endorse", "New rules", "-c", "Barn")["text"]

@@ -22,12 +22,20 @@ _OUTCOME_TEXTS = {
     "answered": gettext_noop("%(council)s has its answer. This comes into force once enough of the others agree."),
     "lapsed": gettext_noop("This question has no result: another text replaced it, or the votes could not be counted."),
 }
+_EFFECT_OUTCOME_TEXTS = {
+    **_OUTCOME_TEXTS,
+    "holds": gettext_noop("Enough councils agreed, and this took effect on %(date)s."),
+    "refused": gettext_noop("Too few councils agreed, so nothing changes."),
+    "soon": gettext_noop("Enough councils agree, but this has not taken effect yet."),
+    "lapsed": gettext_noop("This did not take effect: it was no longer possible, or the answers could not be counted."),
+}
+"""The same for decisions that are no texts."""
 
 
 def describe_endorsement_figures(endorsement: EndorsementAnswer, language: Language) -> tuple[str, str]:
     """Return two sentences on how many member councils agree to a text, and how many people they represent.
 
-    Each sentence also gives the number that is needed.
+    Each sentence also gives the number that is needed. The second is empty if people are not counted.
     """
     return (
         language.gettext(
@@ -36,7 +44,9 @@ def describe_endorsement_figures(endorsement: EndorsementAnswer, language: Langu
             councils=len(endorsement.councils),
             needed=endorsement.needed,
         ),
-        language.gettext(
+        ""
+        if endorsement.concerned
+        else language.gettext(
             "People they represent: %(yes)s of %(people)s. It takes %(needed)s.",
             yes=endorsement.people_endorsed,
             people=endorsement.people,
@@ -79,7 +89,8 @@ def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
             council=endorsement.council_name,
         )
     date = "" if endorsement.since is None else language.date(endorsement.since, reader.now)
-    return language.gettext(_OUTCOME_TEXTS[answer.state], date=date, council=endorsement.council_name)
+    texts = _OUTCOME_TEXTS if endorsement.kind == "adopt" else _EFFECT_OUTCOME_TEXTS
+    return language.gettext(texts[answer.state], date=date, council=endorsement.council_name)
 
 
 def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusText:
@@ -90,7 +101,7 @@ def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusTe
     language, endorsement = reader.language, answer.endorsement
     sides = _list_sides(endorsement.councils, language, ("no", "yes") if answer.state == "refused" else ("yes", "no"))
     if answer.state == "refused":
-        sides = (*sides, *describe_endorsement_figures(endorsement, language))
+        sides = (*sides, *filter(None, describe_endorsement_figures(endorsement, language)))
     return StatusText(answer.state, " ".join((describe_binding_outcome(answer, reader), *sides)))
 
 

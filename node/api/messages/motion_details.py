@@ -331,6 +331,19 @@ def _format_reason(value: Any, _: int, __: Language) -> str:
     return str(value or "–")
 
 
+def _format_data(value: Any) -> str:
+    if isinstance(value, Mapping):
+        return "; ".join(f"{key}: {_format_data(part)}" for key, part in value.items())
+    return ", ".join(map(_format_data, value)) if isinstance(value, list) else "–" if value is None else str(value)
+
+
+def _format_fraction(value: Any, _: int, language: Language) -> str:
+    kind, a, b = value
+    if kind == "at_least":
+        return language.gettext("at least %(a)s in %(b)s", a=a, b=b)
+    return language.gettext("more than %(a)s in %(b)s", a=a, b=b)
+
+
 READERS: Final = {
     "members": gettext_noop("only our members"),
     "seats": gettext_noop("our members, and those of our member councils"),
@@ -357,6 +370,8 @@ _FIELD_TEXTS: Final[dict[tuple[str, ...], tuple[str, FieldFormatter]]] = {
     ("ballots", "openers"): (gettext_noop("Who can open votes: %(after)s. Before: %(before)s."), _format_plain),
     ("durations", "discussion"): (gettext_noop("Discussion time before a vote on a proposal: %(after)s. Before: %(before)s."), _format_days),
     ("durations", "notice"): (gettext_noop("Votes stay open for at least %(after)s. Before: %(before)s."), _format_days),
+    ("endorsement", "threshold"): (gettext_noop("Communes that have to agree to a decision: %(after)s. Before: %(before)s."), _format_fraction),
+    ("endorsement", "notice"): (gettext_noop("Time for the communes to answer: %(after)s. Before: %(before)s."), _format_days),
     ("size", "min"): (gettext_noop("Members needed to decide anything: %(after)s. Before: %(before)s."), _format_plain),
     ("size", "max"): (gettext_noop("Maximum number of members: %(after)s. Before: %(before)s."), _format_plain),
     ("size", "reason"): (gettext_noop("Why this many members: “%(after)s”. Before: “%(before)s”."), _format_reason),
@@ -427,12 +442,19 @@ _AFTER_VALUE: Final = re.compile(_VALUE_MARK + r"([^\w \n]*).*", re.DOTALL)
 
 
 def describe_rule_changes(
-    old: Mapping[str, Any], new: Mapping[str, Any], members: int, language: Language, *, done: bool = False
+    old: Mapping[str, Any],
+    new: Mapping[str, Any],
+    members: int,
+    language: Language,
+    *,
+    done: bool = False,
+    with_values: bool = False,
 ) -> list[str]:
     """Describe the differences between an old and a new charter, one sentence for each changed rule.
 
     members: the number of the council's members.
     done: True to leave out the old values, as for a change that is already decided.
+    with_values: True to give the values of the rules that have no sentence of their own.
     """
     sentences = describe_assembly_change(old.get("assembly"), new.get("assembly"), members, language)
     newer = list_new_behaviours(old.get("rules"), new.get("rules"))
@@ -445,7 +467,8 @@ def describe_rule_changes(
             continue
         if path == ("rules",) and newer:
             sentences += [language.gettext(sentence) for sentence in newer]
-            continue
+            if not with_values:
+                continue
         try:
             if field_text is None:
                 raise ValueError
@@ -457,6 +480,11 @@ def describe_rule_changes(
             sentences.append(_AFTER_VALUE.sub(r"\1", text))
         except (TypeError, ValueError, ZeroDivisionError):  # Members can propose invalid values.
             sentences.append(language.gettext("Another rule changes too: %(rule)s.", rule=".".join(path)))
+            if with_values:
+                before, after = _format_data(old_value), _format_data(new_value)
+                sentences[-1] += " " + language.gettext(
+                    "New: %(after)s. Before: %(before)s.", before=before, after=after
+                )
     return sentences
 
 

@@ -3,17 +3,17 @@
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from node.api.messages.attachments import describe_version, format_version_title, title_text
+from node.api.messages.attachments import describe_version, format_version_title
 from node.api.messages.charter_diff import describe_charter_changes, find_charter_data
 from node.api.messages.committees import describe_committee_motion
+from node.api.messages.instructed_answers import describe_instructed_answer
 from node.api.messages.people import PeopleNames, short_key
 from node.api.messages.phrases import format_member_names, format_one_line
 from node.api.messages.reviews import describe_review_motion
 from node.api.messages.seats import describe_seat_motion
 from node.api.messages.shown_question import build_shown_question
-from node.api.messages.vote_counts import format_choice
+from node.api.messages.waiting_effects import describe_ballot_title
 from node.councils.visitor_view import CouncilSource
-from node.documents.instruction_text import describe_instruction
 from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
@@ -33,9 +33,7 @@ from protocol.council.operations.kinds import (
 from protocol.council.operations.reviews import Answer, Ask, Stay
 from protocol.council.operations.seats import ElectDelegates, Instruct
 from protocol.ids import format_did_key
-from protocol.light_client.instruction import Instruction, apply_instruction
-from protocol.tellers.ballot_question import check_choice
-from protocol.tellers.question_fields import BallotQuestion
+from protocol.light_client.instruction import apply_instruction
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 
@@ -211,10 +209,10 @@ def find_instruction_texts(
     instruction = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
     if parent is None or ballot is None or instruction is None:
         return None
-    answer = _describe_instructed_answer(names, build_shown_question(PeopleNames(service, parent), ballot), instruction)
+    answer = describe_instructed_answer(names, build_shown_question(PeopleNames(service, parent), ballot), instruction)
     if instruction.why:
         answer = names.language.gettext("%(what)s, because: %(why)s", what=answer, why=format_one_line(instruction.why))
-    title = title_text(service, parent, ballot.id, ballot.body.title)
+    title = describe_ballot_title(service, parent, ballot)
     if ballot.body.endorses in parent.talk.proposal_of and not names.language.is_precise:
         # Members know the title of the text, not that of the ballot about it.
         title = format_version_title(service, parent, ballot.body.endorses)
@@ -224,14 +222,3 @@ def find_instruction_texts(
         else names.language.gettext("“%(title)s”", title=format_one_line(title))
     )
     return vote, answer, bool(instruction.allowed)
-
-
-def _describe_instructed_answer(names: PeopleNames, question: BallotQuestion, instruction: Instruction) -> str:
-    language = names.language
-    if language.is_precise:
-        return describe_instruction(question, instruction)
-    if len(instruction.choices) > 1 and instruction.split:
-        return language.gettext("a split vote")
-    if any(check_choice(question, choice) is not None for choice in instruction.choices):
-        return language.gettext("an answer that is not on the list")
-    return language.join_parts(format_choice(question, choice, language) for choice in instruction.choices)

@@ -6,7 +6,7 @@ from typing import Any, Final, Literal
 
 import msgspec
 
-from node.api.messages.attachments import attachment_text, describe_version, load_title
+from node.api.messages.attachments import attachment_text, describe_version
 from node.api.messages.ballot_events import describe_withdrawal
 from node.api.messages.committees import format_committee_name
 from node.api.messages.failure_reasons import BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
@@ -16,6 +16,8 @@ from node.api.messages.opener_choices import describe_people_choices
 from node.api.messages.people import PeopleNames
 from node.api.messages.secret_ballots import list_secrecy_notes
 from node.api.messages.shown_question import build_shown_question
+from node.api.messages.waiting_details import describe_asked_effect
+from node.api.messages.waiting_effects import describe_ballot_title, find_asked_effect
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.ballot_results import build_ballot_result, build_result_line, find_certificate
 from node.api.queries.ballot_texts import build_pinned_texts
@@ -103,7 +105,7 @@ def get_ballot(council: Council, id: bytes) -> Ballot:
 
 def find_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
     """Return a ballot's title on one line. None if it has none, or if the title was erased or has not arrived."""
-    return load_title(service, council, ballot.id, ballot.body.title)
+    return describe_ballot_title(service, council, ballot)
 
 
 def _get_state(ballot: Ballot, now: int) -> State:
@@ -319,7 +321,7 @@ def build_ballot_answer(
     return BallotAnswer(
         **msgspec.structs.asdict(head),
         council=format_operation_id(council.id),
-        text=attachment_text(service, council, ballot.id, body.text),
+        text=_get_text(service, council, names, ballot),
         question=(question := build_question(build_shown_question(names, ballot), people)),
         epoch=ballot.epoch,
         opening_deadline=body.deadline,
@@ -360,6 +362,7 @@ def build_ballot_answer(
         revisions=ballot.share - 1,
         result=build_ballot_result(service, council, ballot),
         endorsement=build_ballot_endorsement(service, council, ballot) if ballot.endorsing else None,
+        asks_councils=ballot.asks_councils,
         asks_touch=not is_about_people(ballot) and not question.round,
         touched=list_affected_by_ballot(service, council, names, ballot),
         deed=build_assignment_answer(service, council, names, ballot.id) if ballot.certified else None,
@@ -367,6 +370,19 @@ def build_ballot_answer(
         openers=(openers := list_openers(names, council, ballot)),
         secrecy=list_secrecy_notes(openers, ballot.profile.q, people, Language(), question) if ballot.secret else [],
     )
+
+
+def _get_text(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> str | None:
+    """Return a ballot's text. If it asks about a waiting effect, that is described first, whatever its opener wrote."""
+    text = attachment_text(service, council, ballot.id, ballot.body.text)
+    if (asked := find_asked_effect(service, council, ballot)) is None:
+        return text
+    note = (
+        f"\n\n{names.person(ballot.opener).name}: {text}"
+        if text and ballot.opener is not None and ballot.body.effect is None
+        else ""
+    )
+    return describe_asked_effect(asked, names.language) + note
 
 
 def _build_classes(ballot: Ballot) -> list[ClassAnswer]:

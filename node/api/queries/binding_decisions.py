@@ -1,8 +1,11 @@
 """Find out whether the texts that a council's parent councils adopted are in force in that council."""
 
 from collections.abc import Iterator
+from typing import Final, Literal
 
 from node.api.messages.attachments import format_version_title, signed_at
+from node.api.messages.audience_language import audience_language
+from node.api.messages.waiting_effects import find_asked_effect, format_effect_title
 from node.api.queries.ballot_results import find_certificate
 from node.api.queries.endorsements import build_ballot_endorsement
 from node.api.queries.matters import is_bound_by
@@ -15,6 +18,13 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
+
+_EFFECT_STATES: Final[dict[str, Literal["holds", "refused", "soon", "lapsed"]]] = {
+    "in force": "holds",
+    "returned": "refused",
+    "endorsed": "soon",
+    "lapsed": "lapsed",
+}
 
 
 def list_endorsement_results(service: CouncilSource, council: Council) -> Iterator[DecidedAnswer]:
@@ -64,6 +74,8 @@ def get_endorsement_title(service: CouncilSource, parent: Council, ballot: Ballo
         parent = service.councils[effect.parent]
     if subject in parent.talk.proposal_of:
         return format_version_title(service, parent, subject)
+    if (asked := find_asked_effect(service, asking_council, ballot)) is not None:
+        return format_effect_title(asked.sheet, audience_language(service))
     return build_ballot_endorsement(service, asking_council, ballot).title
 
 
@@ -90,6 +102,9 @@ def build_binding_answer(
             else build_binding_answer(service, grandparent, top_ballot, parent)
         )
         return top_answer or BindingAnswer("answered" if endorsement.state == "answered" else "lapsed", endorsement)
+    if endorsement.kind not in ("adopt", "charter"):
+        state = _EFFECT_STATES.get(endorsement.state)
+        return None if state is None else BindingAnswer(state, endorsement)
     result = ballot.effect(certified)
     if not isinstance(result, EndorsementResult):
         return BindingAnswer("lapsed", endorsement)

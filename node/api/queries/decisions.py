@@ -9,6 +9,7 @@ import msgspec
 from node.api.messages.attachments import proposal_title, signed_at
 from node.api.messages.effects import describe_effect
 from node.api.messages.people import PeopleNames
+from node.api.messages.referrals import find_referral, is_referred
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.ballot_results import build_result_line, find_certificate
 from node.api.queries.ballots import find_ballot_title
@@ -96,7 +97,7 @@ def _list_parent_results(service: CouncilSource, council: Council, since: int) -
             was_asked = any(member.seat is not None and member.person == council.id for member in ballot.roll.values())
             if certified is None or not was_asked or certified.time <= since:
                 continue
-            if any("referred" in parent.settled[id][1] for id in ballot.certificates if id in parent.settled):
+            if any(is_referred(parent.settled[id][1]) for id in ballot.certificates if id in parent.settled):
                 continue
             with service.faults.isolate("features", "the result of a vote in a parent council"):
                 decision = _build_result(service, parent, names, ballot, certified.time)
@@ -108,6 +109,12 @@ def _build_result(
 ) -> DecidedAnswer:
     settled = next((council.settled[id] for id in sorted(ballot.certificates) if id in council.settled), None)
     effect = None if settled is None or settled[1]["kind"] in ("decision", "lapse") else settled[1]
+    referral = find_referral(council, ballot.body.endorses, ballot.epoch) if ballot.endorsing else None
+    if referral is not None and settled is not None and effect is not None:
+        answer = _build_endorsement_result(service, council, names, *settled, time)
+        return msgspec.structs.replace(
+            answer, sort="ballot", id=format_operation_id(ballot.id), ended=find_end_reason(council, names, *settled)
+        )
     if ballot.endorsing and settled is not None and settled[1]["kind"] in _ENDORSEMENT_EFFECTS:
         return _build_endorsement_result(service, council, names, *settled, time)
     title = find_ballot_title(service, council, ballot)
@@ -138,7 +145,7 @@ def _build_endorsement_result(
     epoch: the number of the council's signed state that records the outcome.
     effect: the outcome, as plain data.
     """
-    proposal = council.talk.proposal_of.get(effect["version"])
+    proposal = council.talk.proposal_of.get(effect.get("version", b""))
     return DecidedAnswer(
         sort="motion" if proposal is None else "proposal",
         id=format_operation_id(effect["reason"] if proposal is None else proposal),
@@ -191,6 +198,8 @@ def _is_decided_without_vote(effect: Mapping[str, Any]) -> bool:
     That is so if members signed a motion for it (except for minor changes), or if it follows from the member councils'
     answers to a request to endorse a text. Other changes are listed with the ballots that decided them.
     """
+    if effect["kind"] == "returned" and "why" in effect:
+        return False  # No council answered. The entry of the decision itself says why it ended.
     by_motion = "assents" in effect and effect["kind"] not in _MINOR_EFFECTS
     return by_motion or (effect["kind"] in _ENDORSEMENT_EFFECTS and "record" not in effect)
 

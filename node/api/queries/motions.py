@@ -1,10 +1,13 @@
 """Motions as the API shows them: what they would do, who agreed, and their state."""
 
+from msgspec.structs import replace
+
 from node.api.messages.attachments import attachment_text
 from node.api.messages.effects import describe_effect, find_unendorsed_subject
 from node.api.messages.json_data import effect_data
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
+from node.api.messages.referrals import Referral, find_entry_referral, needs_endorsement
 from node.api.queries.comments import list_comments
 from node.api.queries.decision_status import describe_not_in_force, find_end_reason
 from node.api.queries.obsolete_motions import find_superseded_reason
@@ -76,7 +79,7 @@ def build_motion_answer(
         threshold_text = "more than usual, since some agreed without knowing of a competing decision"
     elif counts_all:
         threshold_text = f"{threshold_text if needed == threshold.needed(total) else 'more than 1/2'} of all members, including those who are away"
-    return MotionAnswer(
+    answer = MotionAnswer(
         motion=format_operation_id(fact.id),
         council=format_operation_id(council.id),
         kind=kind,
@@ -98,6 +101,7 @@ def build_motion_answer(
         epoch=None if settled is None else settled[0],
         why=str(settled[1]["why"]) if settled is not None and lapsed else obsolete_reason,
         idle=is_idle,
+        needs_councils=settled is None and needs_endorsement(council, effect),
         assents=[_build_assent(service, council, names, twin, id, id in counted) for id, twin in assents.items()],
         endorses=None if settled is None else find_unendorsed_subject(council, settled[1]),
         ended=None if settled is None or lapsed else describe_not_in_force(council, names, *settled),
@@ -111,6 +115,20 @@ def build_motion_answer(
         lacks_shares=lacks_shares,
         unaware=sorted(map(format_operation_id, unaware)),
     )
+    referral = None if settled is None else find_entry_referral(council, settled[1])
+    return answer if referral is None else _follow_referral(service, council, names, answer, referral)
+
+
+def _follow_referral(
+    service: CouncilSource, council: Council, names: PeopleNames, answer: MotionAnswer, referral: Referral
+) -> MotionAnswer:
+    """Return the answer for a motion that was referred to the member councils, with what has become of it."""
+    answer = replace(answer, referred=referral.subject.hex(), done=None)
+    if referral.end is None:
+        return replace(answer, state="waiting")
+    if referral.failure is not None:
+        return replace(answer, state="lapsed", why=referral.failure, gone=None)
+    return replace(answer, done=describe_effect(service, council, names, referral.end[1]))
 
 
 def _build_twin(service: CouncilSource, council: Council, names: PeopleNames, fact: GoverningOperation) -> Twin:

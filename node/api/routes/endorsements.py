@@ -4,7 +4,9 @@ import re
 
 from litestar import get
 from litestar.params import FromPath
+from msgspec.structs import replace
 
+from node.api.messages.waiting_details import word_question
 from node.api.queries import endorsements, matters
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer, MattersAnswer
@@ -17,17 +19,23 @@ _DIGEST = re.compile("[0-9a-f]{64}")
 @get(_BASE, sync_to_thread=False)
 def list_endorsements(local: NodeDependency, council: FromPath[str]) -> EndorsementsAnswer:
     """Return a council's texts that await its member councils' agreement, and those its parents ask it to agree to."""
-    return endorsements.build_endorsements(local.service, local.get_council(council))
+    service, own = local.service, local.get_council(council)
+    deciding = [own, *(service.councils[id] for id in sorted(own.head.parents & service.councils.keys()))]
+    ended = [answer for one in deciding for answer in endorsements.list_ended_endorsements(service, one)]
+    return replace(endorsements.build_endorsements(service, own), ended=ended)
 
 
 @get(f"{_BASE}/{{subject:str}}", sync_to_thread=False)
 def one_endorsement(local: NodeDependency, council: FromPath[str], subject: FromPath[str]) -> EndorsementAnswer:
     """Return a text that needs the agreement (endorsement) of the member councils, with their answers so far.
 
-    subject: the id of the proposal, of its version or of the ballot, or the digest of a charter.
+    subject: the id of the proposal, of its version or of the ballot, or the digest or motion of another decision.
     """
     id = bytes.fromhex(subject) if _DIGEST.fullmatch(subject) else parse_operation_id(subject)
-    return endorsements.get_endorsement(local.service, local.get_council(council), id)
+    own = local.get_council(council)
+    answer = endorsements.get_endorsement(local.service, own, id)
+    worded = word_question(local.service, own, id, own.box.ballots.get(id))
+    return answer if worded is None else replace(answer, relay_text=worded[1])
 
 
 @get("/v1/councils/{council:str}/matters", sync_to_thread=False)

@@ -88,9 +88,13 @@ class MotionAnswer(Answer, frozen=True):
     met: bool
     waits: str | None
     """Why the motion does not take effect yet although enough members agree; otherwise null."""
-    state: Literal["open", "effective", "lapsed"]
+    state: Literal["open", "waiting", "effective", "lapsed"]
+    """`waiting`: the delegates agree, but nothing changes until the member councils do. If they refuse, it is `lapsed`.
+
+    A motion that adopts a text is `effective` at once. The text is not in force while `endorses` is set.
+    """
     epoch: int | None
-    """The number of the council's signed state (epoch) in which the motion took effect or lapsed.
+    """The number of the council's signed state (epoch) in which the motion took effect, began to wait or lapsed.
 
     Null until then, even if the motion has nothing left to change.
     """
@@ -98,7 +102,7 @@ class MotionAnswer(Answer, frozen=True):
     """Why the motion lapsed, or would no longer change anything; otherwise null."""
     assents: list[Assent]
     endorses: str | None = None
-    """The id of the adopted text (for a charter its digest) while the member councils still have to endorse it."""
+    """The id of the adopted text, or the digest of another decision, while member councils have to endorse it."""
     ended: str | None = None
     """Why the motion's decision is no longer in force, or not yet, in words; null if it is."""
     comments: "list[CommentAnswer]" = msgspec.field(default_factory=list)
@@ -134,6 +138,10 @@ class MotionAnswer(Answer, frozen=True):
     """The memberships of those who agreed without knowing of a competing decision, if more have to agree for that
     reason. Each of them can help by agreeing again.
     """
+    needs_councils: bool = False
+    """True if the motion is open, and the member councils will have to endorse it."""
+    referred: str | None = None
+    """The subject under which the member councils are or were asked; null for a text, and if they have no say."""
 
 
 class AgreeingAnswer(Answer, frozen=True):

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import field
+
 from node.api.schemas.base import Answer
 from node.api.schemas.reviews import ReviewAnswer
 
@@ -38,9 +40,9 @@ class EndorsementAnswer(Answer, frozen=True):
     council_name: str
     """The name of the council that asks its member councils."""
     subject: str
-    """The text that is to come into force: the id of a proposal's version, or the digest of a charter."""
+    """What is to come into force: the id of a proposal's version, or the digest of a charter or another effect."""
     proposal: str | None
-    """The proposal with this text; null for a charter, and for a text of a council further up."""
+    """The proposal with this text; null for other decisions, and for a text of a council further up."""
     title: str
     """The name of the text: `version 2 of 'Heat the workshop'`."""
     text: str | None
@@ -55,7 +57,8 @@ class EndorsementAnswer(Answer, frozen=True):
     state: Literal["waits", "asked", "endorsed", "returned", "in force", "answered", "lapsed"]
     """`waits`: no one has been asked yet. `endorsed`: by enough councils, and in force as soon as nothing delays it.
 
-    `answered`: the council has its answer to a text from above. `lapsed`: the ballot had no result.
+    `answered`: the council has its answer to a text from above. `lapsed`: the ballot had no result, or the decision
+    could not take effect. `returned`: too few councils agreed.
     """
     words: str
     """The status of the endorsement, as a text that follows the title: `waits for endorsement: ...`."""
@@ -85,6 +88,14 @@ class EndorsementAnswer(Answer, frozen=True):
     """All councils that are asked, by name; before the ballot, those that would be asked."""
     review: ReviewAnswer | None
     """The questions and answers of the council that reviews what this one adopts; null if there is none."""
+    kind: str = "adopt"
+    """The kind of the effect, such as `seat`. Except for `adopt`, `title` and `text` are derived from the effect."""
+    concerned: str | None = None
+    """The name of the member council whose seat the decision is about. The figures leave it out, and all people."""
+    relay_text: str | None = None
+    """The text for a ballot that passes this question on, which ends with the signed effect; null in lists and for texts."""
+    closed: bool = False
+    """True if it no longer waits, so that the councils cannot be asked again."""
 
 
 class AskedAnswer(Answer, frozen=True):
@@ -124,6 +135,8 @@ class EndorsementsAnswer(Answer, frozen=True):
 
     waits: list[EndorsementAnswer]
     asked: list[AskedAnswer]
+    ended: list[EndorsementAnswer] = field(default_factory=list)
+    """The latest decisions other than texts that no longer wait, of the council and of its parents."""
 
 
 class HandedAnswer(Answer, frozen=True):

@@ -102,6 +102,8 @@ class ApplicationAnswer(Answer, frozen=True):
 
     Null if this node has not been connected to any of them.
     """
+    waits: str | None = None
+    """The subject under which the member councils have to endorse its seat; null until the delegates have agreed."""
 
 
 class ArrivedAnswer(Answer, frozen=True):

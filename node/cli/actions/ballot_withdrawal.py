@@ -19,6 +19,11 @@ def withdraw_ballot(signer: Signer, answer: BallotAnswer) -> str:
         raise Refused("ballot-over", f"The vote {title} has ended: {clean_text(answer.words)}.")
     if answer.endorsement is not None:
         raise Refused("ballot-withdraw", f"The vote {title} cannot be withdrawn: it asks councils to endorse a text.")
+    if answer.asks_councils:
+        raise Refused(
+            "ballot-withdraw",
+            f"The vote {title} cannot be withdrawn, because the member councils have the right to answer it. If it was a mistake, say so in a comment, and vote against it.",
+        )
     return signer.sign("ballot.withdraw", ballot=answer.ballot)
 
 

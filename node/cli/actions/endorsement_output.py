@@ -14,6 +14,8 @@ from node.cli.terminal.formatting import (
     short_id,
 )
 
+_MAX_ENDED = 3
+
 
 def show_endorsements(endorsements: EndorsementsAnswer) -> None:
     """Print the texts that wait for endorsement by member councils, and the questions from parent councils.
@@ -31,6 +33,8 @@ def show_endorsements(endorsements: EndorsementsAnswer) -> None:
             print_lines(f"{clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}.")
             _show_review(text)
             print_lines(f"  {_suggest_next_step(text)}")
+    for text in endorsements.ended[:_MAX_ENDED]:
+        print_lines(f"Earlier, in {clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}.")
 
 
 def select_actionable(endorsements: EndorsementsAnswer) -> EndorsementsAnswer:
@@ -103,7 +107,7 @@ def show_endorsement(endorsement: EndorsementAnswer) -> None:
     print_lines("")
     print_lines(clean_text(endorsement.council_name))
     show_endorsing_councils(endorsement)
-    if endorsement.state not in ("in force", "answered"):
+    if endorsement.state not in ("in force", "answered") and not endorsement.closed:
         print_lines("")
         print_lines(
             _suggest_next_step(endorsement)

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import TypeVar
 
 from node.api.schemas.seats import ApplicationAnswer, ArrivedAnswer, ParentAnswer, SeatAnswer, SeatsAnswer
+from node.cli.actions.wait_for_effect import describe_endorsement_step
 from node.cli.terminal.formatting import (
     clean_text,
     format_deadline,
@@ -216,6 +217,8 @@ def _show_application(application: ApplicationAnswer) -> None:
         print_lines(f"  {describe_outdated_council(application)}")
     if not application.belongs:
         print_lines("  It has not decided to join this council yet, and cannot get a seat until it does.")
+    elif application.waits is not None:
+        print_lines(f"  The delegates agree. {describe_endorsement_step(application.waits)}")
     else:
         action = "To agree to that" if application.motions else "To propose that"
         print_lines(f"  {action}: moot seat grant {short_id(application.council)}")

@@ -99,7 +99,7 @@ def wait_for_motion(
     meanwhile: Callable[[], None] = lambda: None,
     no_say: str | None = None,
 ) -> MotionAnswer:
-    """Wait until a motion (a proposal that members decide by signing it) takes effect or lapses, and return it.
+    """Wait until a motion takes effect, lapses, or begins to wait for the member councils, and return it.
 
     meanwhile: called after each event while the motion is still open.
     no_say: as in `describe_motion_status`.
@@ -154,6 +154,11 @@ def wait_for_effect(client: Client, path: str, operation: str, seconds: float | 
     return wait_until(client, council, poll, seconds, "it has not taken effect yet", tell=announce, counted=True)
 
 
+def describe_endorsement_step(subject: str) -> str:
+    """Say what happens next to a decision that waits for the member councils."""
+    return f"The member councils have the last word. To see whether they were asked, and what they say: moot endorse {short_id(subject)}"
+
+
 def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> str:
     """Return a message that tells a member who has just agreed to a motion whether it is decided.
 
@@ -164,6 +169,12 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
 
     proposed = clean_text(answer.words)
     decided = clean_text(answer.done or answer.words)
+    if answer.state == "waiting":
+        return (
+            f"Not in force yet: {proposed}. Enough delegates agree. {describe_endorsement_step(answer.referred or '')}"
+        )
+    if answer.state == "lapsed" and answer.referred is not None:
+        return f"This did not take effect: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.kind == "charter":  # its motion lists the changes
         decided = proposed.replace("change our rules", "our rules were changed", 1)
     if answer.endorses is not None:
@@ -176,6 +187,8 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
         return f"This was not decided: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.met and answer.waits:
         return f"Enough members agree: {proposed}. It has to wait: {answer.waits}."
+    if answer.met and answer.needs_councils:
+        return f"Enough members agree: {proposed}. It takes effect only if the member councils agree too. To follow it: moot endorse"
     if answer.met:
         return f"Enough members agree: {proposed}. It is decided as soon as the counting computer has recorded it."
     if answer.lacks_shares:

@@ -4,11 +4,11 @@ from typing import Any, Final
 
 import click
 
+from node.cli.actions.endorsement_opening import open_endorsement_ballot
 from node.cli.actions.endorsement_output import show_endorsement, show_endorsements
 from node.cli.actions.endorsements import (
     answer_parent_council,
     list_endorsements,
-    open_endorsement_ballot,
     pick_endorsement,
     pick_text_to_answer,
     pick_text_to_ask,
@@ -44,8 +44,9 @@ class _EndorseGroup(click.Group):
 def command() -> None:
     """Approve (endorse) or reject a common council's decision before it applies.
 
-    In some common councils, the member councils have the last word. The delegates first adopt a text. The text then
-    comes into force only if enough member councils endorse it.
+    In some common councils, the member councils have the last word. The delegates first adopt a text, or decide
+    something else, such as new rules or a seat for another council. This comes into force only if enough member
+    councils endorse it. These commands treat all such decisions like texts, with a title such as "Let Hill join Valley".
 
     For example, if the text is called "A ferry":
 
@@ -67,6 +68,7 @@ def list_(caller: CommandContext) -> None:
     JSON:
         waits: The texts that are waiting, as a list of EndorsementAnswer objects.
         asked: The requests for approval that common councils have sent, as a list of AskedAnswer objects.
+        ended: The latest decisions other than texts that no longer wait, as a list of EndorsementAnswer objects.
     """
 
     endorsements = list_endorsements(connect_to_node(caller), caller.council)
@@ -123,7 +125,8 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
 
     If you pass a question on, your member councils must answer before the larger council's deadline. By default, they
     get two thirds of the remaining time, such as six days out of nine. They always get at least the time that your
-    charter requires.
+    charter requires. Under the rules folkmoot/7, only the counting computer passes a question on, and it sets the
+    deadline. The command then shows its question, or asks it for a new one if your member councils said no.
 
     Arguments:
         TITLE: The title of the text, or the first characters of its id.

@@ -118,8 +118,13 @@ def _check_ballot_erasable(signer: Signer, ballot: str) -> None:
     one could read its question afterwards.
     """
     answer = signer.client.get(f"{signer.path}/ballots/{ballot}", BallotAnswer)
+    if answer.asks_councils and answer.state in ("waiting", "open"):
+        raise Refused(
+            "erase-ballot",
+            f"The member councils are asked {quoted_title(answer.title)}, so this question cannot be deleted or withdrawn.",
+        )
     if answer.state == "waiting":
-        if not (answer.withdrawn or answer.drawn or answer.endorsement):
+        if not (answer.withdrawn or answer.drawn):
             withdraw_ballot(signer, answer)
         return
     is_cancelled = answer.state == "declined" or (answer.result is not None and answer.withdrawn is not None)

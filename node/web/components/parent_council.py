@@ -6,6 +6,8 @@ from node.api.messages import status
 from node.api.messages.binding_decisions import describe_parent_result
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
+from node.api.messages.referrals import find_entry_referral
+from node.api.messages.waiting_effects import quote_effect
 from node.api.queries.binding_decisions import list_endorsement_results
 from node.api.queries.decisions import list_decisions
 from node.api.queries.seats import build_seats
@@ -86,6 +88,12 @@ def describe_parent_decisions(visit: Visit, parent: Council) -> list[ParentDecis
         ballot = parent.box.ballots.get(parse_operation_id(decision.id))
         if (ballot is not None and ballot.endorsing) or decision.kind in ("in-force", "returned"):
             continue  # The endorsement results above already cover this.
+        settled = parent.settled.get(parse_operation_id(decision.id))
+        referral = None if settled is None else find_entry_referral(parent, settled[1])
+        if referral is not None and any(
+            one.above and one.above.endorsement.subject == referral.subject.hex() for one in endorsements
+        ):
+            continue
         was_asked = ballot is not None and any(member.person == own_id for member in ballot.roll.values())
         address = f"{visit.path}/asked/{decision.id}" if was_asked else None
         if decision.kind != "adopt" or decision.title not in listed_titles:
@@ -120,11 +128,14 @@ def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer) -
     effect = fact.body.effect if fact is not None and isinstance(fact.body, Move) else None
     if (
         isinstance(effect, SeatChild)
+        and decision.kind == "seat"
         and (name := PeopleNames(visit.service, parent).applicant_council(effect.application)) is not None
     ):
         if Membership(effect.application) in parent.head.members:
             return language.gettext("%(council)s has a seat there", council=name)
         return language.gettext("%(council)s no longer has a seat there", council=name)
+    if effect is not None and decision.kind == "referred":
+        return language.gettext("Proposed: %(what)s", what=quote_effect(visit.service, parent, effect.data()))
     # Quote the text, since "we" in it means the members of the parent council.
     return decision.title or language.gettext("“%(title)s”", title=capitalize(decision.words, language))
 

@@ -1,4 +1,4 @@
-"""The page for asking a council's member councils to endorse (consent to) an adopted text, so that it takes effect."""
+"""The page on which a common council follows a decision that needs its member councils' endorsement, and asks them."""
 
 import json
 from typing import Final
@@ -7,9 +7,14 @@ from litestar import Response, get
 from litestar.params import FromPath
 from msgspec import to_builtins
 
+from node.api.messages.binding_decisions import describe_endorsement_figures
+from node.api.messages.failure_reasons import describe_failure
+from node.api.messages.parent_council import describe_endorser
+from node.api.messages.referrals import find_referral
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.endorsements import get_endorsement
-from node.web.rendering import render_page
+from node.errors import Refused
+from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.ids import parse_operation_id
@@ -25,18 +30,27 @@ Texts are identified by the id of their version.
 
 @get("/c/{council:str}/below/{subject:str}", sync_to_thread=False)
 def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response[str]:
-    """Show an adopted text, with a button that asks the member councils to endorse it.
+    """Show a decision with the member councils' answers, or with a button that asks them.
 
-    Usually the teller asks them automatically. This page is needed if the charter lets members choose when to ask, and
+    Usually the teller asks them automatically. The button is needed if the charter lets members choose when to ask, and
     for texts that the member councils did not endorse.
 
-    subject: the id of the text's version, or the digest of a new charter.
+    subject: the id of the text's version, or the digest, motion or ballot of another decision.
     """
     id = bytes.fromhex(subject) if len(subject) == _DIGEST_CHARS else parse_operation_id(subject)
     settings = visit.council.charter.endorsement
-    if settings is None or id not in visit.council.head.waiting():
+    try:
+        endorsement = get_endorsement(visit.service, visit.council, id)
+    except Refused as refused:
+        raise AccessDenied from refused
+    if endorsement.above is not None or (endorsement.kind == "adopt" and id not in visit.council.head.waiting()):
         raise AccessDenied
-    endorsement = get_endorsement(visit.service, visit.council, id)
+    language = get_reader(visit).language
+    referral = (
+        None
+        if endorsement.kind == "adopt"
+        else find_referral(visit.council, bytes.fromhex(endorsement.subject), endorsement.epoch)
+    )
     return render_page(
         visit,
         "endorsement.html",
@@ -45,10 +59,13 @@ def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response
         version=None
         if endorsement.proposal is None
         else build_pinned_text(visit.service, visit.council, visit.names, id),
-        question=json.dumps(to_builtins(build_endorsement_question(settings))),
+        question=None if settings is None else json.dumps(to_builtins(build_endorsement_question(settings))),
         days=(days := max(_DEFAULT_DAYS, -(-endorsement.notice // 86_400))),
         span=days * 86_400_000 + 300_000,
-        asks=endorsement.state not in ("asked", "endorsed"),
+        asks=settings is not None and not endorsement.closed and endorsement.state not in ("asked", "endorsed"),
+        failure=None if referral is None or referral.failure is None else describe_failure(referral.failure, language),
+        figures=describe_endorsement_figures(endorsement, language),
+        endorser=lambda endorser: describe_endorser(endorser, language),
     )
 
 

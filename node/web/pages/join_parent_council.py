@@ -8,9 +8,11 @@ from typing import Final, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
+from litestar.response import Redirect
 
 from node.api.messages.motion_details import describe_joining
 from node.api.messages.objections import list_objections
+from node.api.messages.referrals import find_referral, find_waiting
 from node.api.messages.status import list_reasons, list_signed_reasons
 from node.api.queries.mandates import list_mandates, list_substitutes, list_used_delegate_keys
 from node.api.queries.motions import build_motion_answer
@@ -24,7 +26,8 @@ from node.web.components.parent_membership import encode_delegates
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.epoch.record import Motion
-from protocol.council.operations.seats import Mandated
+from protocol.council.federation.waiting_effects import compute_subject
+from protocol.council.operations.seats import Join, Mandated
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.mandate import Delegate
@@ -77,7 +80,9 @@ def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") ->
         except Malformed:
             is_invalid = True
     if address is not None and (
-        address.council in visit.council.head.parents or list_join_motions(visit.council, address.council)
+        address.council in visit.council.head.parents
+        or list_join_motions(visit.council, address.council)
+        or find_waiting(visit.council, Join(address.council))
     ):
         return _render_question(visit, format_operation_id(address.council))
     name = "" if address is None else " ".join(address.name.split())
@@ -124,8 +129,12 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
     id, council = parse_operation_id(parent), visit.council
     join_motions, mandate_motions = list_join_motions(visit.council, id), _list_mandate_motions(visit, id)
     has_joined = id in council.head.parents
-    if not has_joined and not join_motions:
-        raise AccessDenied
+    referral = find_referral(council, compute_subject(Join(id)))
+    is_waiting = referral is not None and referral.state == "waits"
+    if not has_joined and not join_motions and not (is_waiting and mandate_motions):
+        if referral is None:
+            raise AccessDenied
+        return Redirect(f"{visit.path}/below/{referral.subject.hex()}")
     best = max(
         mandate_motions,
         key=lambda motion: (len(motion.effect.delegates), len(council.count(motion).yes), motion.time),

@@ -50,6 +50,7 @@ class _Applicant(NamedTuple):
 
     old: whether all its known nodes run a version that is too old for our rules.
     mine: whether the reader has agreed.
+    waits: the subject under which the member councils are asked about its seat.
     """
 
     council: str
@@ -59,6 +60,7 @@ class _Applicant(NamedTuple):
     motion: str | None
     mine: bool = False
     letter: str | None = None
+    waits: str | None = None
 
 
 @get("/c/{council:str}/communes", sync_to_thread=False)
@@ -178,6 +180,7 @@ def _list_applicants(visit: Visit) -> list[_Applicant]:
             next(iter(application.motions), None),
             any(visit.me in council.count(motions[parse_operation_id(motion)]).yes for motion in application.motions),
             application.letter,
+            application.waits,
         )
         for application in list_applications(service, council, visit.names, network)
         if application.belongs

@@ -117,19 +117,18 @@ def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: TwoCompu
     valley.sign("vera", "mandate", "give", "me", "--for", "30d", "-c", "barn", *WAIT)
     wait_until(valley.above, lambda: has_delegate(valley, "Barn"))
     adopt_by_ballot(valley, "A quay")
-    join_federation(valley, "valley", "region", tmp_path, "vera", "vera@barn")
+    join_federation(valley, "valley", "region", tmp_path, "vera", "vera@barn", endorse=lambda: endorse_joining(valley))
     adopt(valley, "A railway", "region")
     valley.sign("vera", "endorse", "ask", "A railway", "--in", "90s", *WAIT)
     listed = valley.look("endorse", "-c", "valley", at=valley.above)
     assert listed.startswith("The region asks The valley to endorse ")
-    assert "  To ask its member councils: moot endorse ask " in listed
 
     # The valley's member councils are asked, whichever answer Vera gives for it.
     told = valley.sign("vera", "endorse", "A railway", "yes", "-c", "valley", *WAIT).out
     assert "  The region asks: do we endorse 'A railway'?\n" in told
-    assert "It is asking its own member councils: 0 of 2 agree." in valley.no(
-        "vera", "endorse", "A rail", "yes", "-c", "valley"
-    )
+    again = valley.sign("vera", "endorse", "ask", "A rail", "-c", "valley", "--json").json
+    assert again["ballot"][:15] in told
+    assert again["opener"]["membership"] is None
     wait_until(valley.mill, lambda: bool(list_endorsements(valley)["asked"]))
     assert "    A railway, for 300.\n" in valley.look("endorse", "A railway", "-c", "mill")
     for who in ("ana", "cleo"):
@@ -142,11 +141,31 @@ def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: TwoCompu
     assert "  It went back to the council: The valley disagreed (It is loud.).\n" in shown
 
 
+def endorse_joining(valley: TwoComputers) -> None:
+    """Let both communes endorse that the valley joins the region, and check what commands say before and afterwards."""
+    title = "Let The valley join The region"
+    wait_until(valley.mill, lambda: title in valley.look("endorse", "-c", "mill"))
+    late = valley.sign("vera", "seat", "join", "The region", "-c", "valley", *WAIT).out
+    assert late.startswith("Not in force yet: join The region.")
+    (motion,) = valley.above.moot("motion", "list", "-c", "valley", "--json").json["motions"]
+    assert (motion["state"], motion["done"]) == ("waiting", None)
+    minutes = ("minutes", motion["motion"], "-c", "valley")
+    assert "is not in force yet" in " ".join(valley.look(*minutes, at=valley.above).split())
+    assert "The valley applies for a seat in The region." in valley.look("endorse", title, "-c", "mill")
+    ballot = valley.sign("vera", "endorse", "ask", title, "-c", "valley", "--json", *WAIT).json["ballot"]
+    valley.decide("endorse", title, "yes", "-c", "mill")
+    valley.sign("vera", "endorse", title, "yes", "-c", "barn", *WAIT)
+    valley.look("ballot", "show", ballot, "-c", "valley", "--wait", "final", "--seconds", "900", at=valley.above)
+    assert f"'{title}' is in force" in valley.look("endorse", "-c", "valley", at=valley.above)
+    assert "was adopted, and is in force" in " ".join(valley.look(*minutes, at=valley.above).split())
+
+
 def adopt_by_ballot(valley: TwoComputers, title: str) -> None:
     """Let Vera's federation adopt a text in a ballot, and check that the ballot's output says what happens next."""
     valley.sign("vera", "propose", title, "--text", "Long.", "-c", "valley")
     asked = ("--proposal", title, "--adopt", "--in", "60s", "-c", "valley", *WAIT)
     valley.sign("vera", "ballot", "open", f"{title}?", *asked)
+    assert "member councils have the right to answer" in valley.no("vera", "ballot", "withdraw", title, "-c", "valley")
     for who in ("vera", "vera@barn"):
         valley.sign(who, "ballot", "cast", title, "yes", "-c", "valley")
     shown = valley.look("ballot", "show", title, "-c", "valley", "--wait", "final", *SECONDS, at=valley.above)
@@ -201,10 +220,11 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: TwoComputers
         "version 2 of 'A bridge' about 'Roads' was adopted"
         in valley.sign("vera", "assent", "A bridge", "-c", "valley", *WAIT).out
     )
-    (line,) = valley.above.moot("ballot", "list", "-c", "valley", "--json").json["ballots"]
+    lines = valley.above.moot("ballot", "list", "-c", "valley", "--json").json["ballots"]
+    (line,) = (one for one in lines if "A bridge" in one["title"])
     assert line["void"] == "what it asks about waits no more"
     reminded = valley.look("remind", "-c", "valley", at=valley.above)
-    assert reminded.startswith("No vote is open.\n")
+    assert line["title"] not in reminded
     assert "The valley: version 2 of 'A bridge' waits for the member councils" in reminded
     for who in ("ana", "cleo"):
         valley.sign(who, "matter", "take-back", "roads", *(WAIT if who == "cleo" else ()))

@@ -15,27 +15,22 @@ from node.api.queries.endorsements import build_ballot_endorsement
 from node.api.schemas.news import DecidedAnswer
 from node.i18n.languages import Language
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import TieredWorld, found_federation
+from tests.endorsing_federations import TieredWorld, found_federation, found_named_commune
 from tests.federations import VALLEY
 from tests.homes import open_service
 from tests.page_client import open_pages
-from tests.small_councils import Person, World, small_charter, wire
+from tests.small_councils import wire
 from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
 TWO_THIRDS = {"threshold": ["at_least", 2, 3], "notice": 0}
 
 
-def build_commune(name: str, people: int) -> TieredWorld:
-    who = [Person(f"{name} {number}") for number in range(people)]
-    world = World(who[0], small_charter(name, durations={"notice": 0, "discussion": 0}))
-    for place in range(1, people):
-        world.admit(who[place], *who[:place])
-    return TieredWorld(world, who)
-
-
 def build_valley() -> TieredWorld:
     return found_federation(
-        build_commune("Mill", 5), build_commune("Barn", 3), build_commune("Quay", 3), endorsement=TWO_THIRDS
+        found_named_commune("Mill", 5),
+        found_named_commune("Barn", 3),
+        found_named_commune("Quay", 3),
+        endorsement=TWO_THIRDS,
     )
 
 
@@ -113,8 +108,8 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
 
     A commune then reads that the federation has answered, and that others still have to agree.
     """
-    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
-    region = found_federation(top, build_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
+    region = found_federation(top, found_named_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
     _, version = region.adopt()
     above = region.ask(version)
     effect: dict[str, Any] = {"kind": "instruct", "parent": region.id, "ballot": above}
@@ -122,19 +117,21 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
     for place in (0, 1):
         top.answer(place, passed, "yes")
     top.count(passed)
-    _, (words,) = list_decisions_below(tmp_path, top)
+    _, (words, joined) = list_decisions_below(tmp_path, top)
+    assert joined.startswith("Enough councils agreed, and this took effect")
     assert words.startswith("The valley has its answer. This comes into force once enough of the others agree.")
     region.bring(0)
     region.tells(0, above)
     region.answer(1, above, "yes")
     region.count(above)
-    (decision,), (words,) = list_decisions_below(tmp_path, top, region)
-    assert decision.title == "Heat the hall"
-    assert words.endswith("here too. For: Port and The valley.")
+    decisions, texts = list_decisions_below(tmp_path, top, region)
+    by_title = {one.title: words for one, words in zip(decisions, texts, strict=True)}
+    assert by_title.keys() == {"Heat the hall", "Let The valley join The region"}
+    assert by_title["Heat the hall"].endswith("here too. For: Port and The valley.")
 
 
 def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
-    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
     proposal = top.world.proposal(VALLEY[0])
     terms = {
         "proposal": proposal,
@@ -170,7 +167,7 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
 
 @pytest.mark.trio
 async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Path) -> None:
-    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3), endorsement=TWO_THIRDS)
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
     _, version = top.adopt()
     asked = top.ask(version)
     top.answer(0, asked, "yes")
@@ -191,7 +188,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
 
 @pytest.mark.trio
 async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_path: Path) -> None:
-    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3))
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3))
     _, version = top.adopt()
     asked = top.ask(version)
     for place in (0, 1):
@@ -207,7 +204,7 @@ async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_p
 
 
 def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path) -> None:
-    top = found_federation(build_commune("Mill", 3), build_commune("Barn", 3))
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3))
     vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, title="Shall a bus run?")
     for who in VALLEY:
         cast_in_ballot(top.world, vote, who, "yes")

@@ -1,0 +1,149 @@
+"""Find the decisions that a council referred to its member councils, and what became of them. Texts are not included."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, Final, Literal
+from weakref import WeakKeyDictionary
+
+from node.api.messages.failure_reasons import NOT_ENDORSED, SUPERSEDED
+from protocol.council import lapse_reasons
+from protocol.council.council import Council
+from protocol.council.federation.waiting_effects import has_to_wait
+from protocol.council.operations.kinds import Adopt, CharterChange, Move
+
+_OUTDATED_BALLOT: Final = (
+    lapse_reasons.TOO_FEW_ASKED,
+    lapse_reasons.TOO_FEW_AGREED,
+    lapse_reasons.TELLERS_REPLACED,
+    lapse_reasons.TEXT_ADOPTED_AGAIN,
+    lapse_reasons.TEXT_SENT_BACK,
+    lapse_reasons.SAME_DECIDED,
+)
+"""The reasons for a lapse that concern only the ballot, and not the decision that it asked about."""
+_SUPERSEDED_ENTRY: Final = {"kind": "lapse", "why": SUPERSEDED}
+_CACHE: "WeakKeyDictionary[Council, tuple[bytes, list[Referral]]]" = WeakKeyDictionary()
+"""A council -> the digest of its latest epoch, and its referrals up to that one."""
+
+
+@dataclass(slots=True)
+class Referral:
+    """An effect or a charter that the delegates decided, and that needs an endorsement.
+
+    subject: the digest by which ballots ask about it.
+    effect: the effect, as plain data.
+    epoch, reason: the number of the epoch that referred it, and the id of the motion or certificate.
+    end: the number of the epoch that ended the wait, and the entry in its record.
+    """
+
+    subject: bytes
+    effect: dict[str, Any]
+    epoch: int
+    reason: bytes
+    end: tuple[int, dict[str, Any]] | None = None
+
+    @property
+    def state(self) -> Literal["waits", "in force", "returned", "lapsed"]:
+        """What has become of the decision. `in force`: it took effect, whatever has changed since."""
+        if self.end is None:
+            return "waits"
+        kind = self.end[1]["kind"]
+        if kind == "lapse" or (kind == "returned" and "why" in self.end[1]):
+            return "lapsed"
+        return "returned" if kind == "returned" else "in force"
+
+    @property
+    def failure(self) -> str | None:
+        """Why the decision did not take effect, in English; None if it did, or still waits."""
+        if self.end is None or self.state == "in force":
+            return None
+        return NOT_ENDORSED if self.state == "returned" else str(self.end[1]["why"])
+
+
+def needs_endorsement(council: Council, effect: object) -> bool:
+    """Return whether a motion's effect would wait for the member councils if it were decided now."""
+    if isinstance(effect, Adopt | CharterChange):
+        return council.head.refers
+    return has_to_wait(council.head, effect, by_ballot=False)
+
+
+def is_referred(entry: Mapping[str, Any]) -> bool:
+    """Return whether an entry of an epoch's record lets a text, a charter or another effect wait."""
+    return entry["kind"] == "referred" or "referred" in entry
+
+
+def get_referred_subject(entry: Mapping[str, Any]) -> bytes | None:
+    """Return the subject of the effect or charter that an entry of an epoch's record lets wait, or None."""
+    if entry["kind"] == "referred":
+        return bytes(entry["subject"])
+    return bytes(entry["charter"]) if entry["kind"] == "charter" and "referred" in entry else None
+
+
+def find_referral(council: Council, subject: bytes | None, until: int | None = None) -> Referral | None:
+    """Return the latest referral of a subject, or None. until: the number of the last epoch to consider."""
+    matches = (one for one in reversed(list_referrals(council)) if one.subject == subject)
+    return next((one for one in matches if until is None or one.epoch <= until), None)
+
+
+def find_entry_referral(council: Council, entry: Mapping[str, Any]) -> Referral | None:
+    """Return the referral that an entry of an epoch's record began, or None."""
+    if get_referred_subject(entry) is None:
+        return None
+    return next((one for one in list_referrals(council) if one.reason == entry.get("reason")), None)
+
+
+def find_waiting(council: Council, effect: object) -> Referral | None:
+    """Return the referral of an effect other than a charter if it still waits, or None."""
+    return next((find_referral(council, id) for id, one in council.head.pending.items() if one.effect == effect), None)
+
+
+def list_referrals(council: Council) -> list[Referral]:
+    """List all referrals of a council, the oldest first."""
+    if council not in _CACHE or _CACHE[council][0] != council.head.digest:
+        _CACHE[council] = council.head.digest, _read_referrals(council)
+    return _CACHE[council][1]
+
+
+def _read_referrals(council: Council) -> list[Referral]:
+    asked = {
+        certificate: ballot.body.endorses
+        for ballot in council.box.ballots.values()
+        if ballot.endorsing and ballot.body.effect is None
+        for certificate in ballot.certificates
+    }
+    referrals: list[Referral] = []
+    waiting: list[Referral] = []
+    for link in council.branch.links:
+        for entry in link.effects:
+            for one in waiting:
+                if one.end is None and one.subject in entry.get("supersedes", ()):
+                    one.end = link.number, _SUPERSEDED_ENTRY
+            if (subject := get_referred_subject(entry)) is not None:
+                referrals.append(Referral(subject, _read_effect(council, entry), link.number, entry["reason"]))
+                waiting = [*(one for one in waiting if one.end is None or one.subject != subject), referrals[-1]]
+                continue
+            for one in waiting:
+                reason = entry.get("reason", b"")
+                about = (asked.get(reason), entry.get("endorsed"), entry.get("version"), entry.get("charter"))
+                # If only the ballot lapses, the councils are asked again.
+                is_end = entry["kind"] not in ("decision", "endorsed") and (
+                    entry["kind"] != "lapse" or "endorsed" in entry or entry["why"] not in _OUTDATED_BALLOT
+                )
+                # A charter that was returned can still be endorsed.
+                if one.subject in about and is_end and (one.end is None or entry["kind"] == "charter"):
+                    one.end = link.number, entry
+        for one in waiting:
+            if one.end is None and one.subject not in link.waiting:
+                one.end = link.number, _SUPERSEDED_ENTRY
+        waiting = [one for one in waiting if one.subject in link.waiting]
+    return referrals
+
+
+def _read_effect(council: Council, entry: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the effect that an entry lets wait. That of a charter is in its motion or ballot."""
+    if entry["kind"] == "referred":
+        return dict(entry["effect"])
+    if "ballot" in entry:
+        return dict(council.box.ballots[entry["ballot"]].body.effect or {})
+    motion = council.motions[entry["reason"]].body
+    assert isinstance(motion, Move)
+    return motion.effect.data()
