@@ -19,6 +19,7 @@ from protocol.errors import Refusal
 from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import decode_envelope
 
+EFFECT_UNPROVED: Final = "Not proved: that this took effect."
 _LOOKALIKES: Final = str.maketrans("oil", "011")
 _WEIGHTY_EFFECTS: Final = ("admit", "charter", "rekey", "remove", "shares", "tellers")
 """Changes for which a majority of those who voted may not be enough."""

@@ -17,6 +17,7 @@ _RISK_STALE_VOTERS: Final = (
 _RISK_NO_RESULT: Final = (
     "a vote can end without a result if the counting computer is often off, even if it has confirmed every vote."
 )
+_RISK_MINORITY: Final = "a few members can change the members or the charter against the majority, with an old vote or the key of a former counting computer."
 _RISK_SPLIT: Final = "members who propose the same thing separately are not counted together, so a majority can fail."
 """What can go wrong under older versions of the rules, as a clause to show."""
 
@@ -63,5 +64,6 @@ def _describe_risk(rules: Rules) -> str:
         _RISK_STALE_VOTERS: rules.ballots_follow_roll,
         _RISK_NO_RESULT: rules.timely_votes_always_count,
         _RISK_SPLIT: rules.twins_count_together,
+        _RISK_MINORITY: rules.one_door,
     }
     return next((risk for risk, is_prevented in risks.items() if not is_prevented), "newer rules are available.")

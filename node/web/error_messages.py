@@ -121,6 +121,9 @@ REFUSAL_MESSAGES: Final = {
     "fault": gettext_noop(
         "Something went wrong on the hall’s computer. Reload the page to see whether this was saved, before you try again."
     ),
+    "invitation-author": gettext_noop(
+        "Only the member who made this invitation can withdraw it. Ask them, or say no when someone asks to join with it."
+    ),
     "invisible": gettext_noop("A title or a name needs at least one visible character."),
     "gate": gettext_noop(
         "The server that lends addresses is not responding. Check whether this computer is connected to the internet, or ask whoever sent you the line."

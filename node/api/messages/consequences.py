@@ -1,9 +1,11 @@
 """Warnings to show before a member leaves, goes away for a while, removes someone, or withdraws something."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from typing import Any
 
 from node.api.messages.ballot_events import describe_ballot
+from node.api.messages.door_needs import list_lot_warnings
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.schemas import ConsequenceAnswer
@@ -139,6 +141,17 @@ def list_quorum_warnings(council: Council, names: PeopleNames) -> list[Consequen
         needed=needed,
     )
     return [ConsequenceAnswer(kind="quorum", words=text)]
+
+
+def list_lot_consequences(council: Council, names: PeopleNames, effect: Mapping[str, Any]) -> list[ConsequenceAnswer]:
+    """Return a warning if a lot would not have its effect by itself. effect: plain data, with ids in hex."""
+    state, office, candidates = council.coming(), effect.get("office"), effect.get("candidates")
+    if not isinstance(office, str) or not isinstance(candidates, list):
+        return []
+    pool = frozenset(member for member in state.members if member.hex() in candidates)
+    return [
+        ConsequenceAnswer(kind="quorum", words=text) for text in list_lot_warnings(state, office, pool, names.language)
+    ]
 
 
 def list_withdrawal_consequences(

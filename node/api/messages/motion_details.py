@@ -417,6 +417,24 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
         lambda rules: rules.twins_count_together,
         gettext_noop("People who ask for the same thing separately are counted together."),
     ),
+    (
+        lambda rules: rules.one_door,
+        gettext_noop(
+            "Changing our members, their keys, our rules or the counting computers needs more than half of today’s members, even if a counting computer lies. If our rules let fewer admit someone, that stays."
+        ),
+    ),
+    (
+        lambda rules: rules.one_door,
+        gettext_noop(
+            "A vote only counts if it asked more than half of today’s members. A winner with too few votes does not get the role, and we have to confirm a lot among a few."
+        ),
+    ),
+    (
+        lambda rules: rules.delegates_only_propose,
+        gettext_noop(
+            "Where member councils have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose."
+        ),
+    ),
 )
 """The behaviours that members are told about when a newer version of the rules brings them, with their sentences."""
 _BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, tuple[Callable[[Rules], bool], str]]] = {

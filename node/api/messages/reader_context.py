@@ -9,6 +9,7 @@ from node.i18n.languages import Language, gettext_noop
 _MAX_NAMED_PEOPLE: Final = 4
 """The largest number of people who are named in a sentence. The others are counted."""
 
+COUNTED: Final = gettext_noop("Counted, but not confirmed yet.")
 FINAL_NOTE: Final = gettext_noop("This is final.")
 
 ACTION_LABELS: Final = {

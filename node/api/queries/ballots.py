@@ -9,6 +9,7 @@ import msgspec
 from node.api.messages.attachments import attachment_text, describe_version
 from node.api.messages.ballot_events import describe_withdrawal
 from node.api.messages.committees import format_committee_name
+from node.api.messages.door_needs import list_ballot_needs
 from node.api.messages.failure_reasons import BALLOT_NOT_NEEDED, BALLOT_WITHDRAWN, describe_failure
 from node.api.messages.json_data import effect_data
 from node.api.messages.motions import describe_motion
@@ -21,6 +22,7 @@ from node.api.messages.waiting_effects import describe_ballot_title, find_asked_
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.ballot_results import build_ballot_result, build_result_line, find_certificate
 from node.api.queries.ballot_texts import build_pinned_texts
+from node.api.queries.doubtful_decisions import describe_ballot_doubt
 from node.api.queries.endorsements import build_ballot_endorsement, find_idle_endorsement_reason
 from node.api.queries.obsolete_motions import find_obsolete_reason
 from node.api.queries.proxies import is_barred
@@ -353,6 +355,8 @@ def build_ballot_answer(
         effect=None if effect is None else effect_data(effect.data()),
         effect_words=None if effect is None else describe_motion(service, council, names, effect, charter),
         notes=describe_people_choices(names, ballot),
+        needs=[] if head.void else list_ballot_needs(council, ballot, names.language),
+        doubt=describe_ballot_doubt(council, ballot, names.language),
         weighted=bool(ballot.weights),
         by_class=None if ballot.classes is None or ballot.drawn else ballot.classes.by,
         classes=_build_classes(ballot),

@@ -4,10 +4,12 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballot_results import find_counted_votes
 from node.api.queries.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.redundant_actions import find_no_change_reason, find_redundant_reason
+from node.api.queries.twins import group_twins
 from node.api.queries.withdrawals import find_shown_refusal
 from node.councils.visitor_view import CouncilSource
 from node.p2p.join_requests import check_join_request
 from protocol.council.council import Council
+from protocol.council.epoch.effect_subjects import is_spent
 from protocol.council.voting.ballot import Ballot
 
 
@@ -31,7 +33,21 @@ def reason_without_effect(service: CouncilSource, council: Council, id: bytes) -
     ballot = council.box.ballots.get(operation.body["ballot"]) if operation.kind == "ballot.cast" else None
     if ballot is not None:
         return _describe_uncounted_vote(ballot, id, service.clock())
+    if operation.kind == "motion.assent" and _is_spent_assent(council, id, operation.body["motion"]):
+        return "The same thing had already been decided, so this agreement is not counted."
     return find_redundant_reason(council, id) or find_no_change_reason(council, operation)
+
+
+def _is_spent_assent(council: Council, assent: bytes, motion: bytes) -> bool:
+    """Return whether an assent was ignored because another decision has had the effect of its motion.
+
+    Agreeing just after the motion itself, or a twin, has passed is no failure.
+    """
+    pending = council.pending().motions.get(motion)
+    if pending is None or assent in pending.assents or not is_spent(council.coming(), pending.effect):
+        return False
+    lead = group_twins(council).get_lead(motion)
+    return not council.passed(lead) and lead not in council.settled
 
 
 def _describe_former_delegate(service: CouncilSource, council: Council, device: bytes) -> str | None:

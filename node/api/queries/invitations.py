@@ -8,7 +8,9 @@ from node.api.messages.people import PeopleNames
 from node.api.schemas import PersonAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.epoch.retractions import can_withdraw_invitation
 from protocol.council.operations.kinds import REQUEST_KINDS
+from protocol.ids import Membership
 
 
 class SentInvitation(NamedTuple):
@@ -51,3 +53,10 @@ def list_sent_invitations(service: CouncilSource, council: Council, now: int) ->
         inviter, time = names.person(record.inviter), signed_at(service, council, id)
         invitations.append(SentInvitation(id, inviter, time, state, record.uses, record.expires, joined[id], asked[id]))
     return sorted(invitations, key=lambda sent: (sent.state != "open", -sent.time, sent.invitation))
+
+
+def may_withdraw_invitation(council: Council, invitation: bytes, member: Membership | None) -> bool:
+    """Return False if the rules would ignore a member's withdrawal of an invitation, because it is another's."""
+    state = council.coming()
+    known = state.invitations.get(invitation)
+    return known is None or can_withdraw_invitation(state, invitation, known.inviter, member)

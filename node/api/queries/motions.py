@@ -15,7 +15,7 @@ from node.api.queries.twins import group_twins
 from node.api.schemas import Assent, MotionAnswer, Twin
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
-from protocol.council.epoch.motions import FORMING_EFFECTS, get_matter
+from protocol.council.epoch.motions import can_decide_while_forming, get_matter
 from protocol.council.epoch.record import GoverningOperation, Motion
 from protocol.council.operations.kinds import Effect, Move
 from protocol.council.operations.seats import Instruct
@@ -113,6 +113,7 @@ def build_motion_answer(
         shares=None if shares is None else shares[0],
         all_shares=None if shares is None else shares[1],
         lacks_shares=lacks_shares,
+        lacking_classes=[] if pending is None else list(count.lacking_classes),
         unaware=sorted(map(format_operation_id, unaware)),
     )
     referral = None if settled is None else find_entry_referral(council, settled[1])
@@ -155,7 +156,7 @@ def _describe_delay(council: Council, effect: Effect) -> str | None:
 
     effect: the change that the motion proposes.
     """
-    if council.head.forming and not isinstance(effect, FORMING_EFFECTS):
+    if council.head.forming and not can_decide_while_forming(council.charter, effect):
         return f"the council needs at least {council.charter.size.min} members to decide this"
     return None
 

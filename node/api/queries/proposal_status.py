@@ -19,7 +19,8 @@ from node.support.calendar_time import LAST_CALENDAR_TIME
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
-from protocol.council.epoch.motions import count_assents
+from protocol.council.epoch.door import add_door_to_count
+from protocol.council.epoch.motions import MotionCount, count_assents
 from protocol.council.epoch.record import GoverningOperation, Motion
 from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
 from protocol.council.operations.kinds import Adopt, Move
@@ -220,6 +221,7 @@ class ProposalStatuses:
             agree=self.format_members(() if best is None else best.yes),
             agreed=self.format_members({member for one in earlier for member in one.yes} - text.yes),
             needed=self.get_needed(text),
+            lacking_classes=list((best or self._empty_count).lacking_classes),
             idle=best is not None and best.idle,
             voted=self.find_rejecting_vote(text),
             people=len(head.members),
@@ -254,15 +256,19 @@ class ProposalStatuses:
         times = (min(time, LAST_CALENDAR_TIME) for time in (first.body.begins, max(one.ends for one in holding)))
         return Reservation("cancelled" if _is_cancelled(first) else "agenda", *times)
 
-    @cached_property
+    @property
     def needed(self) -> int:
         """The number of members who have to agree to a proposal for the council to adopt it.
 
         This is the figure for a proposal that no one has moved to adopt yet.
         """
+        return self._empty_count.needed
+
+    @cached_property
+    def _empty_count(self) -> MotionCount:
         head = self._council.head
         motion = Motion(b"", head.number, Adopt(head.council, head.council), {})
-        return count_assents(head, motion).needed
+        return add_door_to_count(head, motion, count_assents(head, motion))
 
     def find_rejecting_vote(self, wording: Wording) -> str | None:
         """Return the id of a ballot that voted down a wording, or None if there is none."""

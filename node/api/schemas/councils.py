@@ -113,6 +113,8 @@ class CouncilAnswer(Answer, frozen=True):
     """
     withheld: bool = False
     """Whether honest tellers put nothing into effect until then, because such a result would change who decides."""
+    can_lower_minimum: bool = False
+    """True if the council is forming, and its rules let a motion lower `smallest` meanwhile."""
 
 
 class EffectAnswer(Answer, frozen=True):

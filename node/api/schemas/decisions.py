@@ -134,6 +134,8 @@ class MotionAnswer(Answer, frozen=True):
     """The shares of all members, if `shares` is not null."""
     lacks_shares: bool = False
     """True if enough members agree, but they hold too few shares. `needed` is then `yes` plus one, which is a minimum."""
+    lacking_classes: list[str] = msgspec.field(default_factory=list)
+    """The classes of members in which more than half still have to agree. `needed` is then a minimum."""
     unaware: list[str] = msgspec.field(default_factory=list)
     """The memberships of those who agreed without knowing of a competing decision, if more have to agree for that
     reason. Each of them can help by agreeing again.
@@ -346,6 +348,8 @@ class StandingAnswer(Answer, frozen=True):
     """The ballot in which too few were in favour of its text; null if there is none."""
     assembly: Reservation | None = None
     """Why members cannot agree to the proposal, or vote on it outside an assembly; null if they can."""
+    lacking_classes: list[str] = msgspec.field(default_factory=list)
+    """The classes of members in which more than half still have to agree. `needed` is then a minimum."""
 
 
 class ProposalLine(Answer, frozen=True):

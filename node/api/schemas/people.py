@@ -57,7 +57,7 @@ class ConsequenceAnswer(Answer, frozen=True):
 
     `few`: too few members would be left to decide. `class`: a class would have no members. `openers`: no one could open
     a ballot. `vote`: a running ballot would have no effect. `goes-on`: a running ballot would continue anyway.
-    `beside`: a ballot or a motion about the same thing is open. `quorum`: too few members are present to vote.
+    `beside`: a ballot or a motion about the same thing is open. `quorum`: too few members can vote, or be drawn.
     `unheard`: running votes, or texts that the member agrees to, would lose their vote. `between`: what is unsettled
     between the member who leaves and the others.
     """
@@ -69,10 +69,12 @@ class IntentAsked(Answer, frozen=True):
 
     effect: the change as plain data, in the format of `MotionAnswer.effect`.
     by_vote: True if a ballot is to decide on it, False if a motion is.
+    by_lot: True if that ballot draws lots.
     """
 
     effect: dict[str, Any] | None = None
     by_vote: bool = False
+    by_lot: bool | msgspec.UnsetType = msgspec.UNSET
 
 
 class PetnameAsked(Answer, frozen=True):

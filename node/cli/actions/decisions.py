@@ -6,7 +6,7 @@ from node.api.schemas.news import DecidedAnswer
 def is_in_force(decision: DecidedAnswer) -> bool:
     """Return whether a decision still applies: it passed or elected someone, and no later decision has ended it."""
     outcome = decision.brief
-    return decision.ended is None and (outcome is None or outcome.adopted or bool(outcome.elected))
+    return decision.ended is None and (outcome is None or outcome.is_decision)
 
 
 def is_open_task(decision: DecidedAnswer) -> bool:

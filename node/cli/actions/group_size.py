@@ -52,8 +52,8 @@ def _parse_group_size(text: str) -> int:
 def suggest_refounding(answer: CouncilAnswer) -> str | None:
     """Return the command that founds a council again for fewer people, or None if that is not necessary.
 
-    It is suggested if a council waits for so many members that they may never join. While it waits, it cannot decide
-    anything, not even to lower that number.
+    It is suggested if a council waits for so many members that they may never join. Under older rules, it cannot
+    even decide to lower that number.
     """
     if not answer.forming or answer.smallest <= MAX_MINIMUM_SIZE or answer.template == "federation":
         return None

@@ -148,7 +148,11 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
     if (no_say := explain_missing_say(signer)) is not None:
         return confirm([*lines, no_say], "Agree anyway?")
     standing = proposal.standing
-    decides = standing is not None and not standing.forming and len({*version.agree, me}) >= standing.needed
+    decides = (
+        standing is not None
+        and not (standing.forming or standing.lacking_classes)
+        and len({*version.agree, me}) >= standing.needed
+    )
     return confirm(lines, "Your agreement decides this. Agree?" if decides else "Agree?")
 
 

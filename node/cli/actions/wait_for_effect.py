@@ -10,12 +10,13 @@ from typing import TypeVar
 import click
 
 from node.api.messages.failure_reasons import describe_failure
-from node.api.messages.status import is_short_of_shares
+from node.api.messages.status import describe_lacking_classes, is_short_of_shares
 from node.api.messages.tellers import describe_unreachable_tellers
 from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer, OperationAnswer
 from node.cli.terminal.formatting import clean_text, short_id
 from node.client import Client
 from node.errors import Refused
+from node.i18n.languages import TERMINAL_LANGUAGE
 
 _T = TypeVar("_T")
 
@@ -197,5 +198,6 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
     missing = answer.needed - answer.yes
     tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
     shares = f" They also need more than half of all shares, and hold {answer.shares} of {answer.all_shares}."
+    classes = clean_text(describe_lacking_classes(answer.lacking_classes, TERMINAL_LANGUAGE))
     lead = "You agreed to this" if no_say is None else f"{no_say} The others are asked about this"
-    return f"{lead}: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed.{shares * is_short_of_shares(answer)}"
+    return f"{lead}: {proposed}. {tally}; {missing} more {'is' if missing == 1 else 'are'} needed.{shares * is_short_of_shares(answer)} {classes}".rstrip()

@@ -146,8 +146,6 @@ def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
     """Describe the result of a vote on an agenda item, or the vote's state if it has no valid result."""
     line = build_result_line(source.council, source.names, ballot)
     language, result = source.reader.language, ResultText("")
-    if line is not None and get_vote_state(source.service, source.council, ballot) == "counting":
-        return ResultText(language.gettext("Voting is over. The result will be ready in a minute."))
     if line is not None:
         result = add_shares(describe_result(line, ballot, source.names, language), ballot, line, language)
         changes = describe_share_changes(source.council, source.names, ballot, language)

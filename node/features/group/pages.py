@@ -10,6 +10,7 @@ from litestar.params import JSONBody, RawBody
 
 from node import hooks
 from node.api.messages.people import PeopleNames
+from node.api.queries.invitations import may_withdraw_invitation
 from node.api.queries.seats import is_common_council
 from node.api.routes.signed_operations import raise_if_rejected
 from node.api.schemas import Accepted
@@ -103,11 +104,14 @@ class _InvitedPerson(NamedTuple):
 
     state: "asked", "refused", or "waiting" if they have accepted and the members still have to agree.
     choice: the id of the operation that invited them.
+    is_decided: whether the founder chose them while alone, so that they can join without anyone's agreement.
     """
 
     name: str
     state: str
     choice: str
+    is_decided: bool
+    can_withdraw: bool
 
 
 class _Candidate(NamedTuple):
@@ -122,20 +126,24 @@ def list_member_sections(visit: Visit) -> Iterator[AnswerForm]:
     In a council, it lists the reader's groups. In a group, it lists the people who were invited.
     """
     council, service = visit.council, visit.service
-    if is_common_council(council) or council.head.members[visit.me].seat is not None:
-        return
-    if council.charter.chooses:
-        invited = [
-            _InvitedPerson(
-                queries.find_person_name(service, choice.person) or get_reader(visit).language.gettext("Someone"),
-                choice.state,
-                format_operation_id(choice.id),
-            )
-            for choice in queries.list_choices(service, council)
-            if choice.state != "waiting"
-        ]
-        yield AnswerForm("group_people.html", {"asked": invited, "keeper": _find_administrator(visit)})
-    elif len(council.head.members) > 1 and not visit.is_for_download:
+    invited = [
+        _InvitedPerson(
+            queries.find_person_name(service, choice.person) or get_reader(visit).language.gettext("Someone"),
+            choice.state,
+            format_operation_id(choice.id),
+            council.pending().invitations[choice.id].decided,
+            may_withdraw_invitation(council, choice.id, visit.me),
+        )
+        for choice in queries.list_choices(service, council, with_dormant=True)
+        if choice.state != "waiting"
+    ]
+    is_common = is_common_council(council) or council.head.members[visit.me].seat is not None
+    is_group = council.charter.chooses and not is_common
+    if is_group or invited:
+        yield AnswerForm(
+            "group_people.html", {"asked": invited, "is_group": is_group, "keeper": _find_administrator(visit)}
+        )
+    if not (is_group or is_common) and len(council.head.members) > 1 and not visit.is_for_download:
         yield AnswerForm("group_list.html", {"groups": _list_groups(visit)})
 
 

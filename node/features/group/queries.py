@@ -67,15 +67,21 @@ def find_device_grant(
     return None
 
 
-def list_choices(service: CouncilSource, group: Council) -> Iterator[Invitee]:
-    """Yield each person who was invited to a group and is not in it, with who invited them and how they answered."""
-    if not group.charter.chooses:
+def list_choices(service: CouncilSource, group: Council, *, with_dormant: bool = False) -> Iterator[Invitee]:
+    """Yield each person who was invited to a group and is not in it, with who invited them and how they answered.
+
+    with_dormant: also yield the founder's unused choices that no one is asked about, but that can still admit someone:
+        those of present members, and those in a council that is no longer a group.
+    """
+    if not (group.charter.chooses or with_dormant):
         return
     pending, members = group.pending(), group.head.persons()
     accepted = {invitation for invitation, _, _ in pending.requests.values()}
     for id, invitation in pending.invitations.items():
         choice = group.invitations.invites.get(id)
-        if not isinstance(choice, Choose) or choice.person in members or invitation.withdrawn or invitation.used:
+        if not isinstance(choice, Choose) or invitation.withdrawn or invitation.used:
+            continue
+        if choice.person in members and not (with_dormant and invitation.decided):
             continue
         refused = service.load_fact(get_refusal_fact(id)) is not None
         state: Literal["asked", "refused", "waiting"] = (

@@ -71,7 +71,7 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     )
     if has_more or details.secret or details.hidden or details.question.options or len(details.text or "") > _MAX_TEXT:
         return None
-    if details.notes or describe_counting_choices(visit.names, ballot):
+    if details.notes or details.needs or describe_counting_choices(visit.names, ballot):
         return None
     if not details.question.answers or not set(details.question.answers) <= _PLAIN_ANSWERS:
         return None
@@ -104,7 +104,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
     title, standing = details.title, details.standing
     if standing is None or title is None or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None
-    is_decisive = not standing.forming and len(standing.agree) + 1 >= standing.needed
+    is_decisive = not (standing.forming or standing.lacking_classes) and len(standing.agree) + 1 >= standing.needed
     context = {
         "it": details,
         "text": version,

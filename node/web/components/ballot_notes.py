@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from node import hooks
 from node.api.messages.committees import format_committee_name
+from node.api.messages.door_needs import list_ballot_needs
 from node.api.messages.opener_choices import describe_counting_choices, describe_people_choices
 from node.api.messages.phrases import format_task
 from node.api.messages.vote_counts import ANSWER_LABELS
@@ -22,11 +23,12 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
         *hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id),
         *_describe_voters(visit, ballot),
         *describe_counting_choices(visit.names, ballot),
+        *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
     ]
     effect, language = read_effect(ballot.body.effect), visit.names.language
     if not isinstance(effect, Elect):
         return notes
-    if not isinstance(ballot, ItemBallot):
+    if not isinstance(ballot, ItemBallot) and not (ballot.drawn and needs):
         office = format_task(effect.office, language)
         notes.append(language.gettext("The winners get the role “%(office)s”.", office=office))
         if holders := visit.council.head.offices.get(effect.office):

@@ -161,6 +161,9 @@ def describe_silent_members(visit: Visit, id: str) -> str | None:
         return None
     if item.shares is not None and 2 * (item.shares[0] + council.head.members[visit.me].shares) <= item.shares[1]:
         return None
+    classes = council.charter.ballots.classes
+    if classes is not None and classes.by == "each" and council.charter.behaviour.one_door:
+        return None  # The missing agreement may have to come from another class.
     item_id = parse_operation_id(id)
     versions = council.talk.proposals[item_id].versions if item_id in council.talk.proposals else ()
     commenters = {

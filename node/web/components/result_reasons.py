@@ -1,7 +1,10 @@
 """Explain a result on its page: why the vote ended like this, and what can happen next."""
 
+from collections.abc import Iterable
 from typing import Any, Final, NamedTuple
+from urllib.parse import urlencode
 
+from node.api.messages.ballot_status import is_unconfirmed_lot
 from node.api.messages.budget_results import (
     describe_completion,
     describe_shares,
@@ -22,7 +25,10 @@ from node.parsing.opened_ballots import has_chosen_weights
 from node.parsing.pledges import restore_question
 from node.web.rendering import get_reader
 from node.web.visits import Visit
+from protocol.council import lapse_reasons
 from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Elect, Office
 from protocol.council.voting.ballot import Ballot
 from protocol.counting.elections import BudgetElection
 from protocol.counting.rules import COUNTING_RULES
@@ -100,7 +106,9 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
     assert summary is not None
     if summary.withdrawn is not None or answer.question.round:
         return []
-    if summary.outcome != "decided":
+    if is_unconfirmed_lot(summary):
+        return _list_confirmations(visit, ballot)
+    if summary.outcome != "decided" or summary.lapsed in (lapse_reasons.TOO_FEW_ASKED, lapse_reasons.TOO_FEW_AGREED):
         return _list_repetitions(visit, ballot, answer)
     steps = []
     if ballot.adopts is not None and summary.is_decision:
@@ -111,6 +119,9 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
         steps.append(NextStep(f"{sentence}."))
     elif summary.persons and summary.is_decision and ballot.body.effect is None:
         steps.append(_build_task_step(visit, ballot, summary.elected))
+    if summary.dropped and isinstance(election := read_effect(ballot.body.effect), Elect):
+        address = _format_office_form(visit, election.office, council.head.offices.get(election.office, ()))
+        steps.append(NextStep("", language.gettext("Propose someone for the role"), address))
     if _is_budget_result(answer) and list_affordable_options(answer.question, answer.result.result or {}):
         left = language.number(get_money_left(answer.question, answer.result.result or {}))
         steps.append(
@@ -121,6 +132,25 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
             )
         )
     return steps
+
+
+def _list_confirmations(visit: Visit, ballot: Ballot) -> list[NextStep]:
+    """Return a list with the link that proposes the winners of a refused lot for their office, until they have it."""
+    assert ballot.final is not None
+    effect, language = ballot.effect(ballot.final), get_reader(visit).language
+    if not isinstance(effect, Office):
+        return []
+    if set(effect.members) <= set(visit.council.head.offices.get(effect.office, ())):
+        return [NextStep(language.gettext("Those who were drawn have the role now."))]
+    address = _format_office_form(visit, effect.office, effect.members)
+    return [
+        NextStep(language.gettext("Ask the others to confirm the lot."), language.gettext("Make it official"), address)
+    ]
+
+
+def _format_office_form(visit: Visit, office: str, members: Iterable[bytes]) -> str:
+    """Return the address of the form that proposes `members` for an office."""
+    return f"{visit.path}/tasks?" + urlencode({"task": office, "who": [*map(format_operation_id, members)]}, doseq=True)
 
 
 def _list_repetitions(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:

@@ -25,7 +25,7 @@ from node.web.components.first_evening import build_base_charter
 from node.web.components.secret_votes import RulesOffer, build_rules_offer
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
-from protocol.council.charter import MAJORITY_MATTERS, NEWEST_RULES, VERSIONS, Threshold, parse_charter
+from protocol.council.charter import MAJORITY_MATTERS, NEWEST_RULES, VERSIONS, Charter, Threshold, parse_charter
 from protocol.council.epoch.motions import compute_removal_threshold
 from protocol.council.operations.kinds import CharterChange, Office
 from protocol.errors import Malformed
@@ -46,6 +46,7 @@ def show_rules(
     discussion: FromQuery[int | None] = None,
     notice: FromQuery[int | None] = None,
     visibility: FromQuery[str] = "",
+    smallest: FromQuery[int | None] = None,
 ) -> Response[str]:
     """Show the council's rules, and the form for changing them.
 
@@ -70,6 +71,8 @@ def show_rules(
             data["durations"][name] = days * _DAY_SECONDS
     if visibility in READERS:
         data["visibility"] = visibility
+    if smallest is not None:
+        data = _lower_minimum(current, smallest, language.gettext("Fewer people joined than we expected"))
     changes = describe_rule_changes(current.data(), data, member_count, language)
     parse_charter(data)
     count = preview_assent_count(visit.council, CharterChange(data, current.digest()))
@@ -104,7 +107,18 @@ def show_rules(
         better=find_rules_upgrade(visit),
         improvements=_list_improvements(visit),
         forming=visit.council.head.forming,
+        smallest=current.size.min if current.behaviour.one_door else None,
     )
+
+
+def _lower_minimum(charter: Charter, smallest: int, reason: str) -> dict[str, Any]:
+    """Return a charter as plain data, with `smallest` as its minimum size if that is lower, and no other change.
+
+    reason: the reason for its size, if it has none.
+    """
+    data = charter.data()
+    size = {"reason": reason, **data["size"], "min": smallest}
+    return {**data, "size": size} if smallest < charter.size.min else data
 
 
 def _build_current_rules(visit: Visit) -> dict[str, Any]:
@@ -194,6 +208,7 @@ def show_tasks(
             (office for office in offices if office.office == task), OfficeAnswer(task, []) if task in TASKS else None
         ),
         members=_list_people(visit),
+        task=task,
         ticked=who or [],
         needed=count.needed,
         of=count.of,

@@ -52,6 +52,7 @@ def show_members(visit: VisitDependency) -> Response[str]:
         sections=hooks.list_member_sections.collect(visit.service.faults, visit),
         forming=council.head.forming,
         smallest=council.charter.size.min,
+        has_door=council.coming().charter.behaviour.one_door,
         guests=applicants,
         **build_parents_and_committees(visit),
         chat=_describe_chat(visit),

@@ -3,6 +3,9 @@ import { isAmong, isSame } from "./proof_signatures.js";
 
 export const ITEM_DECIDED = "the item was decided already";
 export const TOO_FEW = "too few took part";
+export const TOO_FEW_ASKED = "too few of the present members were asked";
+export const TOO_FEW_AGREED = "too few of the present members took part, or agreed";
+export const NO_WINNER_BACKED = "too few votes were for any of the winners";
 
 // Return whether the opening of a ballot has the question in which a candidate needs more yes than no.
 export function isTickedElection({ question: { rule, settings }, effect }) {
@@ -32,7 +35,7 @@ function countFilled({ effect, record, opening: { body } }) {
 
 // Return the options that won a round at an assembly, but whose members the signed epoch left out of the office.
 export function listUnseated({ effect, record, opening: { body } }) {
-  if (!["office", "decision"].includes(effect?.kind) || !Number.isInteger(effect.step)) return [];
+  if (!["office", "decision"].includes(effect?.kind) || !(Number.isInteger(effect.step) || effect.dropped)) return [];
   return record.result?.elected.filter((option) => body.effect?.candidates?.[option] && !isAmong(body.effect.candidates[option], effect.members ?? [])) ?? [];
 }
 

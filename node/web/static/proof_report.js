@@ -1,13 +1,13 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "./ids.js";
 import { isAdopted } from "./proof_certificate.js";
-import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, TOO_FEW, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { readText } from "./proof_signatures.js";
 
 const DAY = 86400000;
 const LAST_TIME = 8.64e15;  // the latest that browsers can show, ms
 const UNENDED = "unended";  // a doubt that is no warning, since an assembly may leave a seat free
-const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded" };
+const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
 const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
 const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
 
@@ -57,8 +57,8 @@ export class Report {
     if ((medians || (sums && rule === "score/1")) && seats >= options.length && !effect) return "";  // only grades were asked for
     // An election has an option for no one, whose candidate is null.
     const isElection = Boolean(effect?.candidates), chosen = result.elected.filter((option) => !isElection || effect.candidates[option]);
-    const names = this.formatList(chosen.map((option) => options[option]));
-    if (!names || listUnseated(vote).length === chosen.length) return this.say(isElection ? "nobody" : "nothing");
+    const names = this.formatList(chosen.filter((option) => !listUnseated(vote).includes(option)).map((option) => options[option]));
+    if (!names) return this.say(isElection ? "nobody" : "nothing");
     return this.say(rule === "sortition/1" ? "drawn" : isElection ? "elected" : "chosen", { names });
   }
 
@@ -99,7 +99,8 @@ export class Report {
     }
   }
 
-  describeVote(vote) {
+  // isApplied: whether the file has an epoch that applied the result, or let it lapse.
+  describeVote(vote, isApplied = vote.effect && vote.effect.kind !== "referred" && !vote.effect.referred) {
     const { record: { voted, committee, instance }, opening: { body }, item } = vote;
     const turnout = body.question.rule !== "sortition/1" && this.describeTurnout(vote);
     const notes = [
@@ -118,6 +119,7 @@ export class Report {
       ["result", [...this.describeOutcome(vote)].filter(Boolean).join(" ")],
       ...(unseated.length ? [["warning", this.say("unseated", { names: this.formatList(unseated) })]] : []),
       ...(turnout ? [["plain", turnout]] : []),
+      ...(vote.record.result && !isApplied ? [["result", this.say("unproved")]] : []),
       ...this.identifyWinners(vote),
       ...(committee ? [["plain", this.say("committee", { name: committee[0], task: committee[1] })]] : []),
       ...(WEIGHTY_EFFECTS.includes(body.effect?.kind) && isAdopted(vote) ? [["plain", this.say("weighty")]] : []),
@@ -205,7 +207,7 @@ export class Report {
         const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
         yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", { council: above.name, choice: this.formatList(parts) })];
       }
-      if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote)];
+      if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
       else yield ["result", this.say("assents", { number: voices.length })];
     }
     if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, steps.at(-1)) })];

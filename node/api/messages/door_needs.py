@@ -1,0 +1,95 @@
+"""Say what the door will require of a ballot's result, before anyone votes."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from node.i18n.languages import Language
+from node.parsing.opened_ballots import opens_election
+from protocol.council.council import Council
+from protocol.council.epoch import door
+from protocol.council.epoch.consent import Consent
+from protocol.council.epoch.state import EpochState
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Elect, Office
+from protocol.council.operations.seats import ElectDelegates
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+
+
+def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> list[str]:
+    """List what a running ballot needs besides its own terms, or why it cannot take effect. Empty for other ballots."""
+    if ballot.certified or ballot.declined() or ballot.withdrawn():
+        return []
+    if ballot.endorsing or ballot.body.committee is not None:
+        return []
+    state, effect = council.coming(), read_effect(ballot.body.effect)
+    if not state.charter.behaviour.one_door or door.ends_first_day(state.charter, effect):
+        return []
+    if ballot.drawn:
+        if not isinstance(effect, Elect):
+            return []
+        pool = frozenset(ballot.now(Membership(one)) for one in effect.candidates if one is not None)
+        return list_lot_warnings(state, effect.office, pool, language)
+    consent = Consent("ballot", asked=frozenset(map(ballot.now, ballot.roll)))
+    if not door.asks_majority(state, consent):
+        today = state.list_voters().keys()
+        text = language.gettext(
+            "This vote only asks %(asked)s of today’s %(people)s members. It has to ask more than half, so it will have no effect. Start a new vote.",
+            asked=len(today & consent.asked),
+            people=len(today),
+        )
+        return [text]
+    if effect is None:
+        return []
+    return [
+        *_describe_turnout(state, ballot, consent, language),
+        *_describe_signatures(state, effect, language),
+        *_describe_backing(state, ballot, effect, language),
+    ]
+
+
+def list_lot_warnings(state: EpochState, office: str, pool: frozenset[Membership], language: Language) -> list[str]:
+    """Return a warning if a lot among `pool` would not fill an office by itself, otherwise an empty list."""
+    consent = Consent("lot", asked=pool)
+    if not state.charter.behaviour.one_door or not door.find_fault(state, Office(office, []), consent):
+        return []
+    reason = (
+        language.gettext("A lot can only fill a vacant role without special rights.")
+        if door.asks_majority(state, consent)
+        else language.gettext("A lot only fills a role if it is drawn among more than half of us.")
+    )
+    return [reason + " " + language.gettext("Those who are drawn here only get the role if we agree to it afterwards.")]
+
+
+def _describe_turnout(state: EpochState, ballot: Ballot, consent: Consent, language: Language) -> Iterator[str]:
+    """Yield a sentence if today's charter requires more voters than the one under which a ballot was opened."""
+    if ballot.assembly is not None:
+        return
+    asked = [*state.list_voters().keys() & consent.asked]
+    needed = own = ballot.quorum.needed(len(ballot.roll))
+    while needed < len(asked) and door.find_fault(state, None, replace(consent, voted=frozenset(asked[:needed]))):
+        needed += 1
+    if needed > own:
+        yield language.gettext(
+            "Our rules have changed since this vote started: at least %(needed)s have to vote.", needed=needed
+        )
+
+
+def _describe_signatures(state: EpochState, effect: object, language: Language) -> Iterator[str]:
+    if (needed := door.count_needed_signatures(state, effect)) > 1:
+        yield language.gettext(
+            "This only takes effect if at least %(needed)s of today’s %(people)s members vote for it.",
+            needed=needed,
+            people=len(state.list_voters()),
+        )
+    if not door.has_share_majority(state, effect, Consent("ballot")):
+        yield language.gettext("Those in favour have to hold more than half of today’s shares.")
+
+
+def _describe_backing(state: EpochState, ballot: Ballot, effect: object, language: Language) -> Iterator[str]:
+    # An election by ticks states its own rule, which is stricter.
+    if not isinstance(effect, Elect | ElectDelegates) or opens_election(ballot.body):
+        return
+    yield language.gettext("A winner only gets the role if more votes are for them than for no candidate at all.")
+    if share := door.compute_needed_backing(state, effect, ballot.body.question.seats):
+        yield language.gettext("At least %(share)s of the votes have to be for them.", share=str(share))
