@@ -43,6 +43,18 @@ def describe_motion_doubt(council: Council, motion: bytes, language: Language) -
     return _describe_doubt(council, epoch, body.effect, Consent("motion", dict.fromkeys(signers, b"")), language)
 
 
+def describe_adoption_doubt(council: Council, proposal: bytes, language: Language) -> str | None:
+    """Return a warning if the door would have refused the decision that adopted a proposal's text."""
+    adopted = council.head.adopted.get(proposal)
+    entries = () if adopted is None else council.branch.links[adopted.epoch].effects
+    entry = next((one for one in reversed(entries) if one["kind"] == "adopt" and one["proposal"] == proposal), None)
+    if entry is None:
+        return None
+    if "ballot" in entry:
+        return describe_ballot_doubt(council, council.box.ballots[entry["ballot"]], language)
+    return describe_motion_doubt(council, entry["reason"], language)
+
+
 def _is_unchecked(council: Council, cause: bytes) -> bool:
     """Return whether an epoch applied a motion or a certificate under rules without a door."""
     if cause not in council.settled:

@@ -15,6 +15,7 @@ from node.api.messages.objections import list_objections
 from node.api.messages.reader_context import StatusText, remove_final_note
 from node.api.messages.strongly_affected import describe_affected_to_author
 from node.api.queries.alternatives import Wording, carries_data
+from node.api.queries.doubtful_decisions import describe_adoption_doubt
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.proposals import build_proposal_answer
 from node.api.schemas import ProposalAnswer, VersionAnswer
@@ -212,6 +213,7 @@ def _describe_decision(
     return {
         "visibility": visit.council.charter.visibility,
         "kind": kind,
+        "doubt": is_last and describe_adoption_doubt(visit.council, proposal.id, visit.names.language),
         "decided": is_last
         and is_recently_decided(visit, answer.standing.settled)
         and format_operation_id(visit.me) in _list_adopters(visit, statuses, proposal, view),

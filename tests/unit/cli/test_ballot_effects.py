@@ -50,7 +50,7 @@ def decided(hall: Hall, barn: Home) -> dict[str, Any]:
     }
     ballots = {kind: hall.open("ana", f"Shall we {kind}?", *words, "--in", "5m") for kind, words in kinds.items()}
     for ballot in ballots.values():
-        for name in ("ana", "ben"):
+        for name in ("ana", "ben", "cleo"):  # Once Dora is in, two are no majority.
             hall.sign(name, "ballot", "cast", ballot, "yes")
     return {"note": note, **{kind: hall.ballot(ballot, "final") for kind, ballot in ballots.items()}}
 
@@ -66,7 +66,7 @@ WORDS = {
 @pytest.mark.parametrize("kind", ["adopt", "admit", "remove", "erase", "charter", "tellers"])
 def test_an_adopted_ballot_takes_effect_by_itself(decided: dict[str, Any], kind: str) -> None:
     result = decided[kind]["result"]
-    assert (result["adopted"], result["figures"], result["beyond_recall"]) == (True, "2-0", True)
+    assert (result["adopted"], result["figures"], result["beyond_recall"]) == (True, "3-0", True)
     words = WORDS.get(kind, "was erased" if kind == "erase" else "is now the counting computer")
     assert words in (result["effect"] or "")
 

@@ -301,7 +301,7 @@ def test_present_members_cannot_decide_alone_about_absent_ones(hall: Hall) -> No
     for words in (("remove", "ben"), ("motion", "charter", "--purpose", "Mine")):
         done = hall.moot("ana", *words, "-c", "Lane")
         assert (done.code, "You would decide this alone, because ben and cleo are away" in done.err) == (1, True)
-    assert "moot motion charter --rules folkmoot/6" in hall.home.moot("doctor").out
+    assert "moot motion charter --rules folkmoot/7" in hall.home.moot("doctor").out
     hall.sign("ana", "motion", "charter", "--rules", "folkmoot/2", "--alone", "-c", "Lane", *WAIT)
     assert "including those who are away" in hall.look("council", "charter", "-c", "Lane").out
     assert hall.sign("ana", "remove", "ben", "-c", "Lane", "--json").json["needed"] == 2

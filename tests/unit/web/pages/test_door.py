@@ -44,7 +44,7 @@ def print_ballot(hall, ballot, capsys):
 
 
 def open_election(us, office, rule="approval/1", seats=2):
-    candidates = us.people[1:3]
+    candidates = us.people[:2]
     question = {"rule": rule, "options": [one.name for one in candidates], "seats": seats}
     effect = {"kind": "elect", "office": office, "candidates": [*map(us.id, candidates)]}
     return us.open(us.people[0], question, effect=effect)
@@ -71,15 +71,16 @@ async def test_election_is_only_counted_until_its_epoch_drops_a_winner(tmp_path,
             assert "Counted, but not confirmed yet." in text
             assert not re.search("elected|adopted|final", text, re.IGNORECASE)
         us.world.epoch()
+        other = build_ballot_answer(*locate(hall, ballot)).question.options[1]
         for text in (
             await read_ballot(hall, ballot),
             await read(hall, "/decided/all"),
             print_ballot(hall, ballot, capsys),
         ):
-            assert "Neighbour 1 is elected. Neighbour 2 does not get the role: too few votes were for them." in text
+            assert f"Ada is elected. {other} does not get the role: too few votes were for them." in text
             assert "had left" not in text
         result = build_ballot_answer(*locate(hall, ballot)).result
-        assert (result.elected, result.dropped) == (["Neighbour 1"], ["Neighbour 2"])
+        assert (result.elected, result.dropped) == (["Ada"], [other])
         proof = encode_certificate(*locate(hall, ballot), casts=True)
     assert "Not proved: that this took effect." in check_files(tmp_path, [proof])[0]
 
@@ -87,7 +88,7 @@ async def test_election_is_only_counted_until_its_epoch_drops_a_winner(tmp_path,
 @pytest.mark.parametrize(
     ("rules", "words"),
     [
-        (NEWEST_RULES, "No one is elected. Neighbour 1 does not get the role"),
+        (NEWEST_RULES, "No one is elected. Ada does not get the role"),
         ("folkmoot/6", "The newest rules would refuse it: too few votes were for one of the winners."),
     ],
 )
@@ -136,7 +137,7 @@ async def test_lot_among_few_warns_and_leads_to_a_confirming_motion(tmp_path):
         us.wait(2 * DAY)
         assert "This lot alone gives no one the role." in await read_ballot(hall, ballot)
         await read(hall, html.unescape(re.search(r'/tasks\?[^"]+', hall.data.decode())[0]))
-        winner = us.id(us.people[1 + us.record(ballot)["result"]["elected"][0]])
+        winner = us.id(us.people[us.record(ballot)["result"]["elected"][0]])
         assert re.findall(r'value="(\w+)" checked', hall.data.decode()) == [format_operation_id(winner)]
         assert b'value="Fun &amp; games"' in hall.data
         us.agree({"kind": "office", "office": "Fun & games", "members": [winner]})
