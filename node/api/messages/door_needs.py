@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from node.i18n.languages import Language
+from node.parsing.ballot_question import get_rule
 from node.parsing.opened_ballots import opens_election
 from protocol.council.council import Council
 from protocol.council.epoch import door
@@ -13,7 +14,9 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect, Office
 from protocol.council.operations.seats import ElectDelegates
 from protocol.council.voting.ballot import Ballot
+from protocol.counting.elections import ApprovalElection
 from protocol.ids import Membership
+from protocol.tellers.secret_votes import MIN_VOTES
 
 
 def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> list[str]:
@@ -30,7 +33,9 @@ def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> l
             return []
         pool = frozenset(ballot.now(Membership(one)) for one in effect.candidates if one is not None)
         return list_lot_warnings(state, effect.office, pool, language)
-    consent = Consent("ballot", asked=frozenset(map(ballot.now, ballot.roll)))
+    consent = Consent(
+        "ballot" if ballot.assembly is None else "assembly", asked=frozenset(map(ballot.now, ballot.roll))
+    )
     if not door.asks_majority(state, consent):
         today = state.list_voters().keys()
         text = language.gettext(
@@ -39,7 +44,7 @@ def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> l
             people=len(today),
         )
         return [text]
-    if effect is None:
+    if effect is None and ballot.assembly is None:
         return []
     return [
         *_describe_turnout(state, ballot, consent, language),
@@ -62,17 +67,13 @@ def list_lot_warnings(state: EpochState, office: str, pool: frozenset[Membership
 
 
 def _describe_turnout(state: EpochState, ballot: Ballot, consent: Consent, language: Language) -> Iterator[str]:
-    """Yield a sentence if today's charter requires more voters than the one under which a ballot was opened."""
-    if ballot.assembly is not None:
-        return
+    """Yield a sentence if the door requires more voters than the ballot's own quorum."""
     asked = [*state.list_voters().keys() & consent.asked]
-    needed = own = ballot.quorum.needed(len(ballot.roll))
+    needed = own = max(ballot.quorum.needed(len(ballot.roll)), MIN_VOTES if ballot.secret else 1)
     while needed < len(asked) and door.find_fault(state, None, replace(consent, voted=frozenset(asked[:needed]))):
         needed += 1
     if needed > own:
-        yield language.gettext(
-            "Our rules have changed since this vote started: at least %(needed)s have to vote.", needed=needed
-        )
+        yield language.gettext("This only takes effect if at least %(needed)s of us vote.", needed=needed)
 
 
 def _describe_signatures(state: EpochState, effect: object, language: Language) -> Iterator[str]:
@@ -91,5 +92,7 @@ def _describe_backing(state: EpochState, ballot: Ballot, effect: object, languag
     if not isinstance(effect, Elect | ElectDelegates) or opens_election(ballot.body):
         return
     yield language.gettext("A winner only gets the role if more votes are for them than for no candidate at all.")
+    if None in effect.candidates and get_rule(ballot.body.question).takes is ApprovalElection:
+        yield language.gettext("If you also choose the answer that elects no one, your vote is for no candidate.")
     if share := door.compute_needed_backing(state, effect, ballot.body.question.seats):
         yield language.gettext("At least %(share)s of the votes have to be for them.", share=str(share))

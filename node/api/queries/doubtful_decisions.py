@@ -28,8 +28,9 @@ def describe_ballot_doubt(council: Council, ballot: Ballot, language: Language) 
         return None
     if ballot in list_alarming_ballots(council):
         return _format_doubt(describe_failure(lapse_reasons.TELLERS_REPLACED, language), language)
-    links = council.branch.links
-    consent = replace(read_consent(ballot, certified, links[settled[0] - 1]), begun=links[ballot.epoch].members)
+    consent = read_consent(ballot, certified, council.branch.links[settled[0] - 1])
+    # Older rules do not record which devices a ballot began with, so all count.
+    consent = replace(consent, signers=dict.fromkeys(consent.signers, b""))
     return _describe_doubt(council, settled[0], effect, consent, language)
 
 

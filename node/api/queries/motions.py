@@ -113,7 +113,7 @@ def build_motion_answer(
         shares=None if shares is None else shares[0],
         all_shares=None if shares is None else shares[1],
         lacks_shares=lacks_shares,
-        lacking_classes=[] if pending is None else list(count.lacking_classes),
+        lacking_classes=[] if pending is None else list(council.count(pending).lacking_classes),
         unaware=sorted(map(format_operation_id, unaware)),
     )
     referral = None if settled is None else find_entry_referral(council, settled[1])

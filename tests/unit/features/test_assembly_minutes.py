@@ -120,9 +120,13 @@ async def test_minutes_have_times_choices_and_an_election_without_a_winner(tmp_p
     call = us.call(election, ("Colour", "approval/1", None, None, False))
     us.reach(call)
     question = {"rule": "schulze-winning/1", "options": ["A", "B", "None"], "settings": {"status_quo": 2}}
-    cast_in_ballot(us.world, us.open(call, 0, candidates=[CYD, other], question=question), ADA, [[2], [0, 1]])
+    vote = us.open(call, 0, candidates=[CYD, other], question=question)
+    for who in (ADA, BEN):
+        cast_in_ballot(us.world, vote, who, [[2], [0, 1]])
     us.wait(DAY - 5 * MINUTE)
-    cast_in_ballot(us.world, us.open(call, 1, question={"rule": "approval/1", "options": ["Red", "Blue"]}), ADA, [0])
+    vote = us.open(call, 1, question={"rule": "approval/1", "options": ["Red", "Blue"]})
+    for who in (ADA, BEN):
+        cast_in_ballot(us.world, vote, who, [0])
     us.wait(3 * MINUTE)
     leave(us.world, other)
     us.wait(5000)

@@ -105,7 +105,8 @@ async def test_candidates_with_one_name_stay_distinct_after_they_have_left(tmp_p
     labels = [f"Eva ({short_key(format_did_key(eva.key))})" for eva in evas]
     terms = build_election_terms("board", [*zip(labels, map(us.member, evas), strict=True)], 1, "None of them")
     vote = us.open(call, 0, **terms)
-    cast_in_ballot(us.world, vote, ADA, build_election_choice(2, [1]))
+    for who in (ADA, BEN):
+        cast_in_ballot(us.world, vote, who, build_election_choice(2, [1]))
     us.wait(3 * MINUTE)
     async with open_pages(tmp_path, us.world) as hall:
         assert f"{labels[1]} you" in await read(hall, evas[1], "/us")
@@ -113,7 +114,7 @@ async def test_candidates_with_one_name_stay_distinct_after_they_have_left(tmp_p
             leave(us.world, eva)
         us.wait(1000)
         sheet = await read(hall, DOV, f"{build_assembly_path(call)}/sheet")
-    assert f"{labels[1]} is elected. {labels[1]}: 1 yes, 0 no. {labels[0]}: 0 yes, 1 no." in sheet
+    assert f"{labels[1]} is elected. {labels[1]}: 2 yes, 0 no. {labels[0]}: 0 yes, 2 no." in sheet
 
 
 @pytest.mark.trio
@@ -159,7 +160,8 @@ async def test_secret_election_counts_ticks_and_a_barred_member_gets_no_secret_p
 async def test_pages_and_proofs_say_that_a_winner_who_has_left_did_not_get_the_role(tmp_path: Path) -> None:
     us, call = call_election()
     vote = us.open(call, 0, candidates=[CYD, DOV], seats=2)
-    cast_in_ballot(us.world, vote, ADA, [[0, 1], [2]])
+    for who in (ADA, BEN):
+        cast_in_ballot(us.world, vote, who, [[0, 1], [2]])
     leave(us.world, DOV)
     us.wait(3 * MINUTE)
     async with open_pages(tmp_path / "hall", us.world) as hall:
@@ -260,7 +262,9 @@ async def test_no_one_is_asked_to_agree_to_a_text_that_is_held_or_was_rejected(t
 
         await check(r"The assembly on \d+ \w+ decides on this text\.")
         us.reach(call)
-        cast_in_ballot(us.world, us.open(call, 0), ADA, "no")
+        vote = us.open(call, 0)
+        for who in (ADA, CYD):
+            cast_in_ballot(us.world, vote, who, "no")
         us.wait(3 * MINUTE)
         await check("An assembly has voted on this text")
 

@@ -11,13 +11,15 @@ from node.api.queries.ballots import build_ballot_answer, encode_certificate
 from node.api.queries.ineffective_operations import reason_without_effect
 from node.cli.actions.ballots import show_ballot
 from node.i18n.languages import TERMINAL_LANGUAGE
+from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.page_client import open_pages
 from tests.proof_checker import check_files
 from tests.real_charters import DAY, PLAIN, Street, build_setup_charter
+from tests.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
 from tests.small_councils import Person
-from tests.vectors.council_histories import run_tellers
+from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -124,9 +126,9 @@ async def test_ballot_states_a_quorum_that_was_raised_after_it_opened(tmp_path):
     us = Street(build_setup_charter(), 5)
     ballot = open_election(us, "Cook")
     async with open_pages(tmp_path, us.world) as hall:
-        assert "Our rules have changed" not in await read_ballot(hall, ballot)
+        assert "of us vote." not in await read_ballot(hall, ballot)
         us.agree(change_charter(us, ballots={**us.council.charter.data()["ballots"], "quorum": ["at_least", 4, 5]}))
-        assert "Our rules have changed since this vote started: at least 4 have" in await read_ballot(hall, ballot)
+        assert "at least 4 of us vote." in await read_ballot(hall, ballot)
 
 
 async def test_lot_among_few_warns_and_leads_to_a_confirming_motion(tmp_path):
@@ -203,3 +205,29 @@ async def test_assent_to_what_a_ballot_has_decided_is_reported_as_not_counted(tm
         service, council, _ = locate(hall, ballot)
         assert reason_without_effect(service, council, timely) is None
         assert "this agreement is not counted" in reason_without_effect(service, council, spent)
+
+
+async def test_round_with_one_voter_lapses_in_the_minutes_and_the_proof_and_can_be_repeated(tmp_path):
+    us = AssemblyCouncil()
+    call = us.call(("The board", "schulze-winning/1", None, "board", False))
+    us.reach(call)
+    vote = us.open(call, 0, candidates=[CYD])
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "at least 2 of us vote." in await read_ballot(hall, vote)
+        path = re.search(r'href="/c/\w+([^"]+)">Go to the assembly', hall.data.decode())[1]
+        cast_in_ballot(us.world, vote, ADA, [[0], [1]])
+        us.wait(3 * MINUTE)
+        sheet = await read(hall, f"{path}/sheet")
+        assert "too few of today’s members took part" in sheet
+        assert "Cyd is elected." not in sheet
+        await read(hall, path)
+        again = us.open(call, 0, candidates=[CYD])
+        for person in (ADA, BEN):
+            cast_in_ballot(us.world, again, person, [[0], [1]])
+        us.wait(3 * MINUTE)
+        assert "Cyd is elected." in await read(hall, f"{path}/sheet")
+    council, envelopes = us.world.council, {one.operation.id: one for one in us.world.said}
+    file = build_assembly_file(council.assemblies[call], council.branch.links, envelopes.__getitem__, casts=True)
+    (report,) = check_files(tmp_path, [file.encode()])
+    assert "Too few of those who were members when it ended took part" in report
+    assert report.count("Elected: Cyd.") == 1

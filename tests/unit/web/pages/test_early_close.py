@@ -38,6 +38,7 @@ async def test_the_page_announces_an_early_end_from_the_start_until_the_count(tm
         assert "All of us have voted." in plain_page_text(page)
         assert "Change my vote" in plain_page_text(page)
         run_tellers(world, teller, 0, "teller.certify")
+        world.epoch()
         await hall.hears()
         page = plain_page_text(await hall.page(BEN, path))
         assert "All of us have voted." not in page
