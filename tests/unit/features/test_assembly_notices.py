@@ -48,7 +48,9 @@ async def test_people_outside_the_pages_learn_of_the_date_a_cancellation_and_a_r
             assert sorted(found) == ["It is cancelled", "You are invited"]
         assert re.search(r"Dues The assembly on \d+ \w+ decides on this text", plain_page_text(await hall.page(None)))
         us.reach(call)
-        cast_in_ballot(us.world, us.open(call, 0), ADA, "no")
+        vote = us.open(call, 0)
+        for who in (ADA, CYD):
+            cast_in_ballot(us.world, vote, who, "no")
         us.wait(DAY + MINUTE)
         assert await list_announced(hall, us.member(CYD)) == ([], [])
         for who in (None, CYD):
@@ -56,7 +58,7 @@ async def test_people_outside_the_pages_learn_of_the_date_a_cancellation_and_a_r
             assert "Dues An assembly has voted on this text, and rejected it." in page
             assert re.search(r"Dogs The assembly on \d+ \w+ did not decide on this text", page)
         feed = await hall.page(None, f"//public/{format_operation_id(us.world.council.id)}.xml")
-        assert "<summary>Not approved: 0 for, 1 against.</summary>" in feed
+        assert "<summary>Not approved: 0 for, 2 against.</summary>" in feed
 
 
 async def test_every_form_of_a_further_round_has_its_terms_and_a_second_chair_is_not_nagged(tmp_path: Path) -> None:
