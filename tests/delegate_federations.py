@@ -41,7 +41,7 @@ class DelegateFederation(TieredWorld):
     """A federation of communes with these names. In each, the first person is the delegate, the second a substitute."""
 
     def __init__(self, *names: str, rules: str = NEWEST_RULES, **charter: Any) -> None:
-        super().__init__(found_parent(endorsement=MORE_THAN_HALF, rules=[rules], **charter), VALLEY)
+        super().__init__(found_parent(rules=[rules], **{"endorsement": MORE_THAN_HALF, **charter}), VALLEY)
         self.below = []
         for name in names:
             child = _found_commune(name, self.world.clock)

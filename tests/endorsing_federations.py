@@ -96,6 +96,12 @@ class TieredWorld:
         assert self.enact({"kind": "seat", "application": application}, application)["kind"] == "seat"
         return application
 
+    def build_charter_change(self, **changes: Any) -> dict[str, Any]:
+        """Return the effect that replaces these fields of the charter. None leaves a field out."""
+        charter = self.world.council.charter
+        fields = {name: value for name, value in {**charter.data(), **changes}.items() if value is not None}
+        return {"kind": "charter", "charter": fields, "replaces": charter.digest()}
+
     def adopt(self, proposal: bytes | None = None, **more: Any) -> tuple[bytes, bytes]:
         """Propose and adopt a text in this council, or a new version of `proposal`; return the ids of the proposal and
         the version.

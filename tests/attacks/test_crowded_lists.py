@@ -87,6 +87,17 @@ def test_a_recalled_delegate_cannot_crowd_out_the_vote_of_his_successor(valley):
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
 
 
+@pytest.mark.versions("folkmoot/6", "folkmoot/7")
+def test_a_recalled_delegate_cannot_use_up_the_revisions_of_his_successor(valley, rules):
+    last = valley.says("no")
+    for revision in range(1, SHARE):
+        last = valley.says("no", revision=revision, replaces=last)
+    assert valley.says("no") in valley.parent.council.without_effect
+    recall_ben(valley)
+    valley.says("yes", valley.cyd)
+    assert ("yes" in valley.answers()) == rules.delegates_only_propose
+
+
 def test_a_recalled_delegates_ballots_leave_room_for_those_of_his_successor(valley):
     parent = valley.parent
 

@@ -28,7 +28,7 @@ from node.api.queries.obsolete_motions import find_obsolete_reason
 from node.api.queries.proxies import is_barred
 from node.api.queries.rules_and_tasks import find_subject, is_rule
 from node.api.queries.seals import compute_ballot_seal
-from node.api.queries.seat_votes import is_against_instruction
+from node.api.queries.seat_votes import is_against_instruction, list_replaceable_votes
 from node.api.queries.secret_ballots import build_sealing, list_openers
 from node.api.queries.strongly_affected import list_affected_by_ballot
 from node.api.queries.turnout import count_needed_voters, format_needed_turnout
@@ -526,7 +526,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
             "cast-roll", f"Only those who were members when the vote started can answer. This person {situation}."
         )
     seat = ballot.roll[Membership(voter)].seat
-    if seat is not None and not seat.speaks(ballot.body.deadline):
+    if seat is not None and not ballot.has_delegate(ballot.roll[Membership(voter)]):
         reason = "the council was suspended" if seat.suspended else "no delegate had a mandate up to the deadline"
         raise Refused(
             "cast-mandate",
@@ -540,7 +540,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
     if is_barred(ballot, voter) and (ballot.secret or choice not in (None, "abstain")):
         remedy = "In a secret vote, you cannot abstain either." if ballot.secret else "Abstain to count as present."
         raise Refused("cast-barred", f"The invitation says that you may not vote on this. {remedy}")
-    latest = choose_casts(ballot.latest(Membership(voter)))
+    latest = choose_casts(list_replaceable_votes(ballot, Membership(voter)))
     revision = latest[0].revision + 1 if latest else 0
     if revision >= ballot.share:
         raise Refused("cast-revision", f"You can change your answer only {ballot.share - 1} times in this vote.")

@@ -151,7 +151,7 @@ def _find_device(council: Council, votes: _BallotVotes, seat: Membership) -> byt
 
 def _get_voting_key(ballot: Ballot, member: Member) -> bytes | None:
     """Return the key of a member council's delegate, or None if there is none whose term lasts until a ballot's end."""
-    can_vote = member.seat is not None and member.seat.speaks(ballot.body.deadline)
+    can_vote = ballot.has_delegate(member)
     return next(iter(member.devices), None) if can_vote else None
 
 

@@ -268,3 +268,15 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
         )
         clauses.append(f"instructed to vote {vote.later}, {late if vote.late else 'which has not arrived there yet'}")
     return [clause for clause in [*clauses, *(f"{clause}, which no longer counts" for clause in vote.lapsed)] if clause]
+
+
+def list_replaceable_votes(ballot: Ballot, voter: Membership) -> list[CastVote]:
+    """Return the votes of which a voter's next one replaces the latest.
+
+    A new delegate continues the revisions of her predecessors, unless they have used up half and she can start again.
+    """
+    latest, member = ballot.latest(voter), ballot.roll[voter]
+    if member.seat is None or not ballot.charter.behaviour.delegates_only_propose:
+        return latest
+    own = [cast for cast in ballot.own(voter) if cast.device in member.devices]
+    return own or [cast for cast in latest if cast.revision < ballot.share // 2]

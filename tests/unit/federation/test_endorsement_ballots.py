@@ -14,12 +14,14 @@ from node.federation.endorsement_ballots import EndorsementBallots
 from node.storage.store import Store
 from protocol.council.voting.ballot import Ballot
 from tests.endorsing_federations import TieredWorld, found_commune, found_federation
-from tests.small_councils import Teller, World, wire
+from tests.federations import VALLEY
+from tests.small_councils import Person, Teller, World, wire
 
 pytestmark = pytest.mark.trio
 
 WEEK = 7 * 86_400
 ENDORSEMENT = {"threshold": ["more_than", 1, 2], "notice": WEEK}
+JOIN = {"kind": "join", "parent": b"l" * 32}
 
 
 @contextmanager
@@ -91,7 +93,7 @@ async def test_charter_change_opens_an_endorsement_ballot(tmp_path: Path) -> Non
         assert ballot.body.endorses in world.council.head.waiting()
 
 
-async def test_only_tellers_ask_and_only_where_the_charter_sets_the_period(tmp_path: Path) -> None:
+async def test_only_tellers_ask_about_a_text_and_at_once_only_where_the_charter_sets_the_period(tmp_path: Path) -> None:
     for number, (valley, teller) in enumerate(
         [
             (found_federation(found_commune("mill"), endorsement=ENDORSEMENT), Teller("mill 0")),
@@ -107,6 +109,7 @@ async def test_only_tellers_ask_and_only_where_the_charter_sets_the_period(tmp_p
 async def test_parent_ballot_is_passed_down_with_its_text(tmp_path: Path) -> None:
     valley: TieredWorld = found_federation(found_commune("mill"), found_commune("barn"), endorsement=ENDORSEMENT)
     region = found_federation(valley, name="The region")
+    region.world.clock = valley.world.clock
     _, version = region.adopt()
     with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         long = region.ask(version, deadline=region.world.clock + 30 * 86_400_000)
@@ -129,10 +132,75 @@ async def test_parent_ballot_is_passed_down_with_its_text(tmp_path: Path) -> Non
 
 
 async def test_parent_ballot_that_ends_too_soon_is_not_passed_down(tmp_path: Path) -> None:
-    valley = found_federation(found_commune("mill"), endorsement=ENDORSEMENT)
+    valley = found_federation(found_commune("mill"), endorsement=ENDORSEMENT, durations={"notice": 86_400})
     region = found_federation(valley, name="The region")
+    region.world.clock = valley.world.clock
     _, version = region.adopt()
     with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         short = region.ask(version)
         (only,) = await open_endorsement_ballots(service, valley.world.teller, valley.world, region.world)
         assert only.id == short
+
+
+@pytest.mark.parametrize("least", [1, 6], ids=["formed", "forming"])
+async def test_an_effect_is_put_to_the_councils_for_a_week_if_the_charter_sets_no_period(tmp_path, least):
+    valley = found_federation(found_commune("mill"), least=least)
+    world = valley.world
+    request = world.request(world.invite(VALLEY[0]), Person("Eve"))
+    subject = valley.decide({"kind": "admit", "request": request}, request)["subject"]
+    with open_service(tmp_path, world.teller, world) as service:
+        (ballot,) = await open_endorsement_ballots(service, world.teller, world)
+        assert (ballot.body.endorses, (ballot.body.deadline - world.clock) // 86_400_000) == (subject, 7)
+
+
+@pytest.mark.parametrize(("rules", "count"), [("folkmoot/6", 0), ("folkmoot/7", 1)])
+async def test_a_teller_asks_about_a_text_if_no_one_has_chosen_a_period(tmp_path, mock_clock, rules, count):
+    valley = found_federation(found_commune("mill"), rules=[rules])
+    valley.adopt()
+    world = valley.world
+    with open_service(tmp_path, world.teller, world) as service:
+        await service.submit([wire(one) for one in world.said])
+        asking = EndorsementBallots(service, world.teller.seed, 0.0)
+        asking._update_errands()
+        mock_clock.jump(600)
+        await asking._run_due_errands()
+        assert len(service.get_council(valley.id).box.running) == count
+
+
+async def test_the_councils_are_asked_again_if_too_many_were_seated_meanwhile(tmp_path):
+    valley = found_federation(found_commune("mill"))
+    world, subject = valley.world, valley.decide(JOIN)["subject"]
+    first = valley.ask(subject)
+    valley.seat(found_commune("barn"))
+    assert valley.hear(first)["kind"] == "lapse"
+    with open_service(tmp_path, world.teller, world) as service:
+        (ballot,) = await open_endorsement_ballots(service, world.teller, world)
+        assert (ballot.body.endorses, len(ballot.roll)) == (subject, 2)
+
+
+async def test_a_middle_tier_has_time_to_answer_if_both_tiers_take_a_week(tmp_path):
+    valley = found_federation(found_commune("mill"), endorsement=ENDORSEMENT, durations={"notice": 3 * 86_400})
+    region = found_federation(valley, name="The region")
+    now = region.world.clock = valley.world.clock
+    region.ask(region.adopt()[1], deadline=now + WEEK * 1000)
+    with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
+        relay, asked = await open_endorsement_ballots(service, valley.world.teller, valley.world, region.world)
+        assert now + relay.notice * 1000 < relay.body.deadline < asked.body.deadline
+
+
+@pytest.mark.parametrize(("answer", "count"), [("no", 2), ("yes", 1)])
+async def test_a_member_can_have_a_parents_question_asked_again_after_a_no(tmp_path, answer, count):
+    valley = found_federation(found_commune("mill"))
+    region = found_federation(valley, name="The region")
+    (_, text), worlds = region.adopt(), (valley.world, region.world)
+    effect = {
+        "kind": "instruct",
+        "parent": region.id,
+        "ballot": region.ask(text, deadline=region.world.clock + WEEK * 1000),
+    }
+    valley.ask(text, who=VALLEY[0].device_seed(), effect=effect)  # The first answer settles this request.
+    valley.hear(valley.ask(text, effect=effect), {0: answer})
+    with open_service(tmp_path, valley.world.teller, *worlds) as service:
+        assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == 1
+        valley.ask(text, who=VALLEY[0].device_seed(), effect=effect)
+        assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == count

@@ -5,18 +5,21 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from node.api.messages.effects import describe_effect
 from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.mandates import list_child_delegates, list_mandates
 from node.api.queries.seat_status import list_seat_standings
-from node.api.queries.seat_votes import build_seat_vote
+from node.api.queries.seat_votes import build_seat_vote, list_replaceable_votes
 from node.api.queries.seats import build_seats
 from node.api.schemas.ballots import SeatVote
 from node.councils.council_service import CouncilService
 from protocol.council.operations.seats import Instruct
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership, format_did_key
+from tests.delegate_federations import DelegateFederation
 from tests.federation_ballots import YES, FederationBallot
 from tests.federations import build_mandate, decide
 from tests.homes import open_service
@@ -188,3 +191,16 @@ def test_instruction_is_described_in_words(tmp_path: Path) -> None:
             assert describe_effect(service, council, names, {"kind": "instruct", **effect.data()}) == effect_text
         elsewhere = Instruct(bytes(32), ballot, [(1, 1, "yes")], [])
         assert describe_motion(service, council, names, elsewhere).startswith("decide our vote in ")
+
+
+@pytest.mark.parametrize(("used", "continued"), [(1, [0]), (64, [])])
+def test_a_new_delegate_starts_again_if_her_predecessor_used_up_the_revisions(used, continued):
+    valley = DelegateFederation("mill")
+    id = valley.open_vote()
+    for _ in range(used):
+        valley.vote(0, id, "no")
+    ballot, seat = valley.world.council.box.ballots[id], valley.seats[0]
+    assert len(list_replaceable_votes(ballot, seat)) == used
+    valley.recall(0)
+    valley.deliver(0, id)
+    assert [cast.revision for cast in list_replaceable_votes(ballot, seat)] == continued

@@ -221,7 +221,7 @@ def test_the_councils_with_a_seat_at_the_opening_are_asked() -> None:
 def test_a_question_without_member_councils_is_refused() -> None:
     top = found_federation(found_commune("mill"))
     proposal, version = top.adopt()
-    top.decide({"kind": "suspend", "seat": top.seats[0], "suspended": True})
+    top.enact({"kind": "suspend", "seat": top.seats[0], "suspended": True})
     assert get_broken_rule(top, top.ask(version)) == "ballot-voters"
     # Suspending all member councils puts no text in force, whether it was adopted before or afterwards.
     assert get_version_in_force(top, proposal) is None
@@ -391,7 +391,7 @@ def test_a_federation_cannot_answer_without_asking_its_member_councils() -> None
     _, version = top.adopt()
     ballot = top.ask(version)
     effect = {"kind": "instruct", "parent": top.id, "ballot": ballot, "split": [[1, 1, "yes"]]}
-    assert middle.decide(effect)["alone"] is True
+    assert middle.enact(effect)["alone"] is True
     top.bring(0)
     top.tells(0, ballot)
     assert top.count(ballot)["voted"] == 0
@@ -421,10 +421,13 @@ def test_the_question_is_passed_down_and_one_answer_is_passed_up(answers: dict[i
 
 def test_an_answer_lapses_if_the_council_has_left_its_parent() -> None:
     top, middle = found_nested_federations()
-    asked = middle.ask(bytes(32), effect={"kind": "instruct", "parent": top.id, "ballot": bytes(32)})
-    middle.decide({"kind": "part", "parent": top.id})
-    middle.count(asked)
-    assert middle.came_of(asked)["why"] == "the council does not belong to that one"
+    asked = middle.ask(
+        bytes(32),
+        effect={"kind": "instruct", "parent": top.id, "ballot": bytes(32)},
+        deadline=middle.world.clock + 86_400_000,
+    )
+    middle.enact({"kind": "part", "parent": top.id})
+    assert middle.hear(asked)["why"] == "the council does not belong to that one"
 
 
 def test_state_includes_texts_that_wait_for_endorsement() -> None:

@@ -208,7 +208,8 @@ def test_a_recall_alone_is_delivered_and_cancels_the_delegates_vote(version: str
 
 
 def test_instructions_that_cannot_count_are_not_delivered() -> None:
-    hidden = FederationBallot(SIMPLE, hidden=True)
+    with default_rules("folkmoot/6"):  # Later rules have no hidden ballots where there are seats.
+        hidden = FederationBallot(SIMPLE, hidden=True)
     recall = {"kind": "recall", "parent": hidden.parent.council.id, "person": hidden.ben.key}
     decide(hidden.child, hidden.people, recall)
     hidden.bring()

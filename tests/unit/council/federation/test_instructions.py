@@ -195,7 +195,8 @@ def test_invalid_instructions_have_no_effect() -> None:
     decide(valley.parent, VALLEY, {"kind": "suspend", "seat": valley.seat, "suspended": True})
     valley.ballot = open_ballot(valley.parent, valley.tellers, SIMPLE)
     assert why(valley.tells()) == "tell-seat"
-    hidden = FederationBallot(hidden=True)
+    with default_rules("folkmoot/6"):  # Later rules have no hidden ballots where there are seats.
+        hidden = FederationBallot(hidden=True)
     assert hidden.parent.council.without_effect[hidden.tells()].rule == "tell-seat"
 
 

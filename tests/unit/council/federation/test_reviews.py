@@ -53,7 +53,7 @@ def test_a_reviewers_seat_never_votes_or_counts(valley: ReviewedFederation) -> N
 
 
 def test_the_federation_cannot_give_a_reviewer_a_vote(valley: ReviewedFederation) -> None:
-    effect = valley.top.decide({"kind": "suspend", "seat": valley.seat, "suspended": False})
+    effect = valley.top.enact({"kind": "suspend", "seat": valley.seat, "suspended": False})
     assert effect["why"] == "the council checks this one, and never votes here"
 
 
