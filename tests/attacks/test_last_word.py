@@ -85,6 +85,18 @@ def test_delegates_cannot_seat_invented_councils_once_the_founders_have_left():
     assert [entry["kind"] for entry in valley.world.epoch().effects] == ["referred"]
 
 
+def test_after_a_first_text_only_the_seats_of_one_epoch_are_granted_without_asking():
+    valley = DelegateFederation()
+    valley.adopt()
+    for name in ("mill", "barn"):
+        effect, application = apply_for_seat(valley, name)
+        motion = valley.world.move(VALLEY[0], effect, (application,))
+        for founder in VALLEY[1:]:
+            valley.world.assent(founder, motion)
+    assert [entry["kind"] for entry in valley.world.epoch().effects] == ["seat", "seat"]
+    assert valley.decide(*apply_for_seat(valley, "invented"))["kind"] == "referred"
+
+
 def test_delegates_cannot_abolish_the_endorsement():
     valley = DelegateFederation("mill")
     entry = valley.decide(valley.build_charter_change(endorsement=None))
@@ -125,10 +137,12 @@ def test_a_deeply_nested_instruction_does_not_stop_the_epochs():
 def test_a_text_for_all_is_not_repealed_by_asking_the_councils_of_one_matter(founded_under):
     valley = DelegateFederation("mill", "barn", rules=founded_under)
     valley.hand_up(0, "roads")
-    proposal, text = valley.adopt()
-    valley.endorse(text)
+    proposal, old = valley.adopt()
+    valley.endorse(old)
+    body = {"proposal": proposal, "replaces": old, "text": 0}
+    text = valley.world.say(VALLEY[0], "proposal.amend", body, (old,), texts=("No stove.",))
     entry = valley.decide(
-        {"kind": "adopt", "proposal": proposal, "version": text, "replaces": text, "matter": "roads"}, text
+        {"kind": "adopt", "proposal": proposal, "version": text, "replaces": old, "matter": "roads"}, text
     )
     if founded_under == "folkmoot/6":
         valley.enact(valley.build_charter_change(rules=["folkmoot/7"]))
@@ -172,7 +186,9 @@ def test_an_old_yes_does_not_endorse_the_same_effect_moved_again():
     assert valley.hear(short, {0: "no"})["kind"] == "returned"
     valley.decide(Join(LAND).data())
     assert valley.hear(old)["kind"] == "lapse"
-    assert valley.endorse(subject)["kind"] == "join"
+    ballot = valley.ask(subject, deadline=valley.world.clock + 86_400_000)
+    assert list(valley.world.council.box.ballots[valley.ask(subject)].declines.values()) == ["asked"]
+    assert valley.hear(ballot)["kind"] == "join"
 
 
 def test_one_member_cannot_end_a_waiting_effect_by_a_ballot_too_short_to_answer():

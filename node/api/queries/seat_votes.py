@@ -182,8 +182,7 @@ def find_delegate_key(
     seat: the council's membership.
     obedience: the result of `ballot.obedience()`, if the caller has it.
     """
-    status = ballot.roll[seat].seat
-    if status is None or not status.speaks(ballot.body.deadline):
+    if not ballot.has_delegate(ballot.roll[seat]):
         return None  # A delegate who is chosen after this ballot opened can only vote in later ones.
     compliance = (ballot.obedience() if obedience is None else obedience).get(seat)
     member, link = parent.head.members.get(seat), parent.head.seats.get(seat)

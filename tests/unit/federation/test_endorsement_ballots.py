@@ -10,7 +10,7 @@ import trio.testing
 
 from node.api.queries.endorsements import build_endorsements
 from node.councils.council_service import CouncilService
-from node.federation.endorsement_ballots import EndorsementBallots
+from node.federation.endorsement_ballots import EndorsementBallots, find_endorsement_ballot
 from node.storage.store import Store
 from protocol.council.voting.ballot import Ballot
 from tests.endorsing_federations import TieredWorld, found_commune, found_federation
@@ -204,3 +204,13 @@ async def test_a_member_can_have_a_parents_question_asked_again_after_a_no(tmp_p
         assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == 1
         valley.ask(text, who=VALLEY[0].device_seed(), effect=effect)
         assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == count
+
+
+async def test_a_members_ballot_that_no_teller_answers_does_not_replace_the_tellers_own(tmp_path):
+    valley = found_federation(found_commune("mill"), endorsement=ENDORSEMENT)
+    world, subject = valley.world, valley.decide(JOIN)["subject"]
+    valley.tellers = []
+    valley.ask(subject, who=VALLEY[0].device_seed())
+    with open_service(tmp_path, world.teller, world) as service:
+        _, own = await open_endorsement_ballots(service, world.teller, world)
+        assert find_endorsement_ballot(service.get_council(valley.id), subject, 0, reliable=True) is own
