@@ -13,7 +13,7 @@ from tests.small_councils import seed, wire
 
 @pytest.mark.trio
 async def test_a_relay_needs_the_subject_and_text_of_the_question_that_it_answers(tmp_path):
-    valley = found_federation(found_commune("mill"))
+    valley = found_federation(found_commune("mill"), rules=["folkmoot/6"])  # Members can open relays.
     land, world = found_federation(found_commune("dock"), name="The land"), valley.world
     bench, dues = (land.world.proposal(VALLEY[0], title, f"{title} for all.") for title in ("A bench", "Dues"))
     land.decide({"kind": "adopt", "proposal": dues, "version": dues}, dues)
