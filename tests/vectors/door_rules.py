@@ -121,19 +121,23 @@ def _add_erasures(cases: DoorCases) -> None:
 def _add_devices(cases: DoorCases) -> None:
     """Let Cyd cast the third yes of four members in several ballots, with a device that she then loses."""
 
-    def cast_three(device: int) -> tuple[bytes, list[bytes]]:
-        ballot = cases.ask(_build_join(cases.clock))
+    def cast_three(device: int, ballot: bytes = b"") -> tuple[bytes, list[bytes]]:
+        ballot = ballot or cases.ask(_build_join(cases.clock))
         third = cases.say(
             CYD, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=device
         )
         return ballot, [cases.cast(ADA, ballot, "yes"), cases.cast(BEN, ballot, "yes"), third]
 
     cases.say(CYD, "device.enrol", cases.prove_device(CYD, CYD.device_seed(1)))
+    running = cases.ask(_build_join("running"))
+    cases.accept(cases.teller, running)
     cases.epoch()
-    early, late, stolen = cast_three(1), cast_three(1), cast_three(0)
+    passing, early, late, stolen = cast_three(1, running), cast_three(1), cast_three(1), cast_three(0)
     cases.revoke(CYD, CYD.device(1))
     acceptances = [cases.accept(cases.teller, ballot) for ballot, _ in (early, stolen)]
     cases.epoch()
+    cases.count(*passing)
+    cases.expect("7.2, devices: enrolled and revoked during the ballot", "join")
     cases.count(*early)
     cases.expect("7.2, devices: revoked by the epoch that absorbed the first acceptance", "join")
     cases.count(*late)
@@ -168,6 +172,7 @@ def door_founding_vector() -> dict[str, Any]:
         (shows, cases.ask(cases.amend(**ending | more)), outcome)
         for shows, more, outcome in (
             ("a charter that changes something else too", {"purpose": "to rule"}, TOO_FEW_ASKED),
+            ("a charter with `true` in place of 1", {"version": True}, TOO_FEW_ASKED),
             ("a charter that lowers `size.max`", {"size": {"max": 23}}, TOO_FEW_ASKED),
             ("a charter with a higher threshold", {"thresholds": {"admission": ["at_least", 2, 3]}}, TOO_FEW_ASKED),
             ("a charter that only ends it, and makes room", {}, "charter"),

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any, Final
+from typing import Any
 
 from protocol.council.lapse_reasons import INVITATION_WITHDRAWN, TELLERS_REPLACED, TOO_FEW_ASKED
 from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
@@ -14,7 +14,6 @@ from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, adop
 __all__ = ["door_motions_vector", "door_tellers_vector"]
 
 _HALL, _BARN = Teller("hall"), Teller("barn")
-_OUT_OF_TERM: Final = TELLERS_REPLACED
 
 
 class _KeepingCases(DoorCases):
@@ -67,7 +66,7 @@ def _add_upgrade(cases: DoorCases) -> None:
     cases.base = old_epoch
     with _signed_by(cases, _HALL):
         cases.count(*planted, deps=[plant])
-    cases.expect("A.6: the move drops the acceptances of former tellers", _OUT_OF_TERM)
+    cases.expect("A.6: the move drops the acceptances of former tellers", TELLERS_REPLACED)
 
 
 def _add_terms(cases: DoorCases) -> None:
@@ -79,17 +78,23 @@ def _add_terms(cases: DoorCases) -> None:
     cases.expect("7.5: the epoch that changes the tellers absorbs an acceptance in their term", "office")
     with _signed_by(cases, _BARN):
         cases.count(*late)
-    cases.expect("7.5: a sole teller accepts when it is only one of four", _OUT_OF_TERM)
+    cases.expect("7.5: a sole teller accepts when it is only one of four", TELLERS_REPLACED)
 
     three, two = _open_voted(cases, "Host"), _open_voted(cases, "Warden")
     for (ballot, _), number in ((three, 3), (two, 2)):
         for teller in FOUR_TELLERS[:number]:
             cases.accept(teller, ballot)
     cases.replace_tellers("7", (*FOUR_TELLERS, *map(Teller, ("weir", "well", "yard"))), ADA, BEN)
-    for shows, ballot, outcome in (("q", three, "office"), ("fewer than q", two, _OUT_OF_TERM)):
+    for shows, ballot, outcome in (("q", three, "office"), ("fewer than q", two, TELLERS_REPLACED)):
         with _signed_by(cases, *FOUR_TELLERS):
             cases.count(*ballot)
         cases.expect(f"7.5: {shows} tellers accepted in their term", outcome)
+
+    cases.replace_tellers("3-absence", FOUR_TELLERS[:3], ADA, BEN)
+    ballot = _open_voted(cases, "Gardener")
+    cases.replace_tellers("3-liar", FOUR_TELLERS[:3], ADA, BEN)
+    cases.count(*ballot)
+    cases.expect("7.5: the same tellers with another q", TELLERS_REPLACED)
 
 
 def door_motions_vector() -> dict[str, Any]:
@@ -142,6 +147,7 @@ def _add_forming(cases: DoorCases) -> None:
     for shows, fields in (
         ("a motion that also changes the purpose", {"size": {"min": 2}, "purpose": "to rule"}),
         ("a motion that also changes `size.max`", {"size": {"min": 2, "max": 2}}),
+        ("a motion whose `size.min` is `true`", {"size": {"min": True}}),
         ("a motion that does not lower `size.min`", {"size": {"reason": "we are few"}}),
     ):
         motion = cases.carry(cases.amend(**fields))

@@ -29,6 +29,13 @@ from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
 from tests.vectors.turn_rules import turn_rules_vector
 from tests.vectors.twin_rules import twin_rules_vector, twin_seats_vector
+from tests.vectors.waiting_rules import waiting_limits_vector, waiting_texts_vector, waiting_vector
+from tests.vectors.waiting_seats import (
+    waiting_ballots_vector,
+    waiting_founding_vector,
+    waiting_reviews_vector,
+    waiting_seats_vector,
+)
 
 __all__ = ["RULE_COUNCILS"]
 
@@ -56,6 +63,13 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-door-secret": door_secret_vector,
     "rules-door-shares": door_shares_vector,
     "rules-door-tellers": door_tellers_vector,
+    "rules-waiting": waiting_vector,
+    "rules-waiting-ballots": waiting_ballots_vector,
+    "rules-waiting-founding": waiting_founding_vector,
+    "rules-waiting-limits": waiting_limits_vector,
+    "rules-waiting-reviews": waiting_reviews_vector,
+    "rules-waiting-seats": waiting_seats_vector,
+    "rules-waiting-texts": waiting_texts_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

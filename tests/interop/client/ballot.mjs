@@ -4,11 +4,12 @@ import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { decode, encode } from "./cbor.mjs";
 import { Agreement, firstOf } from "./agreement.mjs";
 import { limitsOf } from "./assemblies.mjs";
-import { charterDigest, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
+import { charterDigest, hasDoor, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
 import { matterOf, minAssents, removes } from "./compose.mjs";
 import { isElection, isFor } from "./consent.mjs";
 import { isTicked, roundOf } from "./convened.mjs";
+import { answerOf } from "./endorsing.mjs";
 import { fraction, sum, times, written } from "./fraction.mjs";
 import { protects, sharesOf, votersOf } from "./holdings.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
@@ -56,7 +57,7 @@ export class Ballot {
     this.division = this.classes === null || this.drawn ? new Map() : this.divided(roll);
     this.each = this.classes?.by === "each" && isQuestion(body.question.rule);
     if (this.division.size && this.classes.by === "shares") this.weights = weightsOf(this.classes, this.division);
-    if (this.endorses) this.weights = endorsers.weights;
+    if (this.endorses) Object.assign(this, { weights: endorsers.weights, matter: endorsers.matter });
     /** Whether the weights come only from the ballot's opener, and not from the charter. */
     this.stated = this.weights.size > 0 && charterClasses === null;
     this.share = shareOf([...roll.values()].reduce((rows, { seat }) => rows + (seat === undefined ? 1 : 2), 0), this.hidden); // a seat has casts and standpoints
@@ -119,7 +120,7 @@ export class Ballot {
 
   /** Whether a member is, or may yet become, eligible to vote. */
   mayAsk(who) {
-    return this.here === null ? this.roll.has(who) : this.committee === null || this.roll.has(this.here.place(who));
+    return this.here === null ? this.roll.has(who) : (this.committee === null && !this.endorses) || this.roll.has(this.here.place(who));
   }
 
   /** Return the roll, the classes and the weights that apply if a value is decided. */
@@ -159,11 +160,22 @@ export class Ballot {
 
   // --- casts ----------------------------------------------------------------------------------------
 
-  judgeCast({ body, who }, deps) {
+  /** Return a voter's entry on the roll that applies to an operation, if any. members: the roll of its epoch. */
+  voter(who, members) {
+    return this.here === null ? this.roll.get(who) : this.mayAsk(who) ? members.get(who) : undefined;
+  }
+
+  /** Whether a voter is a suspended seat. From `folkmoot/7` on, the ballot's opening decides. */
+  isSuspended(member) {
+    const atOpening = hasDoor(this.charter) ? this.whole.get(member.membership) : undefined;
+    return (atOpening ?? member).seat?.[3] === true;
+  }
+
+  judgeCast({ body, who }, deps, members) {
     const { revision, replaces = null } = body;
-    if (this.endorses || !this.mayAsk(who)) return "cast-roll";
-    const until = this.whole.get(who)?.seat?.[4];
-    if (this.whole.get(who)?.seat?.[3]) return "cast-roll";
+    const member = this.voter(who, members);
+    if (this.endorses || member === undefined || this.isSuspended(member)) return "cast-roll";
+    const until = member.seat?.[4];
     if (until !== undefined && (until === null || BigInt(this.body.deadline) > BigInt(until))) return "cast-mandate";
     if (revision >= this.share) return "cast-revision";
     const earlier = replaces === null ? undefined : this.casts.get(hex(replaces));
@@ -305,7 +317,7 @@ export class Ballot {
       const { question, deadline } = this.body;
       const mandate = link.mandates.get(this.council) ?? null;
       const delegateDevice = mandate !== null && BigInt(mandate.until) >= BigInt(deadline) ? hex(mandate.delegates[0].device) : null;
-      const { split = [], allowed = [] } = link.instructions.get(`${this.council} ${this.id}`) ?? {};
+      const { split = [], allowed = [], why = "" } = link.instructions.get(`${this.council} ${this.id}`) ?? {};
       const hasInvalidChoice = [...split.map(([, , choice]) => choice), ...allowed].some((choice) => !isChoice(question, choice));
       const parts = split.map(([a, b, choice]) => [fraction(a, b), choice]);
       const isUnsplit = split.length === 1 && BigInt(split[0][0]) === BigInt(split[0][1]);
@@ -313,7 +325,7 @@ export class Ballot {
       // An endorsement needs the council's own decision, and that decision must be a single answer.
       const isVoid = this.endorses && (!isUnsplit || link.instructions.get(`${this.council} ${this.id}`).alone === true);
       positions.set(seat, {
-        cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts },
+        cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts, why },
         allows: (cast) => !hasInvalidChoice && !split.length && cast.author === delegateDevice && fits(cast.choice),
       });
     }
@@ -392,14 +404,13 @@ export class Ballot {
     const against = effect === null || !this.isClosed ? [] : casts.filter(({ choice }) => (this.body.hidden ? isAgainst(choice) : isRefused));
     const elected = isElection(effect) ? (decode(record).result?.elected ?? []) : [];
     const kept = elected.length > 0 && elected.every((option) => effect.candidates[option] === null) ? effect : null;
-    const { result, equal } = decode(record);
-    const endorses = this.endorses && result !== undefined ? { subject: hex(this.body.endorses), opened: this.epoch, adopted: [result, equal].every((count) => count?.elected.length > 0) } : null;
+    const count = { ...this.terms(number, value), casts, opened: this.blankUnticked(opened) };
+    const endorses = this.endorses && decode(record).result !== undefined ? answerOf(this, decode(record), count) : null;
     const round = this.item?.convened ? roundOf(this, decode(record)) : null;
     const item = this.item?.convened === false && this.hasResult(decode(record)) ? `${hex(this.body.call)} ${this.body.item} ${this.version ?? ""}` : null;
     return {
       item, round, ...(this.announced && { announced: this.announced }), endorses, endorsing: this.endorses, kept, ballot: this.id, opened: this.epoch, effect: this.due(number, value, record, opened), committee,
-      count: { ...this.terms(number, value), casts, opened: this.blankUnticked(opened) },
-      asked: [...this.terms(number, value).roll.keys()], voters: casts.map(({ voter, by = voter }) => by), against: against.map(({ voter, by = voter }) => by), wanted: effect, days: this.days ?? BigInt(deadline) - BigInt(this.time),
+      count, asked: [...count.roll.keys()], voters: casts.map(({ voter, by = voter }) => by), against: against.map(({ voter, by = voter }) => by), wanted: effect, days: this.days ?? BigInt(deadline) - BigInt(this.time),
     };
   }
 
@@ -408,7 +419,7 @@ export class Ballot {
     const { effect = null } = this.body;
     const { result, equal, classes = [] } = decode(record);
     const results = result === undefined ? [] : [result, ...(this.of === "both" ? [equal] : []), ...classes.map(([, , , classResult]) => classResult)];
-    if (effect === null || results.length === 0 || results.some((count) => count.elected.length === 0)) return null;
+    if (effect === null || this.endorses || results.length === 0 || results.some((count) => count.elected.length === 0)) return null;
     const crossCheck = this.stated ? equal : result;
     if (effect.kind === "elect-delegates") {
       const { candidates, ...term } = effect;

@@ -5,11 +5,11 @@ import { decode, encode } from "./cbor.mjs";
 import { Agreement, firstOf } from "./agreement.mjs";
 import { Assemblies, checkRevision } from "./assemblies.mjs";
 import { Ballot, isAgainst, shareOf, valueOf } from "./ballot.mjs";
-import { SECRET, isInTurn, profileNamed } from "./charter.mjs";
+import { SECRET, hasDoor, isInTurn, profileNamed } from "./charter.mjs";
 import { askedOf } from "./committees.mjs";
 import { consentOfBallot, isElection } from "./consent.mjs";
 import { resultsOf } from "./convened.mjs";
-import { endorsers } from "./endorsing.mjs";
+import { endorsers, isBound } from "./endorsing.mjs";
 import { votersOf } from "./holdings.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { checkClasses, divide } from "./classes.mjs";
@@ -82,6 +82,7 @@ const checkDivision = ({ weights = [], classes = null, question }, charterClasse
 export const checkTerms = (body, { members, charter }, asked, committee) => {
   const { effect = null, weights = [], classes = null, hidden = false, question } = body;
   checkQuestion(question);
+  require(!(hidden && hasDoor(charter) && hasSeats(members)), "ballot-hidden");
   if (effect !== null) {
     require(isBallotEffect(effect), "ballot-effect");
     if (isElection(effect)) checkElection(effect, body, members);
@@ -230,11 +231,12 @@ export class BallotBox {
   }
 
   /** Open a ballot that asks the seated councils for their endorsement. Any member may do so (chapter 15.6). */
-  askToEndorse({ id, body, who, epoch, time }, { deps }) {
+  askToEndorse({ id, author, body, who, epoch, time }, { deps }) {
     const { state, digest, number } = this.council.epoch(epoch);
     const { pins = [] } = body;
     require(same(body.epoch, digest), "ballot-epoch");
-    require(state.members.size >= state.charter.size.min, "ballot-forming");
+    if (!hasDoor(state.charter)) require(state.members.size >= state.charter.size.min, "ballot-forming");
+    else require((body.effect ?? null) === null || state.tellers.some(({ key }) => key === author), "endorsement-opener");
     require(pins.every((pin) => deps.includes(hex(pin)) && this.version(pin)), "ballot-pins");
     const asked = endorsers(body, state);
     const ballot = new Ballot(id, this.council, { number, state }, body, null, asked);
@@ -277,12 +279,14 @@ export class BallotBox {
     const { id, author, body, who, time } = fact;
     const ballot = this.ballots.get(hex(body.ballot));
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
-    const refusal = ballot.judgeCast(fact, deps);
+    const refusal = ballot.judgeCast(fact, deps, this.council.epoch(fact.epoch).state.members);
     require(refusal === null, refusal);
     const sealed = ballot.votes === null ? null : places[body.sealed].bytes;
     require(sealed === null || sealed.length === ballot.votes.size, "cast-secret");
     if (ballot.hidden) checkBoxes(places[body.boxes].bytes, ballot.tellers);
-    require(!ballot.later(who, body.revision).some((cast) => this.council.dag.holds(deps, [cast.id])), "cast-revision");
+    const isPerDevice = hasDoor(ballot.charter) && this.council.epoch(fact.epoch).state.seats.has(who); // a new delegate begins at revision 0
+    const rivals = ballot.later(who, body.revision).filter((cast) => !isPerDevice || (cast.author === author && cast.revision === body.revision));
+    require(!rivals.some((cast) => this.council.dag.holds(deps, [cast.id])), "cast-revision");
     ballot.votes?.sealed.set(id, { voter: who, part: sealed });
     ballot.casts.set(id, { id, author, voter: who, revision: body.revision, time, choice: ballot.hidden ? body.commitment : body.choice });
     if (!ballot.isClosed && ballot.body.effect) fact.vote = { effect: ballot.body.effect, against: isAgainst(body.choice) };
@@ -293,10 +297,10 @@ export class BallotBox {
     const ballot = this.ballots.get(hex(body.ballot));
     const seat = hex(body.seat);
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
-    const link = this.council.epoch(epoch).state.seats.get(seat);
-    const member = ballot.roll.get(seat);
-    require(link !== undefined && member?.seat !== undefined && !ballot.hidden, "tell-seat");
-    ballot.tell(id, seat, link);
+    const { seats, members } = this.council.epoch(epoch).state;
+    const member = ballot.voter(seat, members);
+    require(seats.has(seat) && member !== undefined && !ballot.isSuspended(member) && !ballot.hidden && ballot.rules === undefined, "tell-seat");
+    ballot.tell(id, seat, seats.get(seat));
   }
 
   /** Check a withdrawal. It changes no state: it only affects when the tellers close a ballot, and what they list. */
@@ -305,6 +309,7 @@ export class BallotBox {
     if (call !== undefined && deps.includes(call.id)) return require(call.needed === 1 && this.assemblies.same(call.who, who), "call-cancel");
     const ballot = this.ballots.get(hex(body.ballot));
     require(ballot !== undefined && deps.includes(ballot.id), "ballot");
+    require(!(hasDoor(ballot.charter) && hasSeats(ballot.whole)), "withdraw-ballot");
     require(!ballot.drawn && !ballot.endorses && (who === ballot.opener || ballot.mayAsk(who)), "withdraw-ballot");
   }
 
@@ -353,7 +358,7 @@ export class BallotBox {
   /** Whether a member who was admitted after a ballot opened may vote in it (chapter 10.2). */
   mayJoin(ballot, who) {
     const { state } = this.council.epoch(this.council.persons.since.get(who));
-    if (ballot.endorses) return endorsers(ballot.body, state).roll.has(who);
+    if (ballot.endorses) return isBound(state, state.members.get(who), ballot.matter);
     const { seat } = state.members.get(who);
     return seat === undefined || (!seat[3] && ballot.votes === null && ballot.rules === undefined);
   }

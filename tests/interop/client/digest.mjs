@@ -7,6 +7,7 @@ import { byPlace } from "./dag.mjs";
 import { referredData } from "./endorsing.mjs";
 import { parentsData } from "./parents.mjs";
 import { rollDigest, sortedEntries, tellersDigest } from "./state.mjs";
+import { pendingData } from "./waiting.mjs";
 
 const ids = (names) => [...names].sort().map(unhex);
 
@@ -38,6 +39,7 @@ export const stateData = (council) => {
     ...parentsData(head),
     ...seats(head, pending),
     ...referredData(head),
+    ...pendingData(head),
   };
 };
 

@@ -60,10 +60,11 @@ const hasQuorum = ({ charter }, today, { way, asked, voted }) => {
   return people.filter((who) => voted.has(who)).length >= Math.min(needed(charter.ballots.quorum, people.length), way === "assembly" ? 2 : Infinity);
 };
 
-/** Whether a member signed, with a device that counts as hers. */
+/** Whether a member signed, with a device that is hers, or was at some time during the ballot. */
 const hasSigned = ({ membership, person, devices }, { signers, begun }) => {
-  const [device, earlier] = [signers.get(membership), begun?.get(membership)];
-  return device === null || devices.has(device) || (earlier?.person === person && earlier.devices.has(device));
+  const [device, earlier] = [signers.get(membership), begun?.members.get(membership)];
+  if (device === undefined) return false;
+  return device === null || devices.has(device) || (earlier?.person === person && (earlier.devices.has(device) || !begun.devicesEver.has(device)));
 };
 
 const hasSignatures = (state, today, effect, consent) => {

@@ -2,10 +2,10 @@
 
 import { Refused, hex, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { charterDigest, profileNamed, readCharter } from "./charter.mjs";
+import { charterDigest, hasDoor, profileNamed, readCharter } from "./charter.mjs";
 import { COMMITTED } from "./committees.mjs";
-import { ANSWERED, checkSize, forceOf, isReferring, refer } from "./endorsing.mjs";
-import { Lapse, unless } from "./lapse.mjs";
+import { ANSWERED, checkMatter, isReferring, refer } from "./endorsing.mjs";
+import { Lapse, lapsing, unless } from "./lapse.mjs";
 import { UPWARDS } from "./parents.mjs";
 import { enrolled, tellerProven } from "./proofs.mjs";
 import { SEATED, leaveSeat } from "./seating.mjs";
@@ -60,16 +60,23 @@ const rekey = (state, number, effect) => {
   return { membership, person, device, replaces };
 };
 
-const charter = (state, number, effect) => {
-  const old = charterDigest(state.charter);
-  unless(!same(effect.replaces, old), "the charter was changed meanwhile");
+/** Throw a Lapse unless a charter can replace the present one. */
+export const checkCharter = (state, effect) => {
+  unless(!same(effect.replaces, charterDigest(state.charter)), "the charter was changed meanwhile");
   const next = checkedCharter(effect.charter, "the new charter is not valid");
   unless(next.tellers !== state.profile, "the tellers' profile changes with the tellers, not with the charter");
-  checkSize(state, next);
+  unless(state.members.size > next.size.max, "the council has more members than the new charter allows");
+  unless(state.members.size < next.size.min, "the council has fewer members than the new charter asks for");
+};
+
+const charter = (state, number, effect) => {
+  const { charter: next, replaces } = effect;
   const referred = isReferring(state);
-  if (referred) state.amendment = { charter: next, epoch: number, returned: false, endorsed: false };
+  const waitsUnread = referred && hasDoor(state.charter) && same(replaces, charterDigest(state.charter)) && Array.isArray(next.rules);
+  if (!waitsUnread) checkCharter(state, effect);
+  if (referred) state.amendment = { charter: next, replaces, epoch: number, returned: false, endorsed: false };
   else [state.charter, state.amendment] = [next, null];
-  return { charter: charterDigest(next), replaces: old, ...(referred && { referred }) };
+  return { charter: charterDigest(next), replaces, ...(referred && { referred }) };
 };
 
 export const tellers = (state, number, effect) => {
@@ -96,9 +103,9 @@ const adopt = (state, number, { proposal, version, replaces = null, matter = "" 
   unless(retracted.withdrawn(hex(proposal)), "the proposal was withdrawn");
   const isErased = retracted.erased(hex(version)) || [...state.erased].some((target) => target.startsWith(hex(version)));
   unless(isErased, "the text was erased");
-  const force = forceOf(state, hex(proposal));
-  state.adopted.set(hex(proposal), { version: hex(version), epoch: number, matter });
-  return { proposal, version, replaces, ...(matter && { matter }), ...(refer(state, hex(proposal), hex(version), force) && { referred: true }) };
+  checkMatter(state, hex(proposal), matter);
+  const referred = refer(state, hex(proposal), { version: hex(version), epoch: number, matter });
+  return { proposal, version, replaces, ...(matter && { matter }), ...(referred && { referred }) };
 };
 
 const erase = (state, number, { operation, attachment }) => {
@@ -122,17 +129,8 @@ const shares = (state, number, effect) => {
   return { shares: present };
 };
 
-const APPLY = { shares, admit, remove, rekey, charter, tellers, adopt, erase, office, ...COMMITTED, ...SEATED, ...UPWARDS, ...ANSWERED };
-
-/** Return the result of `work`, or a `lapse` effect with the reason if it throws a Lapse. */
-export const lapsing = (work) => {
-  try {
-    return work();
-  } catch (error) {
-    if (!(error instanceof Lapse)) throw error;
-    return { kind: "lapse", why: error.message };
-  }
-};
+// A function, because some of these modules import this one.
+const handlers = () => ({ shares, admit, remove, rekey, charter, tellers, adopt, erase, office, ...COMMITTED, ...SEATED, ...UPWARDS, ...ANSWERED });
 
 const tellersKey = (tellers) => tellers.map(({ key, node }) => `${typeof key === "string" ? key : hex(key)} ${typeof node === "string" ? node : hex(node)}`).sort().join();
 
@@ -164,4 +162,4 @@ const allRetractions = (state) => ({
  * Apply one effect to the state, and return its entry for the record.
  * retracted: tests for whether an invitation, a proposal or a version was retracted.
  */
-export const apply = (state, number, effect, retracted = allRetractions(state)) => lapsing(() => ({ kind: effect.kind, ...APPLY[effect.kind](state, number, effect, retracted) }));
+export const apply = (state, number, effect, retracted = allRetractions(state)) => lapsing(() => ({ kind: effect.kind, ...handlers()[effect.kind](state, number, effect, retracted) }));

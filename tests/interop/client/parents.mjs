@@ -64,11 +64,14 @@ const recall = (state, number, { parent, person }) => {
   return { parent, person };
 };
 
-const instruct = (state, number, { parent, ballot, split = [], allowed = [], why = "" }) => {
+/** Return the fields of an instruction in a record. */
+export const instruction = (state, { parent, ballot, split = [], allowed = [], why = "" }) => {
   checkParent(state, parent);
   const filled = Object.entries({ split, allowed, why }).filter(([, value]) => value.length > 0);
-  return { parent, ballot, ...Object.fromEntries(filled), ...(isReferring(state) && { alone: true }) };
+  return { parent, ballot, ...Object.fromEntries(filled) };
 };
+
+const instruct = (state, number, effect) => ({ ...instruction(state, effect), ...(isReferring(state) && { alone: true }) });
 
 const handUp = (state, number, { parent, matter, handed }) => {
   checkParent(state, parent);

@@ -1,7 +1,7 @@
 // Computes the next epoch under `folkmoot/3` (chapter 7.6). Operations are applied one by one, each to the state that
 // the earlier ones left.
 
-import { isAccepted, isInTerm } from "./acceptances.mjs";
+import { isAccepted, isInTerm, startOf } from "./acceptances.mjs";
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { ASSEMBLY, hasDoor, isInTurn, isLasting, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
@@ -10,13 +10,15 @@ import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
 import { consentOfMotion } from "./consent.mjs";
 import { addResult, isOnAgenda, takeNotice, whyNoResult, withReplaced, withWinners } from "./convened.mjs";
 import { dropWinners, passesMotion, whyRefused } from "./door.mjs";
-import { apply, isSpent, lapsing, stands } from "./effects.mjs";
+import { apply, isSpent, stands } from "./effects.mjs";
 import { endorse } from "./endorsing.mjs";
+import { lapsing } from "./lapse.mjs";
 import { inOrder } from "./order.mjs";
 import { endMandates } from "./parents.mjs";
 import { takeSeats } from "./seating.mjs";
 import { copyOf, isAct, isForming, isTurning, officesOf, seal, takeIn } from "./state.mjs";
 import { decidedBy, nameOf, thingsOf, twinName } from "./things.mjs";
+import { applyOrRefer, mustWait, releaseAfterJoin, returnUnasked, takeAnswer, whyNotEndorsed } from "./waiting.mjs";
 
 const LIMITS = { decisions: 96, bytes: 65_536, acts: 8 };
 const QUARTER_MS = 90 * 86_400_000; // 90 days
@@ -45,10 +47,12 @@ class Sequence {
     if (ARRIVALS.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
     if (ages) state.decisionsIn = [...state.decisionsIn, this.number];
     Object.assign(state, { offices: officesOf(state), committees: committeesOf(state) });
-    for (const ended of effect.kind === "carried" ? [] : endMandates(state)) {
+    for (const ended of effect.kind === "carried" ? [] : [...endMandates(state), ...returnUnasked(state)]) {
       this.effects.push(ended);
       this.bytes += encode(ended).length;
     }
+    const released = releaseAfterJoin(state, (waiting) => this.applyEndorsed(waiting));
+    if (released !== null) this.add(released);
     const wasForming = this.forming;
     this.forming = isForming(state);
     if (wasForming && !this.forming) this.begin();
@@ -82,8 +86,8 @@ class Sequence {
   }
 
   /** False if tellers accept a ballot outside their term, or a member withdraws an invitation that she may not. */
-  isEntitled({ kind, who, body, tellers }) {
-    if (kind === "teller.accept") return isInTerm(this.previous, tellers);
+  isEntitled({ kind, who, body, tellers, quorum }) {
+    if (kind === "teller.accept") return isInTerm(this.previous, tellers, quorum);
     const invitation = kind === "council.uninvite" ? this.state.invitations.get(hex(body.invitation)) : undefined;
     return invitation === undefined || invitation.decided || invitation.inviter === who || !this.state.members.has(invitation.inviter);
   }
@@ -110,7 +114,7 @@ class Sequence {
   /** Admit a person whom the sole member chose, as soon as that person accepts (chapter 7.9). */
   join(id) {
     const { state, number } = this;
-    if (!state.invitations.get(state.requests.get(id).invitation).decided) return;
+    if (!state.invitations.get(state.requests.get(id).invitation).decided || mustWait(state, { kind: "admit" })) return;
     const effect = apply(state, number, { kind: "admit", request: unhex(id) }, { uninvited: (invitation) => state.invitations.get(invitation).withdrawn });
     if (effect.kind === "lapse") return;
     this.decisions += 1;
@@ -208,9 +212,13 @@ class Sequence {
     const isHeld = kind === "adopt" || (by === "ballot" && (state.offices.get(office) ?? []).length > 0);
     if (by !== "assembly" && state.reserved.has(thing) && isHeld && state.charter.rules.includes(ASSEMBLY)) return { kind: "lapse", why: "only an assembly can change this" };
     if (by !== "assembly" && kind === "adopt" && isOnAgenda(state, thing, opened)) return { kind: "lapse", why: "only an assembly can change this" };
-    const result = apply(state, number, effect, retracted);
+    const result = lapsing(() => applyOrRefer(state, effect, { by, cause: retracted.by }, () => apply(state, number, effect, retracted)));
     if (thing !== null && result.kind !== "lapse") state.reserved[by === "assembly" ? "add" : "delete"](thing);
     return result;
+  }
+
+  applyEndorsed({ effect, cause }) {
+    return apply(this.state, this.number, effect, this.seen(cause, true));
   }
 
   withdraw({ who }, assent) {
@@ -283,6 +291,7 @@ class Sequence {
     // A retraction that was taken in under earlier rules always counts.
     const knows = (kind, target) => (state.takenBack.get(`${kind} ${target}`) ?? [null]).some((id) => id === null || this.knows(by, id));
     return {
+      by,
       uninvited: (invitation) => state.invitations.get(invitation).withdrawn && knows("council.uninvite", invitation),
       withdrawn: (proposal) => state.withdrawn.has(proposal) && !state.adopted.has(proposal) && knows("proposal.withdraw", proposal),
       erased: (version) => state.ownErased.has(version) && (allErased || knows("talk.erase", version)),
@@ -329,12 +338,13 @@ class Sequence {
   /** Return a decision with `refusal`, why it lapses at once or null, and without the winners whom the door has `dropped`. */
   passDoor(decision) {
     const { state, previous } = this;
-    const { ballot, opened, effect, endorsing } = decision;
+    const { ballot, opened, effect, endorsing, endorses } = decision;
     const isUnaccepted = this.hasDoor && !isAccepted(state, ballot);
     if (opened < state.replaced || isUnaccepted) return { ...decision, refusal: "the members replaced the tellers after it was opened" };
     if (!this.hasDoor) return { ...decision, refusal: null, dropped: [] };
-    const consent = { ...decision.consent, begun: state.begun.get(ballot) ?? previous.members };
-    return { ...decision, refusal: endorsing ? null : whyRefused(state, decision, consent), ...dropWinners(state, effect, consent) };
+    const consent = { ...decision.consent, begun: startOf(previous, ballot) };
+    const refusal = endorsing ? endorses && whyNotEndorsed(state, endorses, consent) : whyRefused(state, decision, consent);
+    return { ...decision, refusal, ...dropWinners(state, effect, consent) };
   }
 
   certify({ id, decision: certified }) {
@@ -375,6 +385,10 @@ class Sequence {
     if (decision.item) {
       if (state.items.has(decision.item)) return { kind: "lapse", why: "the item was decided already" };
       state.items.add(decision.item);
+    }
+    if (state.pending.has(decision.endorses?.subject)) {
+      const proof = { ballot: unhex(ballot), record: decision.record, reason: unhex(id) };
+      return lapsing(() => takeAnswer(state, decision.endorses, proof, (waiting) => this.applyEndorsed(waiting)));
     }
     if (decision.endorses !== null) return lapsing(() => endorse(state, decision.endorses));
     if (committee !== null) return lapsing(() => ({ kind: "decision", ...resolve(state, { ballot, committee, opened, asked }) }));

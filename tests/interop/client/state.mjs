@@ -9,6 +9,7 @@ import { endMandates } from "./parents.mjs";
 import { programsOf } from "./programs.mjs";
 import { endEpoch } from "./endorsing.mjs";
 import { noteCarried } from "./seating.mjs";
+import { returnUnasked } from "./waiting.mjs";
 
 const bytewise = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 
@@ -49,8 +50,8 @@ export const foundingState = (operation, charter) => {
     // against it, `takenBack` maps a target to its retractions, `decisionsIn` lists the epoch of each decision, and
     // `waiting` holds the facts that did not fit into the epoch.
     items: new Set(), results: new Map(), holds: new Map(), reserved: new Set(), shares: new Map(), last: new Map(), against: new Map(), takenBack: new Map(), decisionsIn: [], waiting: [],
-    // For `folkmoot/7`: `begun` maps an accepted ballot to the roll with which it began.
-    begun: new Map(),
+    // For `folkmoot/7`: `begun` maps an accepted ballot to its start, and `pending` a subject to the effect that waits.
+    begun: new Map(), pending: new Map(),
   };
 };
 
@@ -156,7 +157,7 @@ export const isTurning = ({ kind }) => !QUIET.includes(kind);
 /** Return the record of the epoch whose effects turned `previous` into `after`, and the resulting state. */
 export const seal = (previous, basis, before, after) => {
   const number = previous.number + 1;
-  const effects = [...before, ...endMandates(after), ...endEpoch(after, number)];
+  const effects = [...before, ...endMandates(after), ...endEpoch(after, number), ...returnUnasked(after)];
   noteAccepted(previous, after);
   const data = encode({
     version: 1, council: unhex(previous.council), number, previous: previous.digest, basis: [...basis].sort().map(unhex), effects,

@@ -37,13 +37,17 @@ const UNORDERED = {
   tellers: (tellers) => tellers.map(({ key, node }) => [key, node]).sort((one, other) => Buffer.compare(...[one, other].map(Buffer.concat))),
 };
 
+/** Return an effect without the optional fields that say the same as missing ones. */
+export const withoutDefaults = (effect) => {
+  const isMissing = ([name, value]) => value === null || (value.length === 0 && ["matter", "why", "split", "allowed"].includes(name));
+  const present = (map) => Object.fromEntries(Object.entries(map).filter((field) => !isMissing(field)));
+  return present(effect.kind === "tellers" ? { ...effect, tellers: effect.tellers.map(present) } : effect);
+};
+
 /** Return a key that is equal for the effects of twins (chapter 7.7). Only the order of three lists is ignored. */
 export const twinName = (effect) => {
-  const isMissing = ([name, value]) => value === null || (value.length === 0 && ["matter", "why", "split", "allowed"].includes(name));
-  const present = (map) => Object.entries(map).filter((field) => !isMissing(field));
-  const inOrder = (items) => items.map(encode).sort(Buffer.compare);
-  const lists = { members: inOrder, shares: inOrder, tellers: (tellers) => inOrder(tellers.map((teller) => Object.fromEntries(present(teller)))) };
-  return hex(encode(Object.fromEntries(present(effect).map(([name, value]) => [name, lists[name]?.(value) ?? value]))));
+  const inOrder = ([name, value]) => [name, name in UNORDERED ? value.map(encode).sort(Buffer.compare) : value];
+  return hex(encode(Object.fromEntries(Object.entries(withoutDefaults(effect)).map(inOrder))));
 };
 
 /**

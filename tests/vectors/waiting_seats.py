@@ -1,0 +1,147 @@
+"""Build the test vectors of seats under `folkmoot/7`: granting them, deciding about them, and hearing them (15.6)."""
+
+from typing import Any
+
+from protocol.council.lapse_reasons import TOO_FEW_AGREED, TOO_FEW_ASKED
+from protocol.council.voting.decision_record import read_decision
+from protocol.ids import format_operation_id
+from protocol.light_client.reviews import compute_question_id
+from tests.federations import build_mandate
+from tests.small_councils import Person
+from tests.vectors.rule_cases import ADA, BEN, adoption_effect
+from tests.vectors.waiting_cases import PARENT, WaitingCases, build_upward, found_commune
+
+__all__ = ["waiting_ballots_vector", "waiting_founding_vector", "waiting_reviews_vector", "waiting_seats_vector"]
+
+
+def _build_suspension(cases: WaitingCases, name: str, suspended: bool = True) -> dict[str, Any]:
+    return {"kind": "suspend", "seat": cases.seats[name], "suspended": suspended}
+
+
+def waiting_founding_vector() -> dict[str, Any]:
+    """Return the vector of a federation without a text, which grows while its councils are asked."""
+    cases = WaitingCases.federate("mill", size={"min": 2, "max": 24, "reason": "a test"})
+    subject = cases.refer(build_upward("join"))
+    one_asked = cases.ask_councils(subject)
+    cases.carry(cases.apply_for_seat("barn"))
+    cases.expect("15.6, founding: `seat` is exempt while there is a founder and no text", "seat")
+    cases.count(one_asked, [])
+    cases.expect("7.2, endorsements: half of today's seats were asked", TOO_FEW_ASKED)
+    cases.enact(cases.apply_for_seat("weir"))
+    refused, passed = cases.ask_councils(subject), cases.ask_councils(subject)
+    cases.enact(cases.apply_for_seat("well"))
+    cases.count(refused, cases.hear(refused, mill="yes", barn="yes"))
+    cases.expect("7.2, endorsements: half of today's seats said yes", TOO_FEW_AGREED)
+    cases.count(passed, cases.hear(passed, mill="yes", barn="yes", weir="yes"))
+    cases.expect("7.2, endorsements: more than half of today's seats said yes", "join")
+    cases.leave(ADA)
+    cases.epoch()
+    subject = cases.refer(cases.apply_for_seat("yard"))
+    cases.show("15.6, founding: `seat` waits once the founders have left", cases.base)
+    for name in ("barn", "weir", "well"):
+        cases.bring(name, "part")
+    cases.epoch()
+    assert cases.council.head.forming
+    cases.show("15.6, founding: a forming council asks its seats", cases.ask_councils(subject))
+    cases.carry(cases.apply_for_seat("forge"))
+    cases.expect("15.6, founding: `seat` is exempt while the council is forming and has no text", "seat")
+    return cases.describe("The founding of a federation (15.6), and endorsements at the door (7.2)")
+
+
+def waiting_seats_vector() -> dict[str, Any]:
+    """Return the vector of decisions about a seat, in a federation whose councils otherwise have to be unanimous."""
+    cases = WaitingCases.federate(endorsement={"threshold": ["at_least", 1, 1], "notice": 0})
+    cases.enact(adoption_effect(cases.proposal(ADA)))
+    for name in ("mill", "barn", "weir"):
+        cases.carry(cases.apply_for_seat(name))
+    cases.expect("15.6, founding: the first seats are exempt, even after a text", "seat", "seat", "seat")
+    cases.answer(cases.refer(cases.apply_for_seat("well")), mill="yes", barn="yes", weir="yes")
+    cases.expect("15.6, founding: after a text, a further seat needs the councils", "seat")
+    removal = {"kind": "remove", "membership": cases.seats["well"]}
+    suspension, restoration = _build_suspension(cases, "weir"), _build_suspension(cases, "weir", False)
+    for shows, effect, agreeing, outcome in (
+        ("the others miss the threshold", removal, ("mill", "barn", "well"), "returned"),
+        ("it cannot block its removal", removal, ("mill", "barn", "weir"), "remove"),
+        ("it cannot block its suspension", suspension, ("mill", "barn"), "suspend"),
+        ("restoring it waits too", restoration, (), "returned"),
+        ("one of two councils cannot suspend the other", _build_suspension(cases, "barn"), ("mill",), "returned"),
+    ):
+        cases.answer(cases.refer(effect), **dict.fromkeys(agreeing, "yes"))
+        cases.expect(f"15.6, about a seat: {shows}", outcome)
+    cases.answer(cases.refer(cases.lose_teller("barn")), mill="yes")
+    cases.expect("15.6, about a seat: one of two councils can believe the other", "believe")
+    return cases.describe("Decisions about a seat (15.6)")
+
+
+def waiting_ballots_vector() -> dict[str, Any]:
+    """Return the vector of the rules that let councils speak in every ballot."""
+    cases = WaitingCases.federate()
+    cases.enact(build_upward("join"))
+    hidden = cases.show("10.1, seats: a hidden ballot where there are none", cases.open(hidden=True))
+    cases.enact(cases.apply_for_seat("mill"))
+    withdrawal = cases.write(ADA, "ballot.withdraw", {"ballot": hidden}, [hidden])
+    cases.show("10.1, seats: a ballot from before the first one is withdrawn", withdrawal)
+    cases.open(hidden=True, breaks="10.1, seats: the ballot is hidden")
+    ballot = cases.open()
+    cases.write(ADA, "ballot.withdraw", {"ballot": ballot}, [ballot], breaks="10.1, seats: the ballot is withdrawn")
+    for add_cases in (_add_relays, _add_suspensions, _add_successor):
+        add_cases(cases)
+    return cases.describe("Ballots where there are seats (10.1, 15.4 and 15.6)")
+
+
+def _add_relays(cases: WaitingCases) -> None:
+    relay = build_upward("instruct", ballot=PARENT)
+    cases.ask_councils(PARENT, ADA, "15.6, relays: a member opens one", effect=relay)
+    for answer, why in (("yes", None), ("no", "mill")):
+        ballot = cases.ask_councils(PARENT, effect=relay)
+        cases.count(ballot, cases.hear(ballot, mill=answer))
+        cases.expect(f"15.6, relays: a teller opens one, and the councils say {answer}", "instruct")
+        assert (cases.entry["split"], cases.entry.get("why")) == ([[1, 1, answer]], why)
+
+
+def _add_suspensions(cases: WaitingCases) -> None:
+    cases.answer(cases.refer(cases.apply(BEN)), mill="yes")
+    cases.epoch()
+    before = cases.open()
+    cases.decide(_build_suspension(cases, "mill"), ADA, BEN)
+    cases.epoch()
+    cases.answer(cases.entry["subject"], mill="yes")
+    cases.expect("15.6, about a seat: its own yes counts towards more than half", "suspend")
+    during = cases.open()
+    cases.show("15.4: the delegate of a seat that was suspended later votes", cases.cast(Person("mill"), before, "yes"))
+    assert read_decision(cases.count(before, cases.hear(before, mill="no")))["voted"] == 1
+    cases.expect("15.4: a seat that was suspended after the opening is heard", "decision")
+    cases.decide(_build_suspension(cases, "mill", False), ADA, BEN)
+    cases.expect("15.6, exempt: restoring a seat while all are suspended", "suspend")
+    cases.tell(during, "mill", "15.4: the seat was suspended at the opening")
+    cases.cast(Person("mill"), during, "yes", breaks="15.4: the delegate's seat was suspended at the opening")
+
+
+def _add_successor(cases: WaitingCases) -> None:
+    ballot, delegate = cases.open(), Person("mill")
+    first = cases.cast(delegate, ballot, "yes")
+    cases.cast(delegate, ballot, "no", [first], breaks="10.1, seats: one device uses a revision twice")
+    cases.bring("mill", **build_mandate(cases.communes["mill"], cases, delegate, device=1))
+    cases.epoch()
+    second = cases.say(delegate, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "no"}, (ballot,), device=1)
+    assert second not in cases.council.without_effect
+    cases.show("10.1, seats: another device begins at revision 0", second)
+
+
+def waiting_reviews_vector() -> dict[str, Any]:
+    """Return the vector of a reviewer that asks about a waiting effect, and about a charter."""
+    check = {"council": format_operation_id(found_commune("civic").council.id), "stay": 0, "questions": 1}
+    cases = WaitingCases.federate("mill", "civic", check=check)
+    for shows, effect, outcome in (
+        ("does not hold up a waiting effect", build_upward("join"), "join"),
+        ("holds up a charter", cases.amend(purpose="to be asked"), "endorsed"),
+    ):
+        subject = cases.refer(effect)
+        cases.bring("civic", "ask", subject=subject, text="Why?")
+        cases.answer(subject, mill="yes")
+        cases.expect(f"15.8: a question {shows}", outcome)
+    cases.carry({"kind": "answer", "subject": subject, "question": compute_question_id(subject, "Why?"), "text": "So."})
+    cases.expect("15.8: the answer does not wait, and releases the charter", "answer", "charter")
+    cases.refer(cases.amend(rules=["no such rules"]))
+    cases.show("9: `amendment` has a charter that was not read", cases.base)
+    return cases.describe("A reviewer (15.8)")
