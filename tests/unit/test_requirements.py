@@ -1,6 +1,7 @@
-"""Tests: each requirement in chapters 3, 4, 7, 10 and 17 of the specification has test vectors, or a reason why not.
+"""Tests: each requirement of the specification has test vectors, or a reason why not.
 
-After a change of these chapters, update `tests/vectors/requirements.toml`.
+This covers chapters 3, 4, 7, 10 and 17, sections 15.6 and 18.9, and the appendix. After a change of these,
+update `tests/vectors/requirements.toml`.
 """
 
 import re
@@ -11,7 +12,7 @@ from pathlib import Path
 from tests.vectors.conformance_questions import list_questions
 from tests.vectors.requirements import list_cases, list_requirements
 
-CHAPTERS = ("3", "4", "7", "10", "17")
+COVERED = {"3", "4", "7", "10", "15.6", "17", "18.9", "A"}
 NORMATIVE = re.compile(r"MUST|refused for ever|ha(s|ve) no effect|ha(s|ve) an effect (only )?if|lapses? with")
 CONDITIONS = re.compile(r"(conditions hold|these keys have it|has no effect|all of this is true):$|( if|each of them)$")
 """The end of a line that introduces a list of conditions."""
@@ -21,11 +22,13 @@ DUTIES = re.compile(r"A teller (only|accepts)")
 
 @cache
 def read_sections() -> dict[str, str]:
-    """Return the text of each section in the five chapters, by its number."""
+    """Return the text of each covered section, by its number."""
     text = (Path(__file__).parents[2] / "docs" / "protocol.md").read_text("utf-8")
-    _, *parts = re.split(r"^#{2,3} (\d+(?:\.\d+)?)\.? .*$", text, flags=re.MULTILINE)
+    _, *parts = re.split(r"^#{2,3} (?:Appendix )?([\dA]+(?:\.\d+)?)\.? .*$", text, flags=re.MULTILINE)
     return {
-        number: body for number, body in zip(parts[::2], parts[1::2], strict=True) if number.split(".")[0] in CHAPTERS
+        number: body
+        for number, body in zip(parts[::2], parts[1::2], strict=True)
+        if COVERED & {number, number.split(".")[0]}
     }
 
 
@@ -49,7 +52,7 @@ def list_normative(text: str) -> Iterator[str]:
 def test_every_normative_sentence_has_an_entry() -> None:
     entries = list_requirements()
     found = [(number, sentence) for number, text in read_sections().items() for sentence in list_normative(text)]
-    assert {number.split(".")[0] for number, _ in found} == set(CHAPTERS)
+    assert {number.split(".")[0] for number, _ in found} >= {"3", "4", "7", "10", "15", "17", "A"}
     missing = [
         (number, sentence)
         for number, sentence in found
@@ -69,7 +72,8 @@ def test_every_entry_names_existing_cases_or_gives_a_reason() -> None:
 
 
 def test_every_reason_for_a_lapse_is_in_a_vector() -> None:
-    cells = [line.split(" | ")[-1] for line in read_sections()["7.2"].splitlines() if line.startswith("| `{kind")]
+    cells = [line.split(" | ")[-1] for line in read_sections()["7.10"].splitlines() if line.startswith("| `{kind")]
+    cells += re.findall(r"^\| \d \| (.*?) \|", read_sections()["7.8"], flags=re.MULTILINE)
     reasons = {text for cell in cells for text in re.findall("`([^`]*)`", cell) if " " in text}
-    assert "the council is full" in reasons
+    assert {"the council is full", "it was decided otherwise meanwhile"} <= reasons
     assert [why for why in reasons if f"lapse: {why}" not in read_case_names()] == []

@@ -123,7 +123,8 @@ def print_requirements(chapters: Container[int], out: IO[str]) -> None:
     """Print each requirement of these chapters with the first cases that check it, or with the reason why none does."""
     cases = list(list_cases(list_questions()))
     for section, phrase, selectors, reason in list_requirements():
-        if int(section.split(".")[0]) not in chapters:
+        chapter = section.split(".")[0]
+        if (7 if chapter == "A" else int(chapter)) not in chapters:  # The appendix is mostly about epochs.
             continue
         print(f'requirement in {section}: "{phrase}"', file=out)
         if reason:

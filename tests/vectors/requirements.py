@@ -39,7 +39,7 @@ class Case(NamedTuple):
 
 
 def list_requirements() -> list[Requirement]:
-    """Return the requirements of chapters 3, 4, 7, 10 and 17, in the order of the specification."""
+    """Return the requirements, in the order of the specification."""
     sections = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     return [
         Requirement(section, phrase, (), value)
