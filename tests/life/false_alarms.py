@@ -7,13 +7,12 @@ import sys
 from argparse import ArgumentParser
 from collections import Counter
 from collections.abc import Callable
-from functools import partial
 from random import Random
 
 from protocol.council.charter import NEWEST_RULES
 from tests.life.assemblies import AssembliesFeature
 from tests.life.ballots import BallotsFeature
-from tests.life.commune import DAY, dry_run
+from tests.life.commune import DAY
 from tests.life.counting_computer import TellerEvents
 from tests.life.feature_registry import FEATURES
 from tests.life.life_events import LifeEvents
@@ -66,14 +65,6 @@ def follow_commune(seed: int, rules: str, new_phone: Callable[[bytes, bytes], Ph
     return observer.counts, [f"seed {seed}: {fault}\n  {format_steps(done)}" for fault in dict.fromkeys(faults)]
 
 
-def _follow_in_child(
-    seed: int, rules: str, new_phone: Callable[[bytes, bytes], Phone]
-) -> tuple[Counter[str], list[str]]:
-    """Run `follow_commune` in a child process, which inherits a commune that is already founded."""
-    _choose_start(seed, rules).prepare()
-    return dry_run(partial(follow_commune, seed, rules, new_phone))
-
-
 def main() -> int:
     """Print each fault with its story, and then how much was checked."""
     parser = ArgumentParser(description=__doc__)
@@ -85,7 +76,7 @@ def main() -> int:
     for offset in range(0, len(seeds), _SEEDS_PER_PROCESS):
         with run_phones() as new_phone:
             for seed in seeds[offset : offset + _SEEDS_PER_PROCESS]:
-                counts, faults = _follow_in_child(seed, options.rules, new_phone)
+                counts, faults = follow_commune(seed, options.rules, new_phone)
                 totals.update(counts, faults=len(faults))
                 sys.stdout.writelines(f"{fault}\n" for fault in faults)
     summary = ", ".join(f"{name}: {number}" for name, number in sorted(totals.items()))

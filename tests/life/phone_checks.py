@@ -1,7 +1,8 @@
 """The law that phones never accuse an honest teller, checked with the pages' own scripts in Node.js."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
 from typing import Any
 
 from node.api.queries.ballots import build_ballot_answer, encode_certificate
@@ -10,12 +11,24 @@ from protocol.council.voting.ballot import Ballot
 from tests.life.commune import Commune
 from tests.phone_copies import LogInMemory, Phone, run_phones, serve
 
-__all__ = ["PhoneObserver", "find_false_alarms", "list_results"]
+__all__ = ["PhoneObserver", "find_false_alarms", "list_results", "share_phones"]
 
 _AFTER_RESTORE = ("lost", "two")
 """The alarms that say that the server may have been restored from a backup."""
 _NEVER_IF_HONEST = ("unproven", "listed", "unknown")
 """The notices for which a phone that has the certificate has no reason."""
+_shared = list[Callable[[bytes, bytes], Phone]]()
+
+
+@contextmanager
+def share_phones() -> Iterator[None]:
+    """Let `find_false_alarms` use one Node.js until the block ends, instead of starting one each time."""
+    with run_phones() as new_phone:
+        _shared.append(new_phone)
+        try:
+            yield
+        finally:
+            _shared.pop()
 
 
 def list_results(c: Commune) -> list[Ballot]:
@@ -25,7 +38,7 @@ def list_results(c: Commune) -> list[Ballot]:
 
 def find_false_alarms(c: Commune) -> Iterator[str]:
     """Describe what phones that get their first copy now would say wrongly about the commune's results."""
-    with run_phones() as new_phone:
+    with nullcontext(_shared[-1]) if _shared else run_phones() as new_phone:
         yield from PhoneObserver(new_phone(c.council.id, b"")).find_faults(c)
 
 
