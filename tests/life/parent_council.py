@@ -8,13 +8,14 @@ from node.api.queries.mandates import list_delegate_seats
 from node.api.queries.matter_motions import draft_matter_motion
 from node.api.queries.matters import list_matter_periods
 from node.errors import Refused
-from protocol.ids import parse_operation_id
+from protocol.codec import encode
+from protocol.ids import digest, parse_operation_id
 from tests.federations import build_mandate
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import ExpectedItem, Feature, OfferedAction
-from tests.small_councils import World
+from tests.small_councils import World, seed
 
-__all__ = ["ParentCouncilFeature", "list_misreported"]
+__all__ = ["ParentCouncilFeature", "list_misreported", "list_wrong_waits"]
 
 _MATTERS = ("roads", "night bus")
 
@@ -25,6 +26,11 @@ def asks(c: Commune, _: str, __: bytes, how: int) -> bytes:
         raise ImpossibleAction("there is no valley")
     world = c.valley.world
     world.clock = max(world.clock, c.world.clock)
+    if how % 4 == 3:
+        entry = c.valley.decide({"kind": "join", "parent": seed("a region", len(world.said))})
+        if entry["kind"] != "referred":
+            raise ImpossibleAction("the valley has no commune to ask")
+        return c.valley.ask(entry["subject"], deadline=world.clock + 3 * DAY + DAY // 4)
     if how % 2:
         _, version = c.valley.adopt()
         return c.valley.ask(version, deadline=world.clock + 3 * DAY + DAY // 4)
@@ -154,6 +160,28 @@ def list_misreported(c: Commune) -> Iterator[str]:
                 yield "the valley's page shows another instruction than our latest"
 
 
+def list_wrong_waits(c: Commune) -> Iterator[str]:
+    """Yield a message if the valley has joined a region without the commune's yes, or has not in spite of it."""
+    if c.valley is None or c.valley.seats[0] not in c.valley.world.council.head.seats:
+        return
+    parent, log = c.valley.world.council, [one.operation for one in c.valley.world.said]
+    answers = [one for link in c.council.branch.links for one in link.effects if one["kind"] == "instruct"]
+    effects = [one.body["effect"] for one in log if one.kind == "motion.move"]
+    for effect in (one for one in effects if one["kind"] == "join"):
+        subject, has_joined = digest(encode(effect)), effect["parent"] in parent.head.parents
+        ballot = next((one for one in parent.box.ballots.values() if one.body.endorses == subject), None)
+        if ballot is None or ballot.final is None:
+            if has_joined or subject not in parent.head.pending:
+                yield "a decision of the valley does not wait for our answer"
+            continue
+        said = {one["split"][0][2] for one in answers if one["ballot"] == ballot.id}
+        told = [one.time for one in log if one.kind == "seat.tell" and one.body["ballot"] == ballot.id]
+        if has_joined and "yes" not in said:
+            yield "a decision of the valley took effect without our yes"
+        elif not has_joined and said == {"yes"} and told and told[-1] < ballot.body.deadline:
+            yield "a decision of the valley is lost although we said yes in time"
+
+
 def _get_valley(c: Commune) -> World:
     if c.valley is None or c.valley.world.council.id not in c.council.head.parents:
         raise ImpossibleAction("they do not belong to it")
@@ -167,6 +195,7 @@ class ParentCouncilFeature(Feature):
     outside = (asks, delegate_votes)
     usual = (
         "Ada asks - 1; Ada tell 1; Ben tell 1; Cyd tell 1",
+        "Ada asks - 3; Ada tell 1; Ben tell 1; Cyd tell 1; Ada a_day - 3",
         "Ada asks - 0; Ada tell 1; Ben tell 1; Cyd tell 1",
         "Ada asks - 0; Cyd speak_in_valley; Ada agree 2; Ben agree 2; Ada tell 1; Cyd tell 1; Ben tell 1",
         "Ada asks - 1; Ada tell 1; Ada leave_valley; Ben agree 3; Cyd agree 3",
