@@ -79,7 +79,7 @@ class MillStreet:
             "They vote on who looks after the money, and suggest changes to Nina's house rules. There is a meeting this evening, and Hana has asked to join."
         )
         self.village.wait_until(
-            self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).state == "certified"
+            self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).is_final
         )
         self.village.wait_until_synced(format_operation_id(self.council))
         narrator.say(

@@ -82,9 +82,7 @@ def test_older_programs_share_entries_and_votes_with_a_hall_behind_a_gateway(tmp
             for household in households:
                 household.sign("ballot", "cast", ballot, "yes")
             for household in (ben, cleo):
-                result = household.do("ballot", "show", ballot, "--wait", "certified", *SECONDS, "--json").json[
-                    "result"
-                ]
+                result = household.do("ballot", "show", ballot, "--wait", "final", *SECONDS, "--json").json["result"]
                 assert (result["outcome"], result["voted"]) == ("decided", 3)
             assert "Approved, 3 to 0." in fetch_page(ana, url, f"/c/{council}/b/{ballot}")
             assert "In larch." in fetch_page(ana, url, f"/c/{council}/p/{proposal}")

@@ -185,7 +185,7 @@ class MonthScenario:
         place: the path of its page, `/b/ID`.
         """
         self.clock.reach(self.ballot(place).deadline)
-        self.until(self.hall, lambda: self.ballot(place).state == "certified")
+        self.until(self.hall, lambda: self.ballot(place).is_final)
         return self.ballot(place)
 
     def ballot(self, place: str) -> BallotAnswer:

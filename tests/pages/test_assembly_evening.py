@@ -129,7 +129,7 @@ class PhoneAssembly:
 
         def is_over() -> bool:
             ballots = client.get(f"/v1/councils/{self.council}/ballots", list[BallotLine])
-            return {one.ballot for one in ballots if one.state == "certified"} >= counted
+            return {one.ballot for one in ballots if one.is_final} >= counted
 
         with self.moot.clock.hurrying():
             self.house.until(is_over)

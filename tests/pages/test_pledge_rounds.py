@@ -54,7 +54,7 @@ def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAns
     farm.until(lambda: get_ballot().state != "open")
     moot.clock.pass_by(3600)  # the teller first waits for a count from another computer
     with moot.clock.hurrying():
-        farm.until(lambda: get_ballot().state == "certified")
+        farm.until(lambda: get_ballot().is_final)
     return get_ballot()
 
 

@@ -77,9 +77,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         client, place = Client(load_config(hall.node.home)), f"/v1/councils/{format_operation_id(row.council.id)}"
         moot.clock.reach(client.get(f"{place}/ballots/{ballot}", BallotAnswer).deadline)
         with moot.clock.hurrying():
-            client.wait(
-                None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).state == "certified" or None, 60
-            )
+            client.wait(None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).is_final or None, 60)
         fay.goto(f"{hall.place(row)}/surveys")
         expect(fay.get_by_text("We have voted. Our delegate can now send the result.")).to_be_visible()
 

@@ -122,5 +122,7 @@ def _describe_winning(ballot: Ballot, question: BallotQuestion, language: Langua
                 "“%(option)s” wins unless at least %(share)s prefer one other answer to it.", **values
             )
         )
+    if ballot.charter.behaviour.one_door and ballot.body.question.seats > 1:
+        return  # `list_ballot_needs` states the share of the votes that a winner needs.
     if candidates and not ballot.drawn and (status_quo is None or candidates[status_quo] is not None):
         yield language.gettext("In this vote, a candidate can win although most voters reject them.")

@@ -1,8 +1,14 @@
 """Find and name the nodes whose software is too old for a version of the protocol's rules, such as `folkmoot/5`."""
 
 from collections.abc import Sequence
+from typing import Final
 
 from node.api.schemas.nodes import ListedNode
+from node.i18n.languages import gettext_noop
+
+FORMER_TELLER_WARNING: Final = gettext_noop(
+    "A former counting computer is still counting a vote. The new rules would leave that vote without effect, so wait for its result."
+)
 
 
 def list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str]) -> list[ListedNode]:

@@ -6,6 +6,7 @@ from typing import Any, Final, TypeVar
 import click
 
 from node.api.messages.rule_versions import (
+    FORMER_TELLER_WARNING,
     describe_node_owners,
     join_english_names,
     list_outdated_nodes,
@@ -16,7 +17,7 @@ from node.api.schemas.seats import SeatsAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text
 from node.errors import Refused
-from protocol.council.rules import RULES_BY_VERSION
+from protocol.council.rules import RULES_BY_VERSION, get_rules
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _SECRET_VOTES_RULE: Final = "folkmoot/secret/1"
@@ -99,3 +100,10 @@ def check_rules_support(signer: Signer, rules: Sequence[str]) -> str | None:
             f"{councils} can only go on taking part here with a version of Folkmoot that supports the rules {chosen}"
         )
     return f"{'; '.join(warnings)}." if warnings else None
+
+
+def warn_of_dropped_ballots(signer: Signer, old: Sequence[str], new: Sequence[str]) -> None:
+    """Print a warning if changing the rules from `old` to `new` would void a ballot that former tellers count."""
+    adds_door = get_rules(new).one_door and not get_rules(old).one_door
+    if adds_door and signer.client.get(signer.path, CouncilAnswer, digest="false").former:
+        click.echo(FORMER_TELLER_WARNING, err=True)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from node.api.messages.motion_details import describe_vote_observers, preview_assent_count
-from node.api.messages.rule_versions import list_outdated_nodes, list_unknown_nodes
+from node.api.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
 from node.api.messages.secret_ballots import (
     describe_opening_quorum,
     find_sole_observer,
@@ -26,6 +26,7 @@ from node.web.visits import Visit
 from protocol.codec import encode
 from protocol.council.charter import SECRET_RULES, parse_charter
 from protocol.council.operations.kinds import CharterChange
+from protocol.council.rules import get_rules
 from protocol.secret_ballots.threshold_encryption import MIN_VOTES
 
 
@@ -140,6 +141,8 @@ def check_programs(visit: Visit, rules: Sequence[str]) -> tuple[str | None, list
                 councils=language.format_list(behind),
             )
         )
+    if council.head.former and get_rules(rules).one_door and not council.charter.behaviour.one_door:
+        old.append(language.gettext(FORMER_TELLER_WARNING))
     return stops, old
 
 

@@ -345,7 +345,7 @@ async def test_a_household_settles_as_one_for_the_member_who_created_it(house: P
     page = await house.page(CYD, "/money", **{name: f"{cyd}.{ben}-{ada}.{dov}"})
     assert "Your household owes Ada and Dov €14.00." in page
     assert "One household: Ben and you" in page
-    page = await house.page(DOV, "/money", **{name: f"{cyd}.{dov}-x.y-"})
+    page = await house.page(DOV, "/money", **{name: f"{cyd}.{dov}-0.1-"})
     assert "Your household owes Ada €3.00." in page
     page = await house.page(ADA, "/money", **{name: f"{ada}.{ben}.{cyd}.{dov}"})
     assert "Your household owes no one anything, and no one owes it." in page

@@ -14,11 +14,12 @@ from node.i18n.languages import TERMINAL_LANGUAGE
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.ids import format_operation_id
+from tests.attacks.councils import new_tellers
 from tests.page_client import open_pages
 from tests.proof_checker import check_files
 from tests.real_charters import DAY, PLAIN, Street, build_setup_charter
 from tests.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
-from tests.small_councils import Person
+from tests.small_councils import Person, Teller
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
@@ -124,9 +125,11 @@ async def test_ballot_says_what_it_needs_while_the_council_grows_and_why_it_laps
 
 async def test_ballot_states_a_quorum_that_was_raised_after_it_opened(tmp_path):
     us = Street(build_setup_charter(), 5)
-    ballot = open_election(us, "Cook")
+    ballot = open_election(us, "Cook", seats=1)
     async with open_pages(tmp_path, us.world) as hall:
-        assert "of us vote." not in await read_ballot(hall, ballot)
+        form = await read_ballot(hall, ballot)
+        assert "a candidate can win although most voters reject them" in form
+        assert "of us vote." not in form
         us.agree(change_charter(us, ballots={**us.council.charter.data()["ballots"], "quorum": ["at_least", 4, 5]}))
         assert "at least 4 of us vote." in await read_ballot(hall, ballot)
 
@@ -220,7 +223,7 @@ async def test_round_with_one_voter_lapses_in_the_minutes_and_the_proof_and_can_
         sheet = await read(hall, f"{path}/sheet")
         assert "too few of today’s members took part" in sheet
         assert "Cyd is elected." not in sheet
-        await read(hall, path)
+        assert "The last vote had no effect. Try again." in await read(hall, path)
         again = us.open(call, 0, candidates=[CYD])
         for person in (ADA, BEN):
             cast_in_ballot(us.world, again, person, [[0], [1]])
@@ -231,3 +234,13 @@ async def test_round_with_one_voter_lapses_in_the_minutes_and_the_proof_and_can_
     (report,) = check_files(tmp_path, [file.encode()])
     assert "Too few of those who were members when it ended took part" in report
     assert report.count("Elected: Cyd.") == 1
+
+
+async def test_upgrade_warns_while_a_former_teller_still_counts_a_ballot(tmp_path):
+    us = Street(build_setup_charter(rules=["folkmoot/6"]), 3)
+    us.open(us.people[0], PLAIN)
+    path = f"/m/{format_operation_id(us.world.move(us.people[0], change_charter(us, rules=[NEWEST_RULES])))}"
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "A former counting computer" not in await read(hall, path)
+        us.agree(new_tellers(us.council, Teller("barn"), profile="1").data())
+        assert "A former counting computer" in await read(hall, path)
