@@ -22,6 +22,7 @@ from tests.assembly_evenings import AssemblyEvening
 from tests.conflicting_decisions import RIVALS
 from tests.convened_evenings import ConvenedEvening
 from tests.council_steps import STEPS, play_steps
+from tests.interop.random_decisions import play_council, play_federation
 from tests.operation_delivery import build_replica
 from tests.property.test_assembly_rounds import random_rounds
 from tests.repetitions import repetitions
@@ -164,6 +165,15 @@ def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, see
         founding, *envelopes = map(decode_envelope, evening["street"].log)
         vector = build_council_vector("at random", founding, envelopes)
         (tmp_path / f"council-{seed}.json").write_text(json.dumps({"version": 1, **vector}))
+    run_client(tmp_path)
+
+
+@pytest.mark.parametrize("seeds", SEEDS)
+def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
+    for seed, (name, play) in product(seeds, {"council": play_council, "federation": play_federation}.items()):
+        vector = play(Random(seed), 40).vector("at random")
+        assert any("ballot" in effect for epoch in vector["epochs"] for effect in epoch["effects"])
+        (tmp_path / f"{name}-{seed}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
 
 
