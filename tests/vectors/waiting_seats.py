@@ -8,7 +8,7 @@ from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id
 from tests.federations import build_mandate
 from tests.small_councils import Person
-from tests.vectors.rule_cases import ADA, BEN, adoption_effect
+from tests.vectors.rule_cases import ADA, BEN, adoption_effect, office_effect
 from tests.vectors.waiting_cases import PARENT, WaitingCases, build_upward, found_commune
 
 __all__ = ["waiting_ballots_vector", "waiting_founding_vector", "waiting_reviews_vector", "waiting_seats_vector"]
@@ -84,7 +84,7 @@ def waiting_ballots_vector() -> dict[str, Any]:
     cases.open(hidden=True, breaks="10.1, seats: the ballot is hidden")
     ballot = cases.open()
     cases.write(ADA, "ballot.withdraw", {"ballot": ballot}, [ballot], breaks="10.1, seats: the ballot is withdrawn")
-    for add_cases in (_add_relays, _add_suspensions, _add_successor):
+    for add_cases in (_add_relays, _add_suspensions, _add_successor, _add_departure):
         add_cases(cases)
     return cases.describe("Ballots where there are seats (10.1, 15.4 and 15.6)")
 
@@ -126,6 +126,15 @@ def _add_successor(cases: WaitingCases) -> None:
     second = cases.say(delegate, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "no"}, (ballot,), device=1)
     assert second not in cases.council.without_effect
     cases.show("10.1, seats: another device begins at revision 0", second)
+
+
+def _add_departure(cases: WaitingCases) -> None:
+    cases.enact(office_effect("Jury", cases.seats["mill"]))
+    election = {"kind": "elect", "office": "Jury", "candidates": [*map(cases.membership, (ADA, BEN))]}
+    ballot = cases.ask(election, {"rule": "sortition/1", "options": ["Ada", "Ben"]})
+    cases.bring("mill", "part")
+    cases.vote(ballot)
+    cases.expect("7.2, lots: the office of a seat that has just left is empty", "carried", "office")
 
 
 def waiting_reviews_vector() -> dict[str, Any]:
