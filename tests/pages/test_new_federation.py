@@ -137,8 +137,17 @@ def agree_on_phone(phone: Page, *, seen: bool = False) -> None:
     wait_until_done(phone, "Yes")
 
 
+def endorse_on_phone(phone: Page, title: str, words: str) -> None:
+    """Open a question of the federation, check that its page has these words, and say yes."""
+    open_pending_item(phone, title)
+    expect(phone.get_by_text(words)).to_be_visible()
+    phone.get_by_role("radio", name="Yes", exact=True).check()
+    press_button(phone, "Send")
+    expect(phone.locator("#wishes")).to_contain_text("Yes")
+
+
 def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
-    """Let the first commune found a federation, Long Valley, and make all three communes its members."""
+    """Let the first commune found a federation, Long Valley, seat two communes, and propose a seat for the third."""
     # Lea founds the federation, and first asks her own commune to join.
     lea = hill.of(LEA)
     follow_links(lea, "Us", "All voting rules", "Decide with other communes")
@@ -201,7 +210,14 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
         begin_together(hill, dock, elder)
-        elder.keeps(2)
+        # The delegates have only proposed Elder's seat. If all communes agree, they do not have to wait a week.
+        for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
+            for who in people:
+                endorse_on_phone(group.of(who), "Let Elder join Long Valley", "Elder gets a vote in Long Valley")
+        hill.until(lambda: [one.endorsed for one in hill.asked("Long Valley")] == [2])
+        moot.clock.pass_by(590)
+        with moot.clock.hurrying():
+            elder.keeps(2)
         # Each commune lets the federation decide on meadows.
         for group, who, other in ((hill, MAX, UMA), (dock, NIA, TOM), (elder, JON, EVA)):
             phone = group.of(who)
@@ -228,12 +244,7 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
         # No person has to ask the communes: the counting computer does so.
         for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
             for who in people:
-                phone = group.of(who)
-                open_pending_item(phone, "A mower for all")
-                expect(phone.get_by_text("Subject: “meadows”.")).to_be_visible()
-                phone.get_by_role("radio", name="Yes", exact=True).check()
-                press_button(phone, "Send")
-                expect(phone.locator("#wishes")).to_contain_text("Yes")
+                endorse_on_phone(group.of(who), "A mower for all", "Subject: “meadows”.")
         # At the end of the week it applies everywhere, also to communes that did not answer.
         hill.until(lambda: [one.endorsed for one in hill.asked("Long Valley")] == [2])
         moot.clock.reach(max(one.deadline or 0 for one in hill.asked("Long Valley")))

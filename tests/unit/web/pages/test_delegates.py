@@ -113,7 +113,7 @@ async def test_recalled_delegates_and_communes_that_left_are_shown(rules: str, l
 
 
 async def test_hidden_votes_are_shown_only_after_the_count(tmp_path: Path) -> None:
-    valley = DelegateFederation("Barn", "Dock", "Hill")
+    valley = DelegateFederation("Barn", "Dock", "Hill", rules="folkmoot/6")  # Newer rules forbid hidden votes.
     ferry = valley.open_vote(hidden=True)
     details = f"/delegates/{format_operation_id(ferry)}"
     valley.vote(0, ferry, "no")
