@@ -35,7 +35,8 @@ class FederationBallot:
     """
 
     def __init__(self, question: dict[str, Any] = SIMPLE, *, until: int | None = None, **more: Any) -> None:
-        self.parent = found_parent()
+        # Newer rules allow no hidden votes where there are seats.
+        self.parent = found_parent(rules=["folkmoot/6"]) if more.get("hidden") else found_parent()
         self.child, self.people = found_test_commune("mill")
         self.seat = seat_council(self.parent, self.child, self.people)
         self.ben, self.cyd = self.people[1], self.people[2]

@@ -18,7 +18,7 @@ from node.api.schemas import CouncilLine
 from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
 from node.home.keystore import NodeKeys
 from node.home.recovery_words import seed_to_words
-from tests.clocks import use_clock
+from tests.clocks import Clock, use_clock
 from tests.pages.halls import (
     SETTINGS,
     PhonePool,
@@ -200,6 +200,17 @@ def begin_together(hill: Commune, dock: Commune, elder: Commune) -> None:
     agree_on_phone(otto)
 
 
+def endorse_third_seat(hill: Commune, dock: Commune, elder: Commune, clock: Clock) -> None:
+    """Let both communes agree to Elder's seat, so that it takes effect ten minutes later."""
+    for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
+        for who in people:
+            endorse_on_phone(group.of(who), "Let Elder join Long Valley", "Elder gets a vote in Long Valley")
+    hill.until(lambda: [one.endorsed for one in hill.asked("Long Valley")] == [2])
+    clock.pass_by(590)
+    with clock.hurrying():
+        elder.keeps(2)
+
+
 def test_three_communes_found_a_federation_and_adopt_a_proposal(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
@@ -210,14 +221,7 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
         begin_together(hill, dock, elder)
-        # The delegates have only proposed Elder's seat. If all communes agree, they do not have to wait a week.
-        for group, people in ((hill, (MAX, UMA)), (dock, (NIA, TOM))):
-            for who in people:
-                endorse_on_phone(group.of(who), "Let Elder join Long Valley", "Elder gets a vote in Long Valley")
-        hill.until(lambda: [one.endorsed for one in hill.asked("Long Valley")] == [2])
-        moot.clock.pass_by(590)
-        with moot.clock.hurrying():
-            elder.keeps(2)
+        endorse_third_seat(hill, dock, elder, moot.clock)
         # Each commune lets the federation decide on meadows.
         for group, who, other in ((hill, MAX, UMA), (dock, NIA, TOM), (elder, JON, EVA)):
             phone = group.of(who)

@@ -22,6 +22,7 @@ from tests.pages.test_new_federation import (
     WEEK,
     Commune,
     begin_together,
+    endorse_third_seat,
     follow_links,
     press_button,
     run_commune,
@@ -50,6 +51,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
         begin_together(hill, dock, elder)
+        endorse_third_seat(hill, dock, elder, moot.clock)
         # Hill wants to leave, and the page explains what that means for the others.
         lea = hill.of(LEA)
         follow_links(lea, "Us")

@@ -67,7 +67,7 @@ class _Applicant(NamedTuple):
 def show_seat_applications(visit: VisitDependency) -> Response[str]:
     """Show which councils want to belong to this one, and the invitation for others."""
     language = get_reader(visit).language
-    way = _build_council_address(visit)
+    way, head = _build_council_address(visit), visit.council.head
     address = way.text()
     invitation = _format_invitation(visit, address, language)
     failed = visit.service.node if has_failed_check(build_reach(visit.hall.local)) else None
@@ -79,6 +79,7 @@ def show_seat_applications(visit: VisitDependency) -> Response[str]:
         indoors=is_local_only(text for key, addresses in way.nodes if key != failed for text in addresses),
         ours=_list_own_councils(visit, invitation),
         done=can_leave_to_communes(visit),
+        seats_will_wait=head.refers and head.charter.behaviour.delegates_only_propose and not head.adopted,
         picture=render_qr_code(address, "l"),
         applicants=_list_applicants(visit),
         rules=", ".join(visit.council.charter.rules),
