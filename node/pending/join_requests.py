@@ -5,7 +5,6 @@ from typing import Final
 
 from node.api.messages.motion_details import preview_assent_count
 from node.api.messages.objections import list_objections
-from node.api.messages.referrals import find_waiting
 from node.api.queries import councils
 from node.api.queries.already_voted import PriorVotes
 from node.api.schemas import PersonAnswer
@@ -21,7 +20,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     prior_votes = PriorVotes(council, min((join.time for join in requests), default=snapshot.now))
     for join in requests:
         request = parse_operation_id(join.request)
-        if find_waiting(council, Admit(request)) is not None:
+        if join.waits is not None:
             continue
         counts = {id: council.count(motions[id]) for id in map(parse_operation_id, join.motions)}
         best = max(counts.values(), key=lambda count: len(count.yes), default=None)

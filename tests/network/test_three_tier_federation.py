@@ -59,10 +59,17 @@ class Tiers:
         return list_ballots()[0]
 
     def count(self, council: str, *ballots: str) -> None:
-        """Let time pass until these ballots of a federation are final."""
+        """Let time pass until these ballots of a federation are final, ten minutes after the last yes."""
+        mill = self.village["Mill"]
+
+        def have_all_agreed() -> bool:
+            return all(one["endorsed"] == 2 for one in mill.moot_unsigned("endorse", "-c", council)["waits"])
+
+        self.village.wait_until(mill, None, have_all_agreed)
+        self.clock.pass_by(590)
         with self.clock.hurrying():
             for ballot in ballots:
-                self.village["Mill"].moot_unsigned("ballot", "show", ballot, *FINAL, "-c", council)
+                mill.moot_unsigned("ballot", "show", ballot, *FINAL, "-c", council)
 
     def meet(self) -> None:
         """Wait until all nodes in the Region, and all nodes in the Valley, hold the same operations."""

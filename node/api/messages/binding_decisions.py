@@ -64,7 +64,7 @@ def describe_parent_result(name: str, result: ResultLine, language: Language, ma
     matter: the subject, if the decision only applies to the councils that have handed that subject to the parent.
     """
     if result.returned:
-        return language.gettext(_OUTCOME_TEXTS["refused"], council=name)
+        return language.gettext((_OUTCOME_TEXTS if result.waits else _EFFECT_OUTCOME_TEXTS)["refused"], council=name)
     if result.waits and matter:
         return language.gettext(
             "%(name)s decided this. It is only for the communes that have handed over “%(matter)s”, and enough of them have to agree.",

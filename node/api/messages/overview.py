@@ -55,7 +55,7 @@ def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
         status = describe_result(answer.brief, language)
         return status if answer.by is None else status._replace(words=f"{answer.by}: {status.words}")
     day = language.day(answer.time, reader.now)
-    if answer.kind == "referred":
+    if answer.waits or answer.kind == "referred":
         return StatusText(
             "endorses", language.gettext("The delegates agreed %(day)s. The communes have the last word.", day=day)
         )

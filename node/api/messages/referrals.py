@@ -91,6 +91,12 @@ def find_entry_referral(council: Council, entry: Mapping[str, Any]) -> Referral 
     return next((one for one in list_referrals(council) if one.reason == entry.get("reason")), None)
 
 
+def get_latest_entry(council: Council, entry: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the entry with which a referred decision took effect or was refused. For all others, return `entry`."""
+    referral = find_entry_referral(council, entry)
+    return entry if referral is None or referral.end is None or referral.state == "lapsed" else referral.end[1]
+
+
 def find_waiting(council: Council, effect: object) -> Referral | None:
     """Return the referral of an effect other than a charter if it still waits, or None."""
     return next((find_referral(council, id) for id, one in council.head.pending.items() if one.effect == effect), None)

@@ -53,7 +53,11 @@ _CONSEQUENCES: Final = {
 def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
     """Describe what a waiting effect does, in one paragraph for each consequence or changed rule."""
     sheet = asked.sheet
-    lines = [fill_in(_CONSEQUENCES[get_variant(sheet.effect)], sheet, language), *_list_details(sheet, language)]
+    lines = [
+        language.gettext("What the delegates proposed:"),
+        fill_in(_CONSEQUENCES[get_variant(sheet.effect)], sheet, language),
+        *_list_details(sheet, language),
+    ]
     if asked.is_copy:
         lines.append(
             language.gettext(

@@ -7,7 +7,7 @@ from typing import Any, Final
 import msgspec
 
 from node.api.messages.attachments import proposal_title, signed_at
-from node.api.messages.effects import describe_effect
+from node.api.messages.effects import describe_effect, find_unendorsed_subject
 from node.api.messages.people import PeopleNames
 from node.api.messages.referrals import find_referral, is_referred
 from node.api.queries.assignments import build_assignment_answer
@@ -225,4 +225,5 @@ def _build_assented_decision(
         deed=None if proposal is None else build_assignment_answer(service, council, names, effect["version"]),
         on=None if proposal is None else format_operation_id(effect["version"]),
         rule=None if proposal is None else is_rule(council, proposal.id),
+        waits=find_unendorsed_subject(council, effect) is not None,
     )

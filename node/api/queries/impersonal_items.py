@@ -9,6 +9,7 @@ from typing import Final
 
 from node import hooks
 from node.api.messages.people import PeopleNames
+from node.api.messages.referrals import find_referral
 from node.api.queries.decisions import list_decisions
 from node.api.queries.proposals import list_open_proposals
 from node.api.schemas.news import DecidedAnswer
@@ -24,7 +25,7 @@ _IMPERSONAL_EFFECTS: Final = frozenset({"adopt", "charter"})
 """Kinds of changes that never name a member."""
 
 
-def is_impersonal_ballot(names: PeopleNames, ballot: Ballot) -> bool:
+def is_impersonal_ballot(council: Council, names: PeopleNames, ballot: Ballot) -> bool:
     """Return whether a ballot is impersonal, meaning that it is not about individual members.
 
     A ballot is about individuals if it gives someone an office or a seat, draws lots among members, asks for pledges,
@@ -32,7 +33,9 @@ def is_impersonal_ballot(names: PeopleNames, ballot: Ballot) -> bool:
     """
     body = ballot.body
     question = get_ballot_question(body, ballot.charter)
-    is_personal_change = body.effect is not None and body.effect["kind"] not in _IMPERSONAL_EFFECTS
+    referral = find_referral(council, body.endorses) if ballot.endorsing else None
+    effect = body.effect if referral is None else referral.effect
+    is_personal_change = effect is not None and effect["kind"] not in _IMPERSONAL_EFFECTS
     if ballot.drawn or is_personal_change or read_pledge_question(question) is not None:
         return False
     people = {name.casefold() for member in ballot.roll for name in _list_names(names, member)}
@@ -58,7 +61,7 @@ def is_impersonal_proposal(council: Council, proposal: Proposal) -> bool:
 
 def list_impersonal_ballots(council: Council, names: PeopleNames) -> list[Ballot]:
     """List the running ballots that are not about individual members, the earliest deadline first."""
-    ballots = [ballot for ballot in council.box.running.values() if is_impersonal_ballot(names, ballot)]
+    ballots = [ballot for ballot in council.box.running.values() if is_impersonal_ballot(council, names, ballot)]
     return sorted(ballots, key=lambda ballot: (ballot.current.deadline, ballot.id))
 
 
@@ -80,7 +83,7 @@ def list_impersonal_decisions(
         id = parse_operation_id(decision.id)
         if decision.title is None or decision.sort == "motion":
             continue
-        if decision.sort == "ballot" and not is_impersonal_ballot(names, council.box.ballots[id]):
+        if decision.sort == "ballot" and not is_impersonal_ballot(council, names, council.box.ballots[id]):
             continue
         if decision.sort == "proposal" and not is_impersonal_proposal(council, council.talk.proposals[id]):
             continue
@@ -96,5 +99,5 @@ def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
     """
     ballot, proposal = council.box.ballots.get(id), council.talk.proposals.get(council.talk.proposal_of.get(id, id))
     if ballot is not None:
-        return is_impersonal_ballot(names, ballot)
+        return is_impersonal_ballot(council, names, ballot)
     return proposal is not None and is_impersonal_proposal(council, proposal)

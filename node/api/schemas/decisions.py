@@ -36,6 +36,8 @@ class RequestAnswer(Answer, frozen=True):
     time: int
     motions: list[str]
     """The open motions to admit the person. There can be several if members proposed it at the same time."""
+    waits: str | None = None
+    """The subject under which the member councils have to endorse the admission; null until the delegates agree."""
 
 
 class Assent(Answer, frozen=True):

@@ -62,6 +62,9 @@ class DecidedAnswer(Answer, frozen=True):
             return f"p/{self.id}" if self.on is None else f"p/{self.id}?text={self.on}"
         return f"{'b' if self.sort == 'ballot' else 'm'}/{self.id}"
 
+    waits: bool = False
+    """True if a motion decided it, and it is not in force until the member councils endorse it."""
+
 
 class NewsAnswer(Answer, frozen=True):
     """A piece of news since a member last opened the pages, such as a decision, replies to them, or new members."""

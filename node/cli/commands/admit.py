@@ -9,7 +9,7 @@ from node.cli.actions.group_admission import admit_applicants, assent_to_admissi
 from node.cli.actions.motions import wait_for_decision, withdraw_duplicate_assents
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.sole_decisions import alone_option, explain_missing_say
-from node.cli.actions.wait_for_effect import describe_motion_status, wait_until
+from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
 from node.cli.terminal.formatting import indent, one_line, print_json, print_lines, short_id
 from node.cli.terminal.selection import council_option, pick_council, pick_member, pick_request, wait_options
@@ -107,6 +107,8 @@ def _show_requests(requests: Sequence[RequestAnswer], to_stderr: bool, details: 
         click.echo("No one is asking to join.", err=to_stderr)
     for request in requests:
         note = " Someone has already agreed." if request.motions else ""
+        if request.waits is not None:
+            note = f" The delegates agree. {describe_endorsement_step(request.waits)}"
         click.echo(f"{one_line(request.name)} wants to join.{note}", err=to_stderr)
         if request.letter:
             click.echo(indent(request.letter), err=to_stderr)

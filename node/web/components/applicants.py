@@ -51,5 +51,9 @@ def _build_applicant(visit: Visit, request: RequestAnswer) -> Applicant:
         best.needed,
         visit.me in list_objections(visit.service, council, [id]),
         best.idle,
-        describe_progress(best, visit.names.language),
+        visit.names.language.gettext(
+            "This is decided here, and comes into force once enough of our member councils agree."
+        )
+        if request.waits
+        else describe_progress(best, visit.names.language),
     )

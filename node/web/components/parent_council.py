@@ -6,8 +6,9 @@ from node.api.messages import status
 from node.api.messages.binding_decisions import describe_parent_result
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
-from node.api.messages.referrals import find_entry_referral
+from node.api.messages.referrals import Referral, find_entry_referral
 from node.api.messages.waiting_effects import quote_effect
+from node.api.queries.ballot_results import find_epoch_effect
 from node.api.queries.binding_decisions import list_endorsement_results
 from node.api.queries.decisions import list_decisions
 from node.api.queries.seats import build_seats
@@ -88,7 +89,9 @@ def describe_parent_decisions(visit: Visit, parent: Council) -> list[ParentDecis
         ballot = parent.box.ballots.get(parse_operation_id(decision.id))
         if (ballot is not None and ballot.endorsing) or decision.kind in ("in-force", "returned"):
             continue  # The endorsement results above already cover this.
-        settled = parent.settled.get(parse_operation_id(decision.id))
+        settled = (
+            parent.settled.get(parse_operation_id(decision.id)) if ballot is None else find_epoch_effect(parent, ballot)
+        )
         referral = None if settled is None else find_entry_referral(parent, settled[1])
         if referral is not None and any(
             one.above and one.above.endorsement.subject == referral.subject.hex() for one in endorsements
@@ -113,29 +116,28 @@ def describe_parent_decisions(visit: Visit, parent: Council) -> list[ParentDecis
             entries.append(
                 (
                     decision.time,
-                    ParentDecision(_describe_decision(visit, parent, decision), f"{outcome}{ended}", address),
+                    ParentDecision(_describe_decision(visit, parent, decision, referral), f"{outcome}{ended}", address),
                 )
             )
     return [decision for _, decision in sorted(entries, key=lambda entry: -entry[0])]
 
 
-def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer) -> str:
+def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer, referral: Referral | None) -> str:
     """Return the heading under which this council's members see a parent council's decision.
 
     That is its title, or else its description in quotes. An admitted council gets one like `Oakfield has a seat there`.
     """
     language, fact = get_reader(visit).language, parent.motions.get(parse_operation_id(decision.id))
+    if referral is not None:
+        return language.gettext("Proposed: %(what)s", what=quote_effect(visit.service, parent, referral.effect))
     effect = fact.body.effect if fact is not None and isinstance(fact.body, Move) else None
     if (
         isinstance(effect, SeatChild)
-        and decision.kind == "seat"
         and (name := PeopleNames(visit.service, parent).applicant_council(effect.application)) is not None
     ):
         if Membership(effect.application) in parent.head.members:
             return language.gettext("%(council)s has a seat there", council=name)
         return language.gettext("%(council)s no longer has a seat there", council=name)
-    if effect is not None and decision.kind == "referred":
-        return language.gettext("Proposed: %(what)s", what=quote_effect(visit.service, parent, effect.data()))
     # Quote the text, since "we" in it means the members of the parent council.
     return decision.title or language.gettext("“%(title)s”", title=capitalize(decision.words, language))
 

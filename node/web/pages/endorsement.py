@@ -64,6 +64,8 @@ def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response
         span=days * 86_400_000 + 300_000,
         asks=settings is not None and not endorsement.closed and endorsement.state not in ("asked", "endorsed"),
         failure=None if referral is None or referral.failure is None else describe_failure(referral.failure, language),
+        has_proof=endorsement.ballot is not None
+        and bool(visit.council.box.ballots[parse_operation_id(endorsement.ballot)].certified),
         figures=describe_endorsement_figures(endorsement, language),
         endorser=lambda endorser: describe_endorser(endorser, language),
     )

@@ -73,6 +73,7 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
     )
     shown = valley.look("show", "Heat the hall", "-c", "valley", at=valley.above)
     assert "  It waits for the member councils, which have not been asked yet.\n" in shown
+    assert "The communes have the last word." in valley.look("minutes", "-c", "valley", at=valley.above)
     assert "Say how long the councils have" in valley.no("vera", "endorse", "ask", "Heat the hall")
     assert "Choose an earlier end" in valley.no("vera", "endorse", "ask", "Heat the hall", "--in", "60d")
     assert "Leave out --hidden" in valley.no("vera", "ballot", "open", "Tea?", "--hidden", "-c", "valley")
@@ -147,6 +148,8 @@ def endorse_joining(valley: TwoComputers) -> None:
     wait_until(valley.mill, lambda: title in valley.look("endorse", "-c", "mill"))
     late = valley.sign("vera", "seat", "join", "The region", "-c", "valley", *WAIT).out
     assert late.startswith("Not in force yet: join The region.")
+    short = late.splitlines()[0].rpartition("moot endorse ")[2]
+    assert title in valley.look("endorse", short, at=valley.above)
     (motion,) = valley.above.moot("motion", "list", "-c", "valley", "--json").json["motions"]
     assert (motion["state"], motion["done"]) == ("waiting", None)
     minutes = ("minutes", motion["motion"], "-c", "valley")
@@ -155,6 +158,8 @@ def endorse_joining(valley: TwoComputers) -> None:
     ballot = valley.sign("vera", "endorse", "ask", title, "-c", "valley", "--json", *WAIT).json["ballot"]
     valley.decide("endorse", title, "yes", "-c", "mill")
     valley.sign("vera", "endorse", title, "yes", "-c", "barn", *WAIT)
+    wait_until(valley.above, lambda: "2 of 2 councils agree" in valley.look("endorse", title, at=valley.above))
+    valley.clock.pass_by(590)
     valley.look("ballot", "show", ballot, "-c", "valley", "--wait", "final", "--seconds", "900", at=valley.above)
     assert f"'{title}' is in force" in valley.look("endorse", "-c", "valley", at=valley.above)
     assert "was adopted, and is in force" in " ".join(valley.look(*minutes, at=valley.above).split())

@@ -7,7 +7,9 @@ import pytest
 from node.api.messages.people import PeopleNames
 from node.api.messages.waiting_details import describe_asked_effect, word_question
 from node.api.messages.waiting_effects import AskedEffect, build_sheet, format_effect_title
+from node.api.queries.ballot_results import build_ballot_result
 from node.api.queries.endorsements import get_endorsement
+from node.api.queries.impersonal_items import is_impersonal_item
 from node.api.queries.motions import build_motion_answer
 from node.i18n.languages import Language
 from node.parsing.effect_sheet import format_sheet, read_sheet
@@ -20,7 +22,9 @@ from tests.endorsing_federations import MORE_THAN_HALF, found_federation, found_
 from tests.federations import build_mandate
 from tests.homes import open_service
 from tests.page_client import open_pages
-from tests.small_councils import attachment, wire
+from tests.pages.halls import request_to_join
+from tests.small_councils import Person, attachment, wire
+from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
 ID = bytes(32)
 
@@ -198,3 +202,33 @@ def test_a_relay_has_to_carry_the_effect_that_it_asks_about(valley, tmp_path_fac
         assert first.title == "'Stop Coast from voting in Region for now'"
         assert "It cannot check names" in first.text
         assert all(one.kind != "suspend" for one in forged)
+
+
+@pytest.mark.trio
+async def test_an_admission_by_ballot_is_not_shown_as_done_or_asked_again_while_it_waits(valley, tmp_path):
+    world, delegate = valley.world, valley.people[0]
+    request = request_to_join(world, Person("Zoe"))
+    async with open_pages(tmp_path, world) as hall:
+        service = hall.node.service
+        council = service.councils[valley.id]
+        assert "Zoe wants to join" in await hall.page(delegate)
+        effect = {"kind": "admit", "request": request}
+        ballot = open_ballot(world, valley.tellers, {"rule": "majority-simple/1"}, effect=effect)
+        for person in valley.people:
+            cast_in_ballot(world, ballot, person, "yes")
+        valley.count(ballot)
+        await hall.hears()
+        assert "Zoe wants to join" not in await hall.page(delegate)
+        assert "once enough of our member councils agree" in await hall.page(delegate, "/us")
+        result = build_ballot_result(service, council, council.box.ballots[ballot])
+        assert result.words.startswith("Not in force yet")
+
+        question = valley.ask(bytes.fromhex(result.endorses))
+        await hall.hears()
+        assert not is_impersonal_item(council, PeopleNames(service, council), question), "her name stays out of chats"
+        valley.hear(question)
+        await hall.hears()
+        result = build_ballot_result(service, council, council.box.ballots[ballot])
+        assert result.endorses is None
+        assert result.words.startswith("Adopted")
+        assert result.effect.startswith("Zoe ")
