@@ -47,7 +47,7 @@ def apply_certificate(draft: EpochDraft, motions: OpenMotions, certificate: byte
         raise
     draft.decision_count += 1
     # An instruction is about another council's ballot, and keeps that ballot's id.
-    entry = {"ballot": ballot, **entry, "record": decision.record, "reason": certificate}
+    entry = {**entry, "ballot": entry.get("ballot", ballot), "record": decision.record, "reason": certificate}
     draft.record_decision(entry, certificate, is_quiet=_is_quiet_lot(draft, decision))
 
 
