@@ -24,7 +24,7 @@ def test_a_founders_ballot_does_not_outlast_a_majority_of_later_members(rules, r
     street.grow(4)
     street.ask_to_withdraw(ballot, 2 * street.people[1 : 1 + requests])
     street.wait(4 * DAY)
-    assert street.holders("Treasurer") == ([] if requests == 3 else [street.id(ada)])
+    assert street.holders("Treasurer") == ([] if requests == 3 or rules.one_door else [street.id(ada)])
     assert street.council.box.ballots[ballot].called_off() == ("council" if requests == 3 else None)
 
 

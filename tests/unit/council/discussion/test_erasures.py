@@ -72,7 +72,7 @@ def test_an_author_cannot_erase_an_adopted_text() -> None:
 
 
 def test_adoption_needs_the_replaced_version_and_an_existing_text() -> None:
-    world, (_ada, ben) = found_with_members("Ben")
+    world, (ada, ben) = found_with_members("Ben")
     proposal = world.proposal(ben)
     other = world.proposal(ben, "Roof")
     gone = world.proposal(ben, "Gone")
@@ -83,8 +83,8 @@ def test_adoption_needs_the_replaced_version_and_an_existing_text() -> None:
         assert world.council.branch.links[-1].effects[0]["why"] == why
     adopt(world, proposal, proposal)
     assert world.council.head.adopted[proposal].version == proposal
-    adopt(world, proposal, proposal)
-    assert world.council.branch.links[-1].effects[0]["why"] == "the same was decided already"
+    world.assent(ada, world.move(ben, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,)))
+    assert world.epoch() is None
     body = {"proposal": proposal, "replaces": proposal, "text": 0}
     version = world.say(ben, "proposal.amend", body, (proposal,), texts=("Better.",))
     adopt(world, version, proposal)
