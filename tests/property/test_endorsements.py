@@ -40,8 +40,11 @@ class FederationScenario:
 
     def adopt(self, who: int, what: int, how: int) -> None:
         """Adopt a new text, the next version of one, or a text about a subject that communes have handed up."""
-        about = {"matter": "Roads"} if how % 4 == 0 else {}
-        proposal, version = self.top.adopt(pick(self.texts, what) if self.texts and how % 3 else None, **about)
+        amended = pick(self.texts, what) if self.texts and how % 3 else None
+        in_force = None if amended is None else self.top.world.council.head.in_force(amended)
+        # A text that binds all communes cannot be narrowed to one subject.
+        about = {"matter": "Roads"} if how % 4 == 0 and (in_force is None or in_force.matter) else {}
+        proposal, version = self.top.adopt(amended, **about)
         self.texts.append(proposal)
         self.subjects.append(version)
 
@@ -80,7 +83,7 @@ class FederationScenario:
             {"kind": "part", "parent": self.top.id},
         ]
         if how % 4 == 3:
-            self.top.decide({"kind": "suspend", "seat": self.top.seats[index], "suspended": bool(what % 2)})
+            self.top.enact({"kind": "suspend", "seat": self.top.seats[index], "suspended": bool(what % 2)})
             return
         self.top.below[index].decide(effects[how % 4 == 2])
         if self.top.seats[index] in self.top.world.council.head.seats:
