@@ -21,6 +21,7 @@ __all__ = [
     "LAST",
     "SECOND",
     "WAIT",
+    "WITHOUT_DOOR",
     "WITHOUT_SUGGESTIONS",
     "Installation",
     "extract_release",
@@ -37,6 +38,8 @@ version.
 FIRST, SECOND = LAST
 WITHOUT_SUGGESTIONS = "510cb3dd"
 """The commit of a program that supports `folkmoot/5`, but knows no suggestions, likes or talks."""
+WITHOUT_DOOR = "6ac6de82"
+"""The commit of a program whose newest rules are `folkmoot/6`."""
 
 
 def extract_release(commit: str, folder: Path) -> Path:

@@ -6,21 +6,27 @@ import signal
 import time
 from collections.abc import Iterator
 from pathlib import Path
+from threading import Event
+from typing import Any
 
 import pytest
 
 from node.storage import database
-from protocol.ids import format_node_key
+from protocol.council.charter import parse_charter
+from protocol.council.rules import NEWEST_RULES
+from protocol.ids import format_node_key, format_operation_id
 from tests.homes import PATIENCE
 from tests.node_processes import ROOT, NodeProcess
 from tests.small_councils import World, small_charter
+from tests.vectors.council_histories import charter_change
 
-from .councils import HALL, all_envelopes, keys_of, make_people
+from .councils import GUARD, HALL, all_envelopes, keys_of, make_people
 from .earlier_releases import (
     FIRST,
     LAST,
     SECOND,
     WAIT,
+    WITHOUT_DOOR,
     Installation,
     extract_release,
     found_mill,
@@ -42,13 +48,16 @@ def earlier(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[World, NodeProcess, NodeProcess]]:
+def nodes(
+    request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[tuple[World, NodeProcess, NodeProcess]]:
     """Run a council with two nodes: its teller's, and Ada's, which knows the teller's address.
 
-    Their databases have format 1, which both programs can read, and which the current one upgrades.
+    Their databases have format 1, which both programs can read, and which the current one upgrades. The parameter
+    of the fixture, if any, names the council's rules.
     """
     monkeypatch.setattr(database, "_SCHEMA", database._SCHEMA[:1])
-    world = World(founder=ADA, charter=small_charter(rules=["folkmoot/1"]))
+    world = World(founder=ADA, charter=small_charter(rules=[getattr(request, "param", "folkmoot/1")]))
     world.admit(BEN, ADA)
     hall, ada = NodeProcess(tmp_path / "hall", keys_of(HALL)), NodeProcess(tmp_path / "ada", keys_of(ADA))
     for node in (hall, ada):
@@ -93,6 +102,43 @@ def test_earlier_and_current_programs_share_a_council(
     assert wait_for_agreement(world, first + 1, hall, ada) == before
     ada.say(ADA, id, "member.return", {})
     assert wait_for_agreement(world, first + 2, hall, ada) == before + 2
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize("nodes", ["folkmoot/6"], indirect=True)
+def test_earlier_node_shares_a_council_until_it_moves_to_the_door(
+    nodes: tuple[World, NodeProcess, NodeProcess], tmp_path: Path
+) -> None:
+    world, hall, ada = nodes
+    id, first = world.council.id, world.council.head.number
+    ada.program = extract_release(WITHOUT_DOOR, tmp_path / "program")
+    start_nodes(hall, ada)
+
+    def decide(effect: dict[str, Any]) -> None:
+        ada.say(ADA, id, "motion.move", {"effect": effect})
+        hall.say(BEN, id, "motion.move", {"effect": effect})
+
+    change = charter_change(world, purpose="To grind corn.")
+    decide(change)
+    wait_for_agreement(world, first + 1, hall, ada)
+
+    decide({**charter_change(world, rules=["folkmoot/7"]), "replaces": parse_charter(change["charter"]).digest()})
+    wait_for_agreement(world, first + 2, hall)
+    timer = Event()
+    for _ in range(10 * GUARD):
+        if (shown := ada.ask("GET", f"/v1/councils/{format_operation_id(id)}"))["outdated"]:
+            break
+        timer.wait(0.1)
+    assert "folkmoot/7" in shown["outdated"]
+    assert (shown["epoch"], shown["baseless"]) == (first + 1, None)
+    hall.say(BEN, id, "member.absent", {})
+    assert ada.end(signal.SIGTERM) == 0
+
+    ada.program = ROOT
+    ada.begin()
+    ada.ready()
+    wait_for_agreement(world, first + 3, hall, ada)
 
 
 # --- people who use the command -------------------------------------------------------------------
@@ -249,7 +295,7 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Insta
     ana, ben = both
     ana.sign("council", "found", "--template", "federation", "--name", "Bay", "--min", "1", "--reason", "few")
     invited = ana.do("seat", "invite")
-    assert "need a version of Folkmoot that supports the rules folkmoot/6" in invited.out + invited.err
+    assert f"need a version of Folkmoot that supports the rules {NEWEST_RULES}" in invited.out + invited.err
     ben.sign("council", "found", "--name", "Elder", "--min", "1", "--reason", "few")
     ben.sign("seat", "join", invited.out.split()[0], *WAIT)
     text = ben.do("seat", "apply", "--json").json["application"]
@@ -257,7 +303,7 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Insta
     for _ in range(600):  # until the two computers have connected
         if (application := ana.do("seat", "list", "--json").json["applications"][0])["lacks"] is not None:
             break
-    assert "folkmoot/6" in application["lacks"]
+    assert NEWEST_RULES in application["lacks"]
     refused = ana.moot("seat", "grant", "Elder", sign=True)
     assert refused.code == 1
     assert "Elder uses a version of Folkmoot that is too old for the rules here" in refused.err
