@@ -35,7 +35,7 @@ async def receive_replacement(
 ) -> Literal["unknown", "postponed", "inserted", "reported", "ignored"]:
     """Insert a replacement that follows the latest epoch, which ends the counting here. Anyone may offer one.
 
-    Any other is a rival, and is never stored. It is only reported to the members, if two thirds of the present roll
+    Any other is a rival, and is never stored. It is only reported to the members, if enough of the present roll
     have signed it. While a restored teller waits, every one is postponed. Raises `Malformed` if the operation carries
     no epoch.
     """
@@ -52,7 +52,9 @@ async def receive_replacement(
     # Members sign with the same keys in their groups.
     if decode(record, MAX_PARTS).get("council") != council.id:
         return "ignored"
-    if not is_signed_by_members(claim.digest, claim.signatures, council.head.members):
+    if not is_signed_by_members(
+        claim.digest, claim.signatures, council.head.members, one_door=council.charter.behaviour.one_door
+    ):
         return "ignored"
     if is_waiting_for_copies(local, council):
         return "postponed"

@@ -29,7 +29,7 @@ from node.web.rescue_uploads import (
 )
 from node.web.visits import Hall
 from protocol.council.council import Council
-from protocol.council.epoch.signatures import pack_signatures
+from protocol.council.epoch.signatures import count_needed_signers, pack_signatures
 from protocol.council.operations.kinds import TellerKeys
 from protocol.ids import digest
 from protocol.log.operation import Content
@@ -154,7 +154,8 @@ async def _collect(hall: Hall, rescue: OpenRescue, request: RescueRequest, origi
         if not is_key_movable:
             raise Refused("rescue-address", "This phone's key could not move: the first phone used another address.")
         rescue.agree(request.key, request.agreement)
-    signers, needed = rescue.list_signers(council), -(-2 * len(council.head.members) // 3)
+    signers = rescue.list_signers(council)
+    needed = count_needed_signers(council.head.members, signers, one_door=council.charter.behaviour.one_door)
     signatures = sorted((bytes.fromhex(key), signature) for key, signature in rescue.state.signatures.items())
     return reply | {
         **_list_newer_epochs(council, request, log.load_envelope),
@@ -163,6 +164,7 @@ async def _collect(hall: Hall, rescue: OpenRescue, request: RescueRequest, origi
         "lapsing": _list_lapsing(council),
         "isKeyMovable": is_key_movable,
         "signed": len(signers),
+        "needed": needed,
         "hasSigned": hall.find_membership(council, request.key) in signers,
         "until": rescue.state.began + RESCUE_MS,
         # Otherwise a member could keep the others' signatures, and complete them whenever it suits them.

@@ -1,4 +1,4 @@
-"""Tests with a JavaScript client that was written from docs/protocol.md: it must get the same results as the Python
+"""Tests with a JavaScript client that follows docs/protocol.md: it must get the same results as the Python
 program.
 
 It reads test vectors, exported logs and random councils.

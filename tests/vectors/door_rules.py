@@ -9,7 +9,7 @@ from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import decode_envelope
 from tests.assembly_evenings import SHARED_RULES
-from tests.attacks.councils import leave, membership
+from tests.attacks.councils import leave, membership, sign_new_teller
 from tests.convened_evenings import ConvenedEvening
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Person, Teller, seed
@@ -218,7 +218,17 @@ def door_shares_vector() -> dict[str, Any]:
     cases.expect("7.2, shares: half of today's are too few", "shares", TOO_FEW_AGREED)
     cases.vote(rekey, "yes", "yes")
     cases.expect("7.2, shares: new keys do not need them", "rekey")
+    _add_replacement(cases)
     return cases.describe("The door (7.2) where members have shares")
+
+
+def _add_replacement(cases: DoorCases) -> None:
+    cyd = Person("Cyd", 1)
+    cases.decide(build_shares(cases, (BEN, 0)), ADA, BEN, cyd)
+    cases.epoch()
+    cases.refuse("7.3, voters: two thirds signed, but only half of those with a vote", sign_new_teller(cases, ADA, BEN))
+    cases.replace_without_tellers(Teller("barn"), ADA, cyd)
+    cases.show("7.3, voters: two thirds signed, and more than half of those with a vote", cases.base)
 
 
 def door_secret_vector() -> dict[str, Any]:

@@ -21,7 +21,7 @@ from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
 from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import unpack_signatures
+from protocol.council.epoch.signatures import count_needed_signers, unpack_signatures
 from protocol.council.operations.kinds import ReplacementOffer, ReplacementSign, TellerKeys, TellersChange, parse_body
 from protocol.errors import Malformed, Refusal
 from protocol.ids import digest, format_did_key, format_node_key, format_operation_id
@@ -245,6 +245,11 @@ def _build_answer(
         for device, signature in signatures
         if device in owners and verify(device, REPLACEMENT_DOMAIN, record_digest, signature)
     }
+    signers = {owners[device] for device in by_device}
+    needed = max(
+        count_needed_signers(state.members, signers, one_door=state.charter.behaviour.one_door)
+        for state in (council.head, council.head if successor is None else successor.state)
+    )
     return ReplacementAnswer(
         offer=format_operation_id(offer.operation.id),
         by=names.person(council.membership_of(offer.operation.id)),
@@ -253,8 +258,8 @@ def _build_answer(
         digest=record_digest.hex(),
         tellers=tellers,
         signatures=[signature for _, signature in sorted(by_device.items())],
-        signed=len({owners[device] for device in by_device}),
-        needed=-(-2 * max(len(roll), len(council.head.members)) // 3),
+        signed=len(signers),
+        needed=needed,
         depth=depth,
         state="effective" if is_effective else "lapsed" if successor is None else "open",
         lost=lost,

@@ -287,7 +287,9 @@ class ReplacementAnswer(Answer, frozen=True):
     signed: int
     """The number of members who have signed."""
     needed: int
-    """The number of signatures that are needed: two thirds of all members, including absent ones."""
+    """The number of signatures that are needed: two thirds of all members, including absent ones. From `folkmoot/7` on,
+    it rises if that many would not include more than half of the members with a vote.
+    """
     depth: int
     """The depth in the log of the operation that puts the replacement into effect."""
     state: Literal["open", "effective", "lapsed"]

@@ -233,7 +233,9 @@ export class RescueClient {
     insist(reply.isKeyMovable !== false, "rescue-address");
     this.record = reply.record;
     const { signed, hasSigned, until, lapsing } = reply;
-    return { stage, signed, needed: countTwoThirds(roll), members: roll.length, hasSigned, until, lapsing: lapsing.map(hex), newest: await this.#findNewestDecision() };
+    // The roll does not show shares, so only the server knows whether members with a vote are missing.
+    const needed = Math.max(countTwoThirds(roll), Number(reply.needed) || 0);
+    return { stage, signed, needed, members: roll.length, hasSigned, until, lapsing: lapsing.map(hex), newest: await this.#findNewestDecision() };
   }
 
   // Return whether two thirds of the roll in the stored copy have signed a replacement, and whether this phone has. Late

@@ -1,4 +1,4 @@
-// The self-test of a Folkmoot client that was written from docs/protocol.md alone:
+// The self-test of a Folkmoot client that follows docs/protocol.md:
 //
 //   node check.mjs FOLDER [PREFIX...]   check the test vectors, or those whose names begin so, and print a line for each
 //   node check.mjs --log FILE           recompute every epoch and the state digest of a log from `moot export`

@@ -1,9 +1,10 @@
 // One council (chapters 4 to 9). `insert` adds an operation and reports the outcome.
 
 import { Refused, hex, require, same, unhex } from "./bytes.mjs";
-import { GROUP, UnknownRules, isInTurn, profileNamed, readCharter } from "./charter.mjs";
+import { GROUP, UnknownRules, hasDoor, isInTurn, profileNamed, readCharter } from "./charter.mjs";
 import { compose, composeReplacement } from "./compose.mjs";
 import { Dag, headsOf } from "./dag.mjs";
+import { todayOf } from "./door.mjs";
 import { Lapse } from "./lapse.mjs";
 import { Judge } from "./judge.mjs";
 import { signed } from "./operation.mjs";
@@ -197,7 +198,7 @@ export class Council {
     const before = this.epochs[claim.number - 1];
     if (before === undefined || !same(before.digest, claim.previous)) return false;
     const { members, tellers, profile } = before.state;
-    if (claim.members) return signedByMembers(claim.digest, claim.seals, members);
+    if (claim.members) return signedByMembers(claim.digest, claim.seals, members, hasDoor(before.state.charter) ? todayOf(before.state) : []);
     return signedByTellers(claim.digest, claim.seals, tellers, profileNamed(profile).q);
   }
 

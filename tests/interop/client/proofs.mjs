@@ -33,11 +33,12 @@ export const signedByTellers = (digest, { round, signatures }, tellers, q) => {
   return signatures.filter(([key, signature]) => keys.has(hex(key)) && verify(key, DOMAINS.EPOCH, message, signature)).length >= q;
 };
 
-/** Whether devices of two thirds of the whole roll signed the record. An empty roll never qualifies. */
-export const signedByMembers = (digest, { signatures }, members) => {
+/** Whether devices of two thirds of the whole roll signed the record, and of most `voters`, if any. An empty roll never qualifies. */
+export const signedByMembers = (digest, { signatures }, members, voters) => {
   const owner = new Map([...members.values()].flatMap((member) => [...member.devices].map((device) => [device, member.membership])));
   const signed = new Set(
     signatures.filter(([key, signature]) => owner.has(hex(key)) && verify(key, DOMAINS.REPLACEMENT, digest, signature)).map(([key]) => owner.get(hex(key))),
   );
+  if (voters.length > 0 && 2 * voters.filter(({ membership }) => signed.has(membership)).length <= voters.length) return false;
   return members.size > 0 && signed.size * 3 >= members.size * 2;
 };
