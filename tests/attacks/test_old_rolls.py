@@ -9,6 +9,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.council.voting.roll_changes import RollChanges
 from tests.attacks.councils import copy_council, leave, membership, revoke
+from tests.councils_v4 import readmit
 from tests.former_tellers import BARN, LAST_WITHOUT_DOOR, GrownStreet, copy_world
 from tests.operation_delivery import comparable_state
 from tests.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN, Street, build_adoption, build_hosted_charter
@@ -112,6 +113,24 @@ def test_the_loser_of_a_secret_ballot_cannot_undo_it_by_revoking_her_phone(devic
     council.run(900)
     assert dict(council.result(ballot)["result"]["rounds"][0]["answers"]) == {"yes": 3, "no": 1, "abstain": 0}
     assert loser.key not in world.council.head.persons()
+
+
+def test_a_loser_who_left_and_returned_cannot_undo_a_secret_ballot_by_revoking_her_phone():
+    council = SecretCouncil("Ben", "Cyd", "Dov", profile="1", rules=[NEWEST_RULES, SECRET_RULES])
+    world, (*winners, loser) = council.world, council.people
+    ballot = council.open(PLAIN, effect=charter_change(world, purpose="to grow"))
+    leave(world, loser)
+    world.epoch()
+    readmit(world, loser, 1, *winners, invitation=world.invite(winners[0]))
+    world.epoch()
+    for who in winners:
+        council.vote(ballot, who, "yes")
+    council.vote(ballot, loser, "no", device=1)
+    council.run(900, until="teller.close")
+    revoke(world, loser, 1, carrier=winners[0])
+    council.run(900)
+    assert dict(council.result(ballot)["result"]["rounds"][0]["answers"]) == {"yes": 3, "no": 1, "abstain": 0}
+    assert world.council.charter.purpose == "to grow"
 
 
 # --- the limits that the threat model names ---------------------------------------------------------

@@ -11,9 +11,11 @@ from protocol.log.operation import decode_envelope
 from tests.assembly_evenings import SHARED_RULES
 from tests.attacks.councils import leave, membership, sign_new_teller
 from tests.convened_evenings import ConvenedEvening
+from tests.councils_v4 import readmit
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import Person, Teller, seed
 from tests.vectors.chosen_people import choose, sign_acceptance
+from tests.vectors.council_histories import decide
 from tests.vectors.council_vectors import build_council_vector
 from tests.vectors.door_cases import DOOR_RULES, FAY, HALF, MAJORITIES, DoorCases
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, MAJORITY, adoption_effect, office_effect
@@ -237,17 +239,25 @@ def door_secret_vector() -> dict[str, Any]:
     council = SecretCouncil("Ben", "Cyd", "Dan", "Eva", profile="1", chance=Random("secret door").randrange, **terms)
     world, shown = council.world, {}
 
-    def revoke(who: Person) -> None:
+    def revoke(who: Person, device: int = 0) -> None:
         member = membership(world, who)
-        grant = sign(who.seed, REVOCATION_DOMAIN, world.council.id + member + who.device())
-        world.say(ADA, "device.revoke", {"membership": member, "device": who.device(), "grant": grant})
+        grant = sign(who.seed, REVOCATION_DOMAIN, world.council.id + member + who.device(device))
+        world.say(ADA, "device.revoke", {"membership": member, "device": who.device(device), "grant": grant})
 
+    returned = "nor does one who left and returned during the ballot"
     for shows, choices, act, outcome in (
         ("a voter who has left is taken to have said yes", (*_THREE, "no", "no"), lambda: leave(world, EVA), TOO_FEW_AGREED),
         ("enough are left without her", (*_THREE, "no"), lambda: leave(world, DAN), "join"),
         ("a loser gains nothing by revoking her device", _TWO_OF_THREE, lambda: revoke(CYD), "join"),
+        (returned, ("yes", "yes"), lambda: revoke(CYD, 1), "join"),
     ):  # fmt: skip
         ballot = council.open(MAJORITY, effect=_build_join(shows))
+        if shows == returned:
+            decide(world, [ADA, BEN], {"kind": "remove", "membership": membership(world, CYD)})
+            world.epoch()
+            readmit(world, CYD, 1, ADA, BEN, invitation=world.invite(ADA))
+            world.epoch()
+            council.vote(ballot, CYD, "no", device=1)
         for who, choice in zip(council.people, choices, strict=False):
             council.vote(ballot, who, choice)
         council.run(900, until="teller.close")
