@@ -8,19 +8,10 @@ from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
 from protocol.council.epoch.signatures import count_needed_signers
 from protocol.council.membership.roll import SeatStatus
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
-from tests.assembly_evenings import SHARED_RULES
 from tests.attacks.councils import sign_new_teller
 from tests.former_tellers import LAST_WITHOUT_DOOR
 from tests.small_councils import broken_rule
-from tests.vectors.door_cases import SIX, DoorCases
-from tests.vectors.share_rules import build_shares
-
-
-def found_with_four_voters(rules=NEWEST_RULES):
-    """Return a council of `SIX`, of whom the first two have no vote."""
-    world = DoorCases.found(*SIX[1:], rules=[rules, ASSEMBLY_RULES, SHARES_RULES], assembly=SHARED_RULES, shares=1)
-    world.enact(build_shares(world, (SIX[0], 0), (SIX[1], 0)))
-    return world
+from tests.vectors.door_cases import SIX, DoorCases, found_with_four_voters
 
 
 def test_a_replacement_needs_two_thirds_of_all_and_most_voters():

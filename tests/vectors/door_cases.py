@@ -2,10 +2,13 @@
 
 from typing import Any, Final, Self
 
+from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from tests.assembly_evenings import SHARED_RULES
 from tests.small_councils import Person, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases
+from tests.vectors.share_rules import build_shares
 
-__all__ = ["DOOR_RULES", "FAY", "HALF", "MAJORITIES", "SIX", "DoorCases"]
+__all__ = ["DOOR_RULES", "FAY", "HALF", "MAJORITIES", "SIX", "DoorCases", "found_with_four_voters"]
 
 DOOR_RULES: Final = "folkmoot/7"
 FAY: Final = Person("Fay")
@@ -65,3 +68,10 @@ class DoorCases(RuleCases):
     def describe(self, what: str) -> dict[str, Any]:
         """Return the test vector. what: its subject."""
         return self.vector(f"{what}, under `{DOOR_RULES}`. `shows` names the rule on which a step depends.")
+
+
+def found_with_four_voters(rules: str = DOOR_RULES) -> DoorCases:
+    """Return a council of `SIX`, of whom the first two have no vote."""
+    world = DoorCases.found(*SIX[1:], rules=[rules, ASSEMBLY_RULES, SHARES_RULES], assembly=SHARED_RULES, shares=1)
+    world.enact(build_shares(world, (SIX[0], 0), (SIX[1], 0)))
+    return world

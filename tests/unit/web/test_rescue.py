@@ -35,6 +35,7 @@ from tests.rescues import (
     visit,
 )
 from tests.small_councils import Person, Teller, wire
+from tests.vectors.door_cases import SIX, found_with_four_voters
 
 pytestmark = pytest.mark.trio
 
@@ -83,6 +84,19 @@ async def test_empty_hall_gets_the_council_back_from_eight_phones(tmp_path, new_
         assert all(envelope.operation.id in get_council(pages) for envelope in world.said)
         assert "A stove" in await pages.page(members[6].who, "/decided")
         assert not list((tmp_path / "new" / "hall").glob("rescue.log"))
+
+
+async def test_a_rescue_waits_for_most_members_with_a_vote(tmp_path, new_member):
+    world = found_with_four_voters()
+    members = [new_member(world, who) for who in SIX[:5]]
+    visit(*members)
+    async with open_empty(tmp_path, world) as pages:
+        await members[0].agree(pages, secret=begin_rescue(pages))
+        for signed, member in enumerate(members[1:4], 2):
+            state = await member.agree(pages)
+            assert (state["stage"], state["signed"], state["needed"]) == ("signing", signed, 5)
+        assert (await members[4].agree(pages))["stage"] == "here"
+        assert is_teller(pages)
 
 
 async def test_only_a_member_with_the_link_uploads_first_and_only_members_later(tmp_path, new_member):

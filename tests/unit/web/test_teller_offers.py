@@ -2,6 +2,7 @@
 
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from msgspec import structs
@@ -21,6 +22,7 @@ from tests.page_client import open_pages
 from tests.real_charters import DAY, FOUR_TELLERS, PLAIN, Street, build_hosted_charter, build_setup_charter
 from tests.small_councils import Person, Teller, build_epoch_operation, wire
 from tests.vectors.council_histories import decide
+from tests.vectors.door_cases import SIX, found_with_four_voters
 
 pytestmark = pytest.mark.trio
 BARN = Teller("barn")
@@ -301,3 +303,14 @@ async def test_one_member_keeps_only_a_few_overtaken_offers_open_and_cannot_end_
         await dispute.pages.hears()
         states = [one.state for one in list_replacements(dispute.pages.node.service, dispute.followed)]
         assert states == ["open", *["lapsed"] * 3, *["open"] * 4]
+
+
+async def test_an_offer_is_incomplete_until_most_members_with_a_vote_have_signed(tmp_path):
+    world = found_with_four_voters()
+    async with open_pages(tmp_path, world) as pages:
+        dispute = Dispute(SimpleNamespace(world=world, council=world.council, people=SIX), pages)
+        for people, count in ((SIX[:4], (4, 5)), (SIX[4:5], (5, 4))):
+            dispute.sign(people)
+            await pages.hears()
+            (offer,) = list_replacements(pages.node.service, dispute.followed)
+            assert (offer.signed, offer.needed) == count
