@@ -673,7 +673,7 @@ def describe_result(council: Council, ballot: bytes) -> str:
         return "declined" if state.refused() else "open"
     effect = council.settled.get(state.final.operation, (0, {}))[1]
     record: Mapping[str, Any] = read_decision(state.final.record)
-    if effect.get("kind") == "lapse":
+    if effect.get("kind") == "lapse" and record["outcome"] != "no quorum":
         return str(effect["why"])
     if record["outcome"] != "decided":
         return str(record["outcome"])
