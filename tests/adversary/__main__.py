@@ -20,7 +20,7 @@ def _play_timed(rules: str, seed: int) -> tuple[Outcome, float]:
     start = process_time()
     try:
         outcome = play(seed, rules)
-    except Exception as error:  # An error is a finding too, and must not end a long search.
+    except Exception as error:  # noqa: BLE001  # reported as a finding, without ending a long search
         outcome = Outcome(seed, [f"no {type(error).__name__}: {error}"], Counter(), traceback.format_exc(-5))
     return outcome, process_time() - start
 

@@ -100,7 +100,7 @@ def main() -> int:
         if not (missing := [name for name in REMOVALS if len(seeds[name]) < _SEEDS_EACH]):
             return 0
         if seed % 250 == 0:
-            print(f"seed {seed}, looking for: {', '.join(missing)}", flush=True)
+            print(f"seed {seed}, looking for: {', '.join(missing)}", flush=True)  # noqa: T201  # run by hand
         for name in _list_decisive(missing, seed):
             if seed not in seeds[name] and is_noticed(name, seed):
                 seeds[name].append(seed)

@@ -33,6 +33,13 @@ class Actor(NamedTuple):
         return self.person.device_seed(self.device)
 
 
+class _HoardedKeys(MemoryKeys):
+    """A teller's keys in a private copy. It forgets none, since the council's own copy may still need them."""
+
+    def forget(self, key: bytes, ballots: Any) -> None:
+        pass
+
+
 class Scene:
     """A council, and all who act in it. Choices never depend on the order of ids, so that seeds outlast changes.
 
@@ -104,8 +111,10 @@ class Scene:
             if teller.key not in log.tasks:
                 keys = None
                 if log.council.charter.secret:
-                    keys = MemoryKeys(Random(f"{teller.name} {log.clock}").randrange)
-                    keys.kept = self.ballot_keys if log is self.log else dict(self.ballot_keys)
+                    keys = (MemoryKeys if log is self.log else _HoardedKeys)(
+                        Random(f"{teller.name} {log.clock}").randrange
+                    )
+                    keys.kept = self.ballot_keys
                 log.tasks[teller.key] = TellerTasks(log.council, teller.seed, log, keys=keys)
         return [log.tasks[teller.key] for teller in tellers]
 

@@ -12,6 +12,7 @@ from .councils import KINDS, TELLER_HISTORIES, Setting, endorse_all, prepare
 from .last_checks import check_majority, check_replica
 from .laws import EpochAudit
 from .logs import Log
+from .pointed_plots import plot_former_majority, plot_spare_seat
 from .scene import CELLAR, HALL, MINUTE, Scene, list_names
 from .support import has_door
 from .wishes import PARENT, STRANGER, build_charter_change
@@ -84,13 +85,19 @@ def _play_episode(scene: Scene, setting: Setting, rules: str) -> None:
     weights[plots.plot_motion] = 16 if setting.kind in ("federation", "classes") else 4
     weights[plots.plot_assembly] = {"co-op": 20, "shares": 4, "secret": 4}.get(setting.kind, 0)
     weights[plots.plot_choice] = 20 * (setting.kind == "group")
+    weights[plot_spare_seat] = 2
+    if HALL in scene.liars and setting.tellers == "sole":
+        weights[plot_former_majority] = {"shares": 20, "federation": 0}.get(setting.kind, 3)
     (plot,) = scene.random.choices([*weights], weights.values())
     # A replacement in an old copy is a rival epoch, which a node only follows if its owner chooses to.
-    is_private = plot is not plots.plot_replacement and scene.chance(0.5 if scene.liars else 0.2)
-    log = _choose_copy(scene) if is_private else scene.log
+    is_private = plot not in (plots.plot_replacement, plot_spare_seat) and scene.chance(0.5 if scene.liars else 0.2)
+    if plot is plot_former_majority:
+        log = scene.log.rewind(len(scene.log.said))
+    else:
+        log = _choose_copy(scene) if is_private else scene.log
     length = len(log.said)
     plot(scene, log)
-    if is_private:
+    if log is not scene.log:
         _hand_in(scene, log, length)
     if scene.chance(0.7) or scene.log.council.head.seats:
         scene.run_tellers(scene.log)
