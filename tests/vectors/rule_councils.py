@@ -31,7 +31,9 @@ from tests.vectors.turn_rules import turn_rules_vector
 from tests.vectors.twin_rules import twin_rules_vector, twin_seats_vector
 from tests.vectors.waiting_rules import waiting_limits_vector, waiting_texts_vector, waiting_vector
 from tests.vectors.waiting_seats import (
+    waiting_age_vector,
     waiting_ballots_vector,
+    waiting_delegates_vector,
     waiting_founding_vector,
     waiting_reviews_vector,
     waiting_seats_vector,
@@ -64,7 +66,9 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-door-shares": door_shares_vector,
     "rules-door-tellers": door_tellers_vector,
     "rules-waiting": waiting_vector,
+    "rules-waiting-age": waiting_age_vector,
     "rules-waiting-ballots": waiting_ballots_vector,
+    "rules-waiting-delegates": waiting_delegates_vector,
     "rules-waiting-founding": waiting_founding_vector,
     "rules-waiting-limits": waiting_limits_vector,
     "rules-waiting-reviews": waiting_reviews_vector,

@@ -2,16 +2,26 @@
 
 from typing import Any
 
-from protocol.council.lapse_reasons import TOO_FEW_AGREED, TOO_FEW_ASKED
+from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from protocol.council.lapse_reasons import COUNCILS_ANSWERED, TOO_FEW_AGREED, TOO_FEW_ASKED
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id
+from tests.assembly_evenings import SHARED_RULES
 from tests.federations import build_mandate
 from tests.small_councils import Person
+from tests.vectors.door_cases import DOOR_RULES
 from tests.vectors.rule_cases import ADA, BEN, adoption_effect, office_effect
 from tests.vectors.waiting_cases import PARENT, WaitingCases, build_upward, found_commune
 
-__all__ = ["waiting_ballots_vector", "waiting_founding_vector", "waiting_reviews_vector", "waiting_seats_vector"]
+__all__ = [
+    "waiting_age_vector",
+    "waiting_ballots_vector",
+    "waiting_delegates_vector",
+    "waiting_founding_vector",
+    "waiting_reviews_vector",
+    "waiting_seats_vector",
+]
 
 
 def _build_suspension(cases: WaitingCases, name: str, suspended: bool = True) -> dict[str, Any]:
@@ -97,6 +107,10 @@ def _add_relays(cases: WaitingCases) -> None:
         cases.count(ballot, cases.hear(ballot, mill=answer))
         cases.expect(f"15.6, relays: a teller opens one, and the councils say {answer}", "instruct")
         assert (cases.entry["split"], cases.entry.get("why")) == ([[1, 1, answer]], why)
+    for question, shows, outcome in ((PARENT, "the same", COUNCILS_ANSWERED), (bytes(32), "another", "instruct")):
+        ballot = cases.ask(build_upward("instruct", ballot=question, split=[[1, 1, "yes"]]))
+        cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (ADA, Person("mill"))])
+        cases.expect(f"15.6, after a relay: the delegates instruct for {shows} ballot", outcome)
 
 
 def _add_suspensions(cases: WaitingCases) -> None:
@@ -135,6 +149,34 @@ def _add_departure(cases: WaitingCases) -> None:
     cases.bring("mill", "part")
     cases.vote(ballot)
     cases.expect("7.2, lots: the office of a seat that has just left is empty", "carried", "office")
+
+
+def waiting_delegates_vector() -> dict[str, Any]:
+    """Return the vector of a seat with shares, whose delegate is recalled."""
+    rules, delegate = [DOOR_RULES, ASSEMBLY_RULES, SHARES_RULES], Person("mill")
+    cases = WaitingCases.federate("mill", "barn", rules=rules, assembly=SHARED_RULES, shares=1, endorsement=None)
+    cases.enact({"kind": "shares", "shares": [[cases.seats["mill"], 100]]})
+    cases.bring("mill", "hand-up", matter="water", handed=True)
+    cases.decide({"kind": "remove", "membership": cases.seats["mill"]}, ADA, Person("barn"))
+    cases.expect("18.9: a seat keeps its shares when its epoch is carried", "carried")
+    ballot = cases.ask(build_upward("join"))
+    cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (ADA, delegate)])
+    cases.bring("mill", "recall", person=delegate.key)
+    cases.expect("7.2, seats: the delegate who signed was recalled", "carried", TOO_FEW_AGREED)
+    return cases.describe("A seat with shares, and its delegate (7.2 and 18.9)")
+
+
+def waiting_age_vector() -> dict[str, Any]:
+    """Return the vector of a delegate who asks the councils in vain while a motion is open."""
+    cases, delegate = WaitingCases.federate("mill", durations={"motion_epochs": 2}), Person("mill")
+    text = cases.refer(adoption_effect(cases.proposal(ADA)))
+    motion = cases.decide(build_upward("join"), ADA)
+    for _ in range(2):
+        cases.count(cases.ask_councils(text, delegate), [])
+        cases.expect("7.7, returned: no council answers", "returned")
+    cases.assent(delegate, motion)
+    cases.expect("7.7, returned: the motion has not aged", "referred")
+    return cases.describe("Endorsements and the age of motions (7.7)")
 
 
 def waiting_reviews_vector() -> dict[str, Any]:

@@ -93,6 +93,8 @@ class EpochDraft:
             and not self.previous.forming
         ):
             self.fresh.add(effect[_JOINING_EFFECTS[effect["kind"]]])
+        # One member can ask for an endorsement again and again.
+        is_quiet = is_quiet or (self.rules.one_door and effect["kind"] == "returned")
         if effect["kind"] not in QUIET_EFFECTS and not is_quiet:
             self.turns.append(self.number)
             if self.twins is not None:

@@ -61,10 +61,10 @@ const hasQuorum = ({ charter }, today, { way, asked, voted }) => {
 };
 
 /** Whether a member signed, with a device that is hers, or was at some time during the ballot. */
-const hasSigned = ({ membership, person, devices }, { signers, begun }) => {
+const hasSigned = ({ membership, person, devices, seat }, { signers, begun }) => {
   const [device, earlier] = [signers.get(membership), [...(begun?.members.values() ?? [])].find((one) => one.person === person)];
   if (device === undefined) return false;
-  return device === null || devices.has(device) || (earlier !== undefined && (earlier.devices.has(device) || !begun.devicesEver.has(device)));
+  return device === null || devices.has(device) || (seat === undefined && earlier !== undefined && (earlier.devices.has(device) || !begun.devicesEver.has(device)));
 };
 
 const hasSignatures = (state, today, effect, consent) => {

@@ -7,7 +7,7 @@ import { charterDigest, hasDoor } from "./charter.mjs";
 import { checkCharter } from "./effects.mjs";
 import { compare, fraction } from "./fraction.mjs";
 import { Lapse, lapsing, unless } from "./lapse.mjs";
-import { instruction } from "./parents.mjs";
+import { relay } from "./parents.mjs";
 import { isEffect } from "./shapes.mjs";
 import { operationText } from "./texts.mjs";
 import { withoutDefaults } from "./things.mjs";
@@ -107,7 +107,7 @@ const release = (state, proposal) => {
 
 /** Apply the result of an endorsement ballot, and return its effect. */
 export const endorse = (state, { subject, adopted, opened, reply = null }) => {
-  if (reply !== null) return { kind: "instruct", ...instruction(state, reply) };
+  if (reply !== null) return { kind: "instruct", ...relay(state, reply) };
   const proposal = waiting(state).get(subject);
   if (proposal === undefined) {
     const isAdopted = [...state.adopted.values()].some(({ version }) => version === subject);

@@ -2,6 +2,7 @@
 
 import { hex, isBlank, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
+import { hasDoor } from "./charter.mjs";
 import { isReferring } from "./endorsing.mjs";
 import { fraction, sum } from "./fraction.mjs";
 import { unless } from "./lapse.mjs";
@@ -65,13 +66,27 @@ const recall = (state, number, { parent, person }) => {
 };
 
 /** Return the fields of an instruction in a record. */
-export const instruction = (state, { parent, ballot, split = [], allowed = [], why = "" }) => {
+const instruction = (state, { parent, ballot, split = [], allowed = [], why = "" }) => {
   checkParent(state, parent);
   const filled = Object.entries({ split, allowed, why }).filter(([, value]) => value.length > 0);
   return { parent, ballot, ...Object.fromEntries(filled) };
 };
 
-const instruct = (state, number, effect) => ({ ...instruction(state, effect), ...(isReferring(state) && { alone: true }) });
+const questionOf = ({ parent, ballot }) => `${hex(parent)} ${hex(ballot)}`;
+
+/** Note the answer of a relay, and return the fields of its instruction. */
+export const relay = (state, reply) => {
+  const fields = instruction(state, reply);
+  if (hasDoor(state.charter)) state.relayed.add(questionOf(reply));
+  return fields;
+};
+
+const instruct = (state, number, effect) => {
+  const fields = instruction(state, effect);
+  if (!isReferring(state)) return fields;
+  unless(hasDoor(state.charter) && state.relayed.has(questionOf(effect)), "the member councils have already answered");
+  return { ...fields, alone: true };
+};
 
 const handUp = (state, number, { parent, matter, handed }) => {
   checkParent(state, parent);

@@ -315,7 +315,7 @@ class Sequence {
     for (const motion of state.motions.values()) {
       if (thingsOf(motion.effect).some((thing) => things.includes(thing))) this.end(motion, [...motion.assents.keys()].filter((id) => this.knows(last.by, id)));
     }
-    this.add(effect, !isQuiet && isTurning(effect));
+    this.add(effect, !isQuiet && isTurning(effect) && !(this.hasDoor && effect.kind === "returned"));
   }
 
   // --- ballots --------------------------------------------------------------------------------------

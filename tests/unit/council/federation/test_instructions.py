@@ -339,11 +339,12 @@ def test_standpoints_are_dropped_with_the_operations_that_delivered_them() -> No
     assert points.of(NOTHING) is None
 
 
-def test_older_rules_decline_a_ballot_if_a_seat_is_suspended_before_tellers_see_it(each_version: Rules) -> None:
+def test_some_rules_decline_a_ballot_if_a_seat_is_suspended_before_tellers_see_it(each_version: Rules) -> None:
     valley = FederationBallot()
     world = valley.parent
     body = {"epoch": world.council.head.digest, "question": SIMPLE, "deadline": world.clock + 600_000, "title": 0}
     ballot = world.say(world.founder, "ballot.open", body, texts=("A bridge?",))
     decide(world, VALLEY, {"kind": "suspend", "seat": valley.seat, "suspended": True})
     run_tellers(world, valley.tellers, 30)
-    assert world.council.box.ballots[ballot].accepted() is each_version.ballots_follow_roll
+    is_accepted = each_version.ballots_follow_roll and not each_version.delegates_only_propose
+    assert world.council.box.ballots[ballot].accepted() is is_accepted
