@@ -1,6 +1,6 @@
 """Take single checks out of the door, and find stories in which the laws notice that.
 
-`python -m tests.adversary.removed_checks` keeps the seeds in `seeds.json` that still work, and replaces the others.
+`python -m tests.adversary.removed_checks` keeps the seeds in `seeds.json` that still work, and searches if none does.
 """
 
 import argparse
@@ -19,7 +19,7 @@ from .councils import prepare
 from .stories import choose_setting, play
 
 SEEDS = Path(__file__).with_name("seeds.json")
-_SEEDS_EACH, _MOST_STORIES = 3, 20_000
+_MOST_STORIES = 20_000
 
 
 class Removal(NamedTuple):
@@ -97,12 +97,12 @@ def main() -> int:
     for seed in range(_MOST_STORIES):
         lines = ",\n".join(f'  "{name}": {sorted(found)}' for name, found in seeds.items())
         SEEDS.write_text(f"{{\n{lines}\n}}\n")
-        if not (missing := [name for name in REMOVALS if len(seeds[name]) < _SEEDS_EACH]):
+        if not (missing := [name for name in REMOVALS if not seeds[name]]):
             return 0
         if seed % 250 == 0:
             print(f"seed {seed}, looking for: {', '.join(missing)}", flush=True)  # noqa: T201  # run by hand
         for name in _list_decisive(missing, seed):
-            if seed not in seeds[name] and is_noticed(name, seed):
+            if is_noticed(name, seed):
                 seeds[name].append(seed)
     return 1
 

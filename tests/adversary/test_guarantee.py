@@ -1,0 +1,76 @@
+"""Random plots break no law under the newest rules, and the laws can tell when the rules are weaker."""
+
+import json
+from random import Random
+
+import pytest
+
+from protocol.council.operations.kinds import OPERATION_KINDS
+from protocol.council.rules import NEWEST_RULES
+from tests.repetitions import repetitions
+
+from .councils import Setting, prepare
+from .plots import plot_anything, plot_choice, plot_election, plot_motion, plot_replacement
+from .removed_checks import REMOVALS, SEEDS, is_noticed
+from .scene import HALL
+from .stories import BEFORE_THE_DOOR, play
+from .wishes import EFFECTS
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _shared_councils():
+    """Keep these tests in one worker, which prepares each council once."""
+    yield
+    prepare.cache_clear()
+
+
+@pytest.mark.parametrize("seeds", repetitions([range(6), range(6, 100), range(100, 500)], quick=1, long=1), ids=str)
+def test_no_plot_breaks_a_law(seeds):
+    broken = [outcome.describe() for outcome in map(play, seeds) if outcome.broken]
+    assert not broken, "\n".join(broken)
+
+
+@pytest.mark.long
+def test_the_faults_of_the_rules_without_a_door_are_found():
+    missing = {"tellers in term", "most were asked", "signatures", "quorum", "delegates only propose"}
+    for seed in range(200):
+        if not (missing := missing - play(seed, BEFORE_THE_DOOR).laws):
+            break
+    assert not missing
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", REMOVALS)
+def test_a_removed_check_is_noticed(name):
+    seeds = json.loads(SEEDS.read_text())[name]
+    assert any(is_noticed(name, seed) and not play(seed).broken for seed in seeds), (
+        "If the stories have changed, run `python -m tests.adversary.removed_checks`."
+    )
+
+
+def find_unreached(plot, names, councils=("shares", "federation")):
+    """Repeat a plot in new councils until all `names` have occurred. Return those that never do."""
+    for seed in range(1000):
+        scene = prepare(Setting(councils[seed % len(councils)], "sole", NEWEST_RULES)).copy(Random(seed))
+        scene.liars, start = [HALL], len(scene.log.said)
+        plot(scene, scene.log)
+        scene.seen.update(one.operation.kind for one in scene.log.said[start:])
+        if not (names := names - set(+scene.seen)):
+            break
+    return names
+
+
+@pytest.mark.long
+def test_plotters_get_every_kind_of_operation_into_the_log():
+    # These carry further signatures, so they cannot be built from their types.
+    by_hand = {"council.accept": plot_choice, "council.epoch": plot_replacement, "council.request": plot_motion}
+    for kind, plot in by_hand.items():
+        assert not find_unreached(plot, {kind}, ["group"])
+    assert not find_unreached(plot_anything, OPERATION_KINDS.keys() - {"council.found", *by_hand})
+
+
+@pytest.mark.long
+def test_plotters_propose_every_effect():
+    elections = {"proposed: elect", "proposed: elect-delegates"}
+    assert not find_unreached(plot_election, elections)
+    assert not find_unreached(plot_motion, {f"proposed: {kind}" for kind in EFFECTS} - elections)
