@@ -77,10 +77,11 @@ async def test_a_sleeping_room_ends_the_votes_of_an_assembly_and_the_hold_of_its
     ends, released = world.council.box.ballots[vote].body.deadline, world.council.assemblies[call].ends
     await host_council(host, MILL, world)
     with host.running(warm_moot):
-        ada = host.phone(MILL, ADA)
-        assert ada.sign_in() == 200
         choice = {"ballot": vote, "revision": 0, "choice": [[0], [1]]}
-        ada.say(world.council.id, "ballot.cast", choice, (format_operation_id(vote),))
+        for voter in (ADA, BEN):
+            phone = host.phone(MILL, voter)
+            assert phone.sign_in() == 200
+            phone.say(world.council.id, "ballot.cast", choice, (format_operation_id(vote),))
         village_clock.pass_by(700)
         for due in (ends, released):
             assert village_clock.wait_for(lambda: find_sleep(host, MILL)).count == due
