@@ -33,11 +33,12 @@ from node.transport import Host, HostSettings, ProtocolUnsupported, Stream, Stre
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
 from protocol.log.reconciliation import Reconciliation
+from tests.federations import decide
 from tests.node_processes import NodeProcess
-from tests.small_councils import Teller, World, seed, small_charter, wire
+from tests.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.warm_moot import PreloadedMoot
 
-from .councils import GUARD, HALL, all_envelopes, keys_of, make_people
+from .councils import GUARD, HALL, all_envelopes, connect_pairs, council_at, keys_of, make_people, run_node_of, submit
 
 ADA, BEN, CLEO = make_people(3)
 LIMIT = 1 << 20
@@ -215,3 +216,24 @@ def _sign_next_operation(world: World, node: NodeProcess, path: str) -> Envelope
     draft = node.ask("POST", f"{path}/draft", json.dumps({"needs": []}).encode())
     deps = tuple(sorted(parse_operation_id(dep) for dep in draft["deps"]))
     return Draft(world.council.id, ADA.device(), draft["depth"], deps, 5, "merge", {}).signed(ADA.device_seed())
+
+
+@pytest.mark.trio
+async def test_open_invitation_gives_a_removed_inviter_no_later_epochs(tmp_path: Path) -> None:
+    world = World(founder=ADA)
+    world.admit(BEN, ADA)
+    world.admit(CLEO, ADA, BEN)
+    id, before = world.council.id, all_envelopes(world)
+    decide(world, [ADA, CLEO], {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
+    removal = world.council.head.number
+    world.say(ADA, "member.absent", {})
+    world.epoch()
+    with trio.fail_after(GUARD):
+        async with run_node_of(tmp_path, BEN) as ben, run_node_of(tmp_path, Person("Dora")) as newcomer:
+            await submit(ben, before)
+            # Her download has passed Ben's removal, but has not reached her own admission.
+            await newcomer.service.fetch_council(id, [(ben.host.peer, ())])
+            await submit(newcomer, all_envelopes(world))
+            await connect_pairs((newcomer, ben))
+            await newcomer.syncer.sync_now(ben.host.peer, id)
+            assert council_at(ben, id).head.number <= removal

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
 from node.p2p.sync_messages import JoinFrame, NewOperations, decode_frame, encode_frame
+from node.p2p.sync_session import has_lost_access
 from protocol.council.council import Council, Heads
 from protocol.council.operation_outcomes import (
     EpochEntered,
@@ -248,7 +249,9 @@ class Node:
         """Return whether a peer may sync with this node: it must be a member's node, or be named in the invitation."""
         if peer in self._listed():
             return True
-        return self.disk.ticket is not None and peer in self.disk.ticket.nodes
+        if self.disk.ticket is None or peer not in self.disk.ticket.nodes:
+            return False
+        return self.council is None or not has_lost_access(self.council, peer)
 
     def _listed(self) -> frozenset[bytes]:
         """Return the keys of all members' nodes, according to this node."""
