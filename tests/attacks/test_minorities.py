@@ -24,14 +24,14 @@ def rank(*options):
     return [[option] for option in options]
 
 
-def open_election(street, office, holders, rule, candidates, seats=1):
+def open_election(street, office, holders, rule, candidates, seats=1, **more):
     """Give an office to `holders`, and open an election. People are positions in the street, or None for no one."""
     ids = [street.id(person) for person in street.people]
     if holders:
         street.agree({"kind": "office", "office": office, "members": [ids[n] for n in holders]})
     question = {**rule, "seats": seats, "options": [f"Candidate {n}" for n in candidates]}
     effect = {"kind": "elect", "office": office, "candidates": [None if n is None else ids[n] for n in candidates]}
-    return street.open(street.people[0], question, effect=effect)
+    return street.open(street.people[0], question, effect=effect, **more)
 
 
 def list_places(street, members):
@@ -89,6 +89,17 @@ def test_even_with_a_lying_teller_a_lot_only_fills_a_vacant_office_from_most_mem
     assert street.entry(ballot).get("why") == why
     assert (list_places(street, street.holders(office)) == holders) is bool(why)
     assert street.council.head.history.count == decisions
+
+
+def test_a_holder_cannot_void_the_election_of_her_successor_by_losing_a_shorter_one():
+    street = Street(build_setup_charter(), 4)
+    election = open_election(street, "Treasurer", [0], TICKS, [1, None], lasts=3 * DAY)
+    decoy = open_election(street, "Treasurer", [], TICKS, [0, None])
+    street.vote(election, street.people[1:], [0])
+    street.vote(decoy, street.people, [1])
+    street.wait(4 * DAY)
+    assert street.entry(decoy)["kind"] == "decision"
+    assert list_places(street, street.holders("Treasurer")) == [1]
 
 
 def test_a_lot_does_not_end_the_assents_to_a_motion_for_its_office():

@@ -133,6 +133,16 @@ def test_a_loser_who_left_and_returned_cannot_undo_a_secret_ballot_by_revoking_h
     assert world.council.charter.purpose == "to grow"
 
 
+@pytest.mark.parametrize("version", [LAST_WITHOUT_DOOR, NEWEST_RULES])
+def test_someone_who_leaves_a_group_of_two_cannot_choose_members_for_the_other(version):
+    world, ben, puppet = World(charter=small_charter(rules=[version, GROUP_RULES])), Person("Ben"), Person("Puppet")
+    world.admit(ben, world.founder)
+    leave(world, ben)
+    world.insert(sign_acceptance(world, choose(world, ben, puppet, (world.said[-1].operation.id,)), puppet))
+    world.epoch()
+    assert (puppet.key in world.council.head.persons()) is (version == LAST_WITHOUT_DOOR)
+
+
 # --- the limits that the threat model names ---------------------------------------------------------
 
 

@@ -45,7 +45,15 @@ def door_elections_vector() -> dict[str, Any]:
     """Return the vector of a council of six that elects people, and draws them by lot."""
     cases = _ElectionCases.found(*SIX[1:], ballots={"quorum": ["at_least", 1, 100], "openers": "Board"})
     cases.enact({"kind": "join", "parent": _PARENT})
-    for add_cases in (_add_lots, _add_one_seat, _add_several_seats, _add_delegates, _add_weights, _add_quiet_lot):
+    for add_cases in (
+        _add_lots,
+        _add_one_seat,
+        _add_several_seats,
+        _add_delegates,
+        _add_decoy,
+        _add_weights,
+        _add_quiet_lot,
+    ):
         add_cases(cases)
     return cases.describe("Elections and lots at the door (7.2)")
 
@@ -104,6 +112,14 @@ def _add_delegates(cases: _ElectionCases) -> None:
         cases.expect(f"7.2, winners: {shows}", "mandate")
         assert cases.entry.get("dropped", []) == dropped
         assert len(cases.entry["delegates"]) == 2 - len(dropped)
+
+
+def _add_decoy(cases: _ElectionCases) -> None:
+    running, decoy = (cases.open_election("Guard", "approval/1", 1, (who, None)) for who in (ADA, BEN))
+    cases.vote(decoy, [1], [1])
+    cases.expect("7.11: a failed election changes nothing", "decision")
+    cases.vote(running, [0])
+    cases.expect("7.11: a failed election does not override a running one", "office")
 
 
 def _add_weights(cases: _ElectionCases) -> None:

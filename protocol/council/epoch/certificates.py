@@ -86,7 +86,9 @@ def _apply_result(
         motions.refuse_effect(outcome.unwanted, outcome.against, certificate)
     elif outcome.kept is not None and not _is_outvoted(draft, motions, decision, outcome.kept):
         settled = SettledSubject(certificate, decision.ballot, outcome.voters, motions.encode_effect(outcome.kept))
-        motions.end_rival_assents(list_subjects(outcome.kept), settled)
+        motions.end_rival_assents(
+            list_subjects(outcome.kept), replace(settled, overrides_ballots=not draft.rules.one_door)
+        )
     return {"kind": "decision"}
 
 

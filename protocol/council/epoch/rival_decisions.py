@@ -61,7 +61,7 @@ class RivalDecisions:
         encoded: the normalized form of the effect that the ballot would have.
         """
         for last in self.list_decisions(effect):
-            if last.wish == encoded or self._order.knows(ballot, last.by):
+            if not last.overrides_ballots or last.wish == encoded or self._order.knows(ballot, last.by):
                 continue
             is_later = last.motion in state.decided and self._order.knows(ballot, last.motion)
             if voters + is_later <= _count_supporters(state, last):

@@ -362,7 +362,7 @@ class Sequence {
     const outcome = why === null ? this.outcome(id, { ...decision, effect: due, isUnbacked: decision.effect === null && certified.effect !== null }) : { kind: "lapse", why };
     const effect = isRound && why === null ? addResult(state, decision, outcome) : outcome;
     const keeps = effect.kind === "decision" && decision.kept !== null && !this.isLate(decision, decision.kept);
-    const last = { by: id, behind: new Set(voters), motion: null, ballot };
+    const last = { by: id, behind: new Set(voters), motion: null, ballot, yields: keeps && this.hasDoor };
     const dropped = effect.kind !== "lapse" && decision.dropped.length > 0 && { dropped: decision.dropped };
     const moved = keeps ? decision.kept : why === null ? due : null;
     this.decided({ ballot: unhex(ballot), ...effect, ...dropped, record, reason: unhex(id) }, moved, last, this.hasDoor && consent.way === "lot");
@@ -374,7 +374,7 @@ class Sequence {
    */
   isLate({ ballot, voters, round }, effect) {
     if (round !== null) return false;
-    const others = thingsOf(effect).map((thing) => this.state.last.get(thing)).filter((last) => last !== undefined && last.name !== this.name(effect) && !this.knows(ballot, last.by));
+    const others = thingsOf(effect).map((thing) => this.state.last.get(thing)).filter((last) => last !== undefined && !last.yields && last.name !== this.name(effect) && !this.knows(ballot, last.by));
     return others.some((last) => voters.length < this.behind(last) + (last.ballot !== undefined && this.knows(ballot, last.ballot) ? 0 : 1));
   }
 

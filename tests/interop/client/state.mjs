@@ -3,7 +3,7 @@
 import { noteAccepted } from "./acceptances.mjs";
 import { hash, hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { charterDigest } from "./charter.mjs";
+import { charterDigest, hasDoor } from "./charter.mjs";
 import { committeesOf } from "./committees.mjs";
 import { endMandates } from "./parents.mjs";
 import { programsOf } from "./programs.mjs";
@@ -78,7 +78,10 @@ const TAKE = {
   "council.invite": (state, { id, who, body }) => state.invitations.set(id, { inviter: who, uses: body.uses, expires: body.expires ?? null, used: 0, withdrawn: false }),
   "council.accept": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
   // A person whom the sole member chooses counts as admitted by the council.
-  "council.choose": (state, { id, who }) => state.invitations.set(id, { inviter: who, uses: 1, expires: null, used: 0, withdrawn: false, decided: state.members.size === 1 }),
+  "council.choose": (state, { id, who, author }) => {
+    const isHers = !hasDoor(state.charter) || state.members.get(who)?.devices.has(author) === true;
+    state.invitations.set(id, { inviter: who, uses: 1, expires: null, used: 0, withdrawn: false, decided: state.members.size === 1 && isHers });
+  },
   "council.uninvite": (state, { body }) => {
     const invitation = hex(body.invitation);
     if (state.invitations.has(invitation)) state.invitations.set(invitation, { ...state.invitations.get(invitation), withdrawn: true });
