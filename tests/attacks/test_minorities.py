@@ -102,6 +102,20 @@ def test_a_holder_cannot_void_the_election_of_her_successor_by_losing_a_shorter_
     assert list_places(street, street.holders("Treasurer")) == [1]
 
 
+@pytest.mark.parametrize(
+    ("settings", "holders"),
+    [({"status_quo": 2}, [1]), ({"status_quo": 0}, [3]), ({"status_quo": 2, "threshold": ["at_least", 1, 1]}, [3])],
+)
+def test_an_opener_cannot_rule_out_her_rivals_with_a_status_quo(settings, holders):
+    street = Street(build_setup_charter(), 4)
+    ballot = open_election(street, "Treasurer", [3], {**RANKED, "settings": settings}, [0, 1, None])
+    if ballot not in street.council.without_effect:
+        street.vote(ballot, street.people[:1], rank(0, 2, 1))
+        street.vote(ballot, street.people[1:], rank(1, 0, 2))
+    street.wait(2 * DAY)
+    assert list_places(street, street.holders("Treasurer")) == holders
+
+
 def test_a_lot_does_not_end_the_assents_to_a_motion_for_its_office():
     street = Street(build_setup_charter(), 4)
     chosen = street.id(street.people[3])

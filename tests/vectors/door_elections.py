@@ -51,6 +51,7 @@ def door_elections_vector() -> dict[str, Any]:
         _add_several_seats,
         _add_delegates,
         _add_decoy,
+        _add_status_quo,
         _add_weights,
         _add_quiet_lot,
     ):
@@ -120,6 +121,16 @@ def _add_decoy(cases: _ElectionCases) -> None:
     cases.expect("7.11: a failed election changes nothing", "decision")
     cases.vote(running, [0])
     cases.expect("7.11: a failed election does not override a running one", "office")
+
+
+def _add_status_quo(cases: _ElectionCases) -> None:
+    effect = {"kind": "elect", "office": "Guard", "candidates": [cases.membership(ADA), None]}
+    for breaks, settings in (
+        ("it is a candidate", {"status_quo": 0}),
+        ("it has a threshold", {"status_quo": 1, "threshold": ["at_least", 1, 1]}),
+    ):
+        question = {"rule": "schulze-winning/1", "options": ["Ada", "No one"], "settings": settings}
+        cases.open(question=question, effect=effect, breaks=f"10.1, status quo: {breaks}")
 
 
 def _add_weights(cases: _ElectionCases) -> None:

@@ -85,8 +85,11 @@ export const checkTerms = (body, { members, charter }, asked, committee) => {
   require(!(hidden && hasDoor(charter) && hasSeats(members)), "ballot-hidden");
   if (effect !== null) {
     require(isBallotEffect(effect), "ballot-effect");
-    if (isElection(effect)) checkElection(effect, body, members);
-    else {
+    if (isElection(effect)) {
+      checkElection(effect, body, members);
+      const { status_quo: statusQuo, threshold } = question.settings ?? {};
+      require(!hasDoor(charter) || statusQuo === undefined || (effect.candidates[statusQuo] === null && threshold === undefined), "ballot-election");
+    } else {
       require(isQuestion(question.rule), "ballot-effect");
       const { threshold } = question.settings ?? {};
       require(threshold === undefined || isMajority(threshold), "ballot-effect");

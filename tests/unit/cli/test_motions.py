@@ -601,7 +601,8 @@ def test_a_ticket_is_withdrawn(hall: Hall) -> None:
     listed = hall.look("invite", "list", "--json").json["invitations"]
     mine = next(one for one in listed if one["invitation"] == made["invitation"])
     assert (mine["inviter"]["name"], mine["uses"], mine["used"], mine["expires"]) == ("ana", 1, 0, made["expires"])
-    assert hall.sign("ben", "invite", "withdraw", made["invitation"]).out.startswith(
+    assert hall.moot("ben", "invite", "withdraw", made["invitation"]).code == 1
+    assert hall.sign("ana", "invite", "withdraw", made["invitation"]).out.startswith(
         "The invitation has been withdrawn"
     )
     assert "withdrawn" in hall.look("invite", "list").out
