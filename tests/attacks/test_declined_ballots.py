@@ -4,12 +4,13 @@ import pytest
 from msgspec.structs import replace
 
 from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
+from protocol.council.rules import NEWEST_RULES
 from protocol.council.teller_tasks.accepting_lots import find_lot_fault
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.ballot import Ballot
 from tests.federation_ballots import FederationBallot
 from tests.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
-from tests.small_assemblies import DOV, MINUTE, AssemblyCouncil, build_item
+from tests.small_assemblies import CYD, DOV, MINUTE, AssemblyCouncil, build_item
 from tests.step_counter import count_instructions
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot
 
@@ -72,10 +73,10 @@ def test_a_lot_does_not_take_an_office_that_was_filled_after_its_acceptance(foun
     ada, *_, dov = street.people
     lots = [draw(street, dov, "Board"), draw(street, dov, "Jury", lasts=90 * DAY)]
     street.agree({"kind": "office", "office": "Board", "members": [street.id(ada)]})
-    draw(street, ada, "Jury")
+    first = draw(street, ada, "Jury")
     street.wait(91 * DAY)
     assert set(lots) <= street.council.head.decided
-    assert list_drawn(street) == [("Jury", street.id(ada))]
+    assert (street.holders("Board"), street.holders("Jury")) == ([street.id(ada)], street.entry(first)["members"])
 
 
 @pytest.mark.parametrize("days", [2, 90])
@@ -152,7 +153,7 @@ def test_delegates_cannot_escape_their_councils_in_a_hidden_ballot(rules):
     assert list_declines(valley.parent.council, ballot) == ["hidden"]
 
 
-@pytest.mark.versions("folkmoot/6")
+@pytest.mark.versions(NEWEST_RULES)
 @pytest.mark.parametrize(
     ("minutes", "earlier", "is_elected"),
     [(175, "", True), (181, "", False), (540, "withdrawn", False), (540, "held", True)],
@@ -171,7 +172,8 @@ def test_a_chair_cannot_put_off_the_first_vote_until_everyone_has_left(minutes, 
             world.say(DOV, "ballot.withdraw", {"ballot": first}, (first,))
     house.wait(minutes * MINUTE)
     ballot = house.open(call, 0, DOV, minutes=1, candidates=[DOV])
-    cast_in_ballot(world, ballot, DOV, build_election_choice(1, [0]))
+    for who in (CYD, DOV):
+        cast_in_ballot(world, ballot, who, build_election_choice(1, [0]))
     house.wait(HOUR)
     assert ("Board" in council.head.offices) == is_elected
 

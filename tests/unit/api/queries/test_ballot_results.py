@@ -1,6 +1,6 @@
 """Tests of what the API says about a ballot's result before an epoch has processed it."""
 
-from node.api.queries.ballot_results import find_epoch_effect, is_decision_in_force
+from node.api.queries.ballot_results import _find_lapse_reason, find_epoch_effect, is_decision_in_force
 from tests.convened_evenings import ConvenedEvening
 
 
@@ -14,4 +14,5 @@ def test_a_result_that_waits_for_its_epoch_only_lapses_if_another_one_came_first
     evening.run(600)
     council, ballots = evening.council, [evening.get_ballot("house"), evening.get_ballot("yard")]
     assert [find_epoch_effect(council, ballot) for ballot in ballots] == [None, None]
-    assert [is_decision_in_force(council, ballot) for ballot in ballots] == [True, False]
+    assert not any(is_decision_in_force(council, ballot) for ballot in ballots)
+    assert [_find_lapse_reason(council, ballot, ballot.final, None) is None for ballot in ballots] == [True, False]
