@@ -79,7 +79,7 @@ def test_a_former_teller_cannot_admit_an_invented_person(rules):
 
 
 @before_door
-def test_a_forged_charter_with_unknown_rules_raises_the_alarm_and_can_be_voided():
+def test_a_forged_charter_with_unknown_rules_raises_the_alarm_and_can_be_voided(rules):
     street = GrownStreet()
     ballot = street.forge(charter_change(street.world, rules=["folkmoot/999"]))
     assert read_alarm(street.council) == ([ballot], True)
@@ -102,7 +102,7 @@ def collect_prevotes(street, record):
 
 @before_door
 @pytest.mark.parametrize("is_overtaken", [False, True])
-def test_tellers_do_not_vote_for_a_takeover_that_another_teller_proposes(is_overtaken):
+def test_tellers_do_not_vote_for_a_takeover_that_another_teller_proposes(rules, is_overtaken):
     """If the charter has changed meanwhile, the certificate lapses in the honest tellers' own record."""
     street = GrownStreet(FOUR_TELLERS)
     before, heads = street.council.charter, street.council.heads()
@@ -120,7 +120,7 @@ def test_tellers_do_not_vote_for_a_takeover_that_another_teller_proposes(is_over
 
 @before_door
 @pytest.mark.parametrize("is_forged", [False, True])
-def test_one_teller_cannot_void_the_members_signatures_with_epochs_that_omit_the_certificate(is_forged):
+def test_one_teller_cannot_void_the_members_signatures_with_epochs_that_omit_the_certificate(rules, is_forged):
     street = GrownStreet(FOUR_TELLERS)
     street.world.say(street.people[0], "member.absent", {})
     record = street.council.compose()

@@ -80,7 +80,7 @@ def test_same_seed_gives_same_findings() -> None:
 @pytest.mark.parametrize(
     ("bug", "game", "finding"),
     [
-        ("no lock", ("4", "duel", 2), "2 outcomes were had in a duel"),
+        ("no lock", ("4", "duel", 11), "2 outcomes were had in a duel"),
         ("forgetting", ("4", "duel", 9), "2 outcomes were had in a duel"),
         ("mixed rounds", ("4", "attack", 11), "signatures of mixed rounds pass for a certificate"),
         ("just enough", ("4", "attack", 0), "an honest proposal leaves out a teller whose close it knew"),
@@ -95,7 +95,7 @@ def test_a_planted_bug_is_found(bug: str, game: tuple[str, str, int], finding: s
 
 def test_the_command_prints_its_findings(capsys: pytest.CaptureFixture[str]) -> None:
     """Run `python -m tests.simulation.count` with a planted fault and without one."""
-    argv = ["--processes", "1", "--profile", "3-liar", "--scene", "duel", "--only", "167"]
+    argv = ["--processes", "1", "--profile", "3-liar", "--scene", "duel", "--only", "36"]
     assert main([*argv, "--json"]) == 0
     report = json.loads(capsys.readouterr().out)
     assert (report["counts"], report["faults"]) == (1, [])
