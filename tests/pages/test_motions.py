@@ -142,11 +142,12 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(jon.get_by_role("navigation", name="Oak Yard")).to_be_visible()
     expect(other.get_by_role("heading", name="You cannot open this page.")).to_be_visible()
     assert len([url for url in refused if url.endswith("/events")]) <= 1, refused
-    open_us_page(ida)
-    expect(ida.locator(".people li")).to_have_count(1)
     ida.get_by_role("link", name="Now", exact=True).click()
     expect(ida.locator("#news")).to_contain_text("Jon left.")
     expect(ida.locator("#news")).to_contain_text("I move to Hamburg.")
+    # This comes last, since opening the page marks that news as read.
+    open_us_page(ida)
+    expect(ida.locator(".people li")).to_have_count(1)
 
 
 @pytest.mark.long
