@@ -36,11 +36,13 @@ class StaticFile:
 def _load_files() -> dict[str, bytes]:
     """Load all files for browsers by their path in static/.
 
-    Our scripts are bundled with their imports, and the word lists for recovery words are added.
+    Our scripts are bundled with their imports, the sheets in styles/ are appended to hall.css in the order of their
+    names, and the word lists for recovery words are added.
     """
     core, features = ((path for path in _FOLDER.rglob("*") if path.suffix in _MEDIA_TYPES), feature_files("*.js"))
     paths = {str(path.relative_to(_FOLDER)): path for path in core} | {path.name: path for path in features}
     contents = {name: paths[name].read_bytes() for name in sorted(paths)}
+    contents["hall.css"] += b"".join(contents.pop(name) for name in list(contents) if name.startswith("styles/"))
     scripts = {name: data.decode() for name, data in contents.items() if name.endswith(".js") and "/" not in name}
     for name in (path.name for path in features):
         # A script without exports belongs to a single page.
