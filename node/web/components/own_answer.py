@@ -6,7 +6,6 @@ from typing import Literal, NamedTuple
 from node.api.messages.objections import list_objections
 from node.api.queries.alternatives import Wording, list_bases
 from node.api.queries.proposal_status import ProposalStatuses
-from node.web.components.proposal_cards import get_version_path
 from node.web.components.text_comparisons import Compared, Differences, build_differences, compare_in_full
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal, Version
@@ -65,7 +64,7 @@ async def build_own_answer(
         format_ids(given),
         format_ids(version.id for version in replaced),
         since if differences is not None else None,
-        "" if before is None else get_version_path(visit, before.id),
+        "" if before is None else visit.get_version_path(before.id),
         differences,
     )
 

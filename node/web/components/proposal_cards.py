@@ -104,7 +104,7 @@ async def build_alternative_cards(visit: Visit, statuses: ProposalStatuses, prop
     cards = [
         AlternativeCard(
             format_operation_id(version.id),
-            get_version_path(visit, version.id),
+            visit.get_version_path(version.id),
             visit.names.person(version.author),
             attachment_text(visit.service, visit.council, version.id, getattr(version.body, "note", None)),
             build_differences(visit, proposal, text, version, comparisons.get(ids, Comparison(is_known=False))),
@@ -213,8 +213,3 @@ def _is_old(visit: Visit, proposal: Proposal, suggestion: Annotation) -> bool:
     """Return whether a suggestion was written before the last decision about its proposal."""
     adopted, dag = visit.council.head.adopted.get(proposal.id), visit.council.dag
     return adopted is not None and dag.epoch[dag.rows[suggestion.id]] < adopted.epoch
-
-
-def get_version_path(visit: Visit, version: bytes) -> str:
-    """Return the path of the page that shows exactly this version, even if it is the first."""
-    return f"{visit.get_page_path(visit.council.talk.proposal_of[version])}?text={format_operation_id(version)}"

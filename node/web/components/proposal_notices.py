@@ -7,7 +7,6 @@ from typing import NamedTuple
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.talks import list_talk_proposals
-from node.web.components.proposal_cards import get_version_path
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -86,7 +85,7 @@ def _list_agendas(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, 
             address = f"{visit.path}/assembly/{format_operation_id(assembly.id)}"
             yield Notice(words, reader.language.gettext("See the agenda"), address)
         else:
-            yield Notice(words, reader.language.gettext("Read it"), get_version_path(visit, version))
+            yield Notice(words, reader.language.gettext("Read it"), visit.get_version_path(version))
 
 
 def _name(visit: Visit, proposal: Proposal, version: bytes, shown: Version) -> str:
