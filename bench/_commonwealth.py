@@ -22,7 +22,7 @@ from nacl.bindings import crypto_sign, crypto_sign_open, crypto_sign_seed_keypai
 from bench._libraries import CpuTimes, read_alone, split_into_batches
 from bench._village import seed
 from protocol.codec import encode
-from protocol.council.charter import FIRST_RULES, create_charter
+from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.membership.roll import Member, NodeListing, SeatStatus, Teller, compute_roll_digest
 from protocol.council.operations.ballots import CastBody, OpenBallot
 from protocol.council.operations.kinds import enrolment_message, parse_body, teller_message
@@ -46,7 +46,7 @@ top down.
 """
 
 CHARTER: Final = create_charter(
-    "commune", "A council of 25", "to measure", tellers="4", visibility="seats", rules=[FIRST_RULES]
+    "commune", "A council of 25", "to measure", tellers="4", visibility="seats", rules=[NEWEST_RULES]
 )
 _DIGEST: Final = CHARTER.digest()
 _QUORUM: Final = CHARTER.profile().q

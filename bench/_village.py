@@ -51,12 +51,13 @@ class BenchCouncil:
     members: int = 10
     tellers: int = 1
     addresses: Sequence[str] = ()
+    rules: str = FIRST_RULES
 
     def __post_init__(self) -> None:
         nonce = seed("nonce")
         size = {"min": 1, "max": 50, "reason": "a benchmark"}
         quick = {"durations": {"notice": 0, "discussion": 0, "grace": 1}, "tellers": "4"} if self.tellers > 1 else {}
-        charter = create_charter("working-group", "Village", "to measure", size=size, rules=[FIRST_RULES], **quick)
+        charter = create_charter("working-group", "Village", "to measure", size=size, rules=[self.rules], **quick)
         body = {
             "nonce": nonce,
             "charter": charter.data(),

@@ -32,6 +32,7 @@ from node.councils.signature_pool import SignaturePool
 from node.councils.submission_result import Accepted
 from node.storage.store import AttachmentLocation, Store, StoreBatch
 from node.support.gc_pause import paused_gc
+from protocol.council.charter import NEWEST_RULES
 from protocol.log.batch_decoding import decode_envelopes
 from protocol.log.operation import Content, Envelope, decode_envelope, verify_signatures
 
@@ -60,7 +61,7 @@ def run(quick: bool) -> dict[str, Any]:
     rules, the space on the disk, and the node's other work.
     """
     count = 12_000 if quick else 30_000
-    village = BenchCouncil()
+    village = BenchCouncil(rules=NEWEST_RULES)
     plain = list(village.talk(count))
     return {
         **_measure(village, plain, 1),
