@@ -9,11 +9,11 @@ from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, Locator, Page, expect
 
 from node.home.recovery_words import seed_to_words
 from tests.clocks import use_clock
-from tests.pages.halls import find_barriers
+from tests.pages.halls import find_barriers, intercept_next
 from tests.pages.test_new_federation import DAY, Commune, press_button, run_commune
 from tests.pages.test_restored_backup import leave_council
 from tests.small_councils import Person
@@ -108,6 +108,23 @@ class TreasurerYear:
         ).to_be_visible()
 
 
+def press_with_late_response(button: Locator, result: Locator) -> None:
+    """Press a button, and check that its result waits for the response, although the page is fetched before that.
+
+    Otherwise, people begin their next entry, and lose it when the form is emptied.
+    """
+    page, held = button.page, []
+    intercept_next(page, "**/operations", held.append)
+    button.click()
+    while not held:
+        expect(page.get_by_role("button", name="Sending…")).to_be_visible()
+    response = held[0].fetch()
+    page.evaluate("async () => (await import(STATIC + '/live_update.js')).renew()")
+    assert result.count() == 0
+    held[0].fulfill(response=response)
+    expect(result).to_be_visible()
+
+
 @pytest.fixture
 def house(tmp_path: Path, browser: Browser) -> Iterator[TreasurerYear]:
     with (
@@ -127,7 +144,6 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
             page.get_by_label("Which currency?").select_option("EUR")
         press_button(page, "Record it")
         expect(page.get_by_text(f"{home}: €{cents / 100:.2f}")).to_be_visible()
-        expect(page.get_by_label("Which household?")).to_have_value("")  # The list can be updated before the form.
 
     # The first file: a payer who names a home and pays the expected amount is recognized at once.
     house.passes()
@@ -175,8 +191,9 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     for amount, button, left in (("12", "We received it", "12.00"), ("7.50", "We gave it back", "4.50")):
         deposit.get_by_label("How much?").fill(amount)
         deposit.get_by_label("Whose is it?").fill("bottles")
-        deposit.get_by_role("button", name=button).click()
-        expect(page.get_by_text(f"We are holding €{left} for bottles.")).to_be_visible()
+        result = page.get_by_text(f"We are holding €{left} for bottles.")
+        press_with_late_response(deposit.get_by_role("button", name=button), result)
+        assert deposit.get_by_label("How much?").input_value() == ""
 
     # One payment was recorded for the wrong home: the entry is undone, and the same file offers it again.
     house.passes()

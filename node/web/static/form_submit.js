@@ -37,13 +37,14 @@ export function busy(form, button) {
   const label = button.textContent, { sending } = document.body.dataset;
   labels.set(button, label);
   form.setAttribute("aria-busy", "true");
-  button.setAttribute("aria-disabled", "true");
+  const ignored = new Set([button, ...form.querySelectorAll("button:not([type])")]);
+  for (const one of ignored) one.setAttribute("aria-disabled", "true");
   if (!["chat", "print", "markItem"].includes(form.dataset.act)) button.textContent = sending;
   return () => {
     if (button.textContent === sending) button.textContent = label;
     labels.delete(button);
     form.removeAttribute("aria-busy");
-    if (!("late" in button.dataset)) button.removeAttribute("aria-disabled");  // moved_buttons.js still holds it
+    for (const one of ignored) if (!("late" in one.dataset)) one.removeAttribute("aria-disabled");  // moved_buttons.js still holds it
   };
 }
 

@@ -1,4 +1,4 @@
-import { begun, exchange, reload } from "./page_update.js";
+import { begun, exchange, isPressed, reload } from "./page_update.js";
 import { kept } from "./browser_storage.js";
 import { change, still } from "./moved_buttons.js";
 import { Away, signIn } from "./submit_operation.js";
@@ -79,6 +79,9 @@ let { moment } = document.body.dataset;
 async function updatePage() {
   const latest = await fetchPage(location.href);
   await still();
+  // The result of a press must not appear before its form is emptied, or what people type next would be lost. The
+  // press updates the page when it ends.
+  if (isPressed(document)) return;
   if (!latest) return reloadIfIdle();
   ({ moment } = latest.body.dataset);
   if (memberOf(latest) !== memberOf(document)) return reload();

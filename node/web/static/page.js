@@ -71,7 +71,7 @@ document.addEventListener("submit", async (event) => {
   if (result.kept) {
     form.reset();
     await showWaiting();
-    return deliver().catch(() => {});  // the connection may only have been interrupted for a moment
+    return deliver().then(() => renew()).catch(() => {});  // the connection may only have been interrupted for a moment
   }
   if (result.go) {
     // If people go back to a page, browsers fill in what was typed there, and it would be posted twice. Fields that

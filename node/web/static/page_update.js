@@ -11,7 +11,7 @@ export async function showSent(form, update) {
   await update();
   sent.delete(form);
 }
-const isPressed = (part) => [...part.querySelectorAll("form[aria-busy=true]")].some((form) => !sent.has(form));
+export const isPressed = (part) => [...part.querySelectorAll("form[aria-busy=true]")].some((form) => !sent.has(form));
 const isChanged = ({ options, value }) => value !== ([...options].find((option) => option.defaultSelected) ?? options[0])?.value;
 export const begun = (part) =>
   isPressed(part) ||
