@@ -33,7 +33,11 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     address = hall.asks("Do we fix the fence?")
     for _ in range(4):
         cleo.goto(hall.path)
-        cleo.evaluate("(next) => { setTimeout(() => location.assign(next)); }", address)
+        cleo.evaluate(
+            "(href) => document.body.prepend(Object.assign(document.createElement('a'), { href, text: 'Leave now' }))",
+            address,
+        )
+        cleo.get_by_role("link", name="Leave now").click()
         expect(cleo.get_by_role("radio", name="Yes")).to_be_visible()
         cleo.wait_for_load_state()
     cleo.get_by_role("radio", name="Yes").check()
