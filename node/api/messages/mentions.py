@@ -1,6 +1,7 @@
 """Mentions: `@` and a member's name in a text. This is a convention, and not a rule of the protocol."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 from unicodedata import category, east_asian_width, normalize
@@ -12,6 +13,8 @@ _SIGN: Final = re.compile(r"(?<![A-Za-z0-9_/@])[@＠](?=([^\s@＠][^\n@＠]{0,99
 """An `@` that is not part of an email or web address, and what follows it."""
 _UNSPACED_SCRIPTS: Final = re.compile("[\u0e00-\u0eff\u1000-\u109f\u1780-\u17ff]")
 """Thai, Lao, Burmese and Khmer, which have no spaces between words, like the wide characters of East Asia."""
+_ACCENTS: Final = re.compile("[\u0300-\u036f]")
+_QUOTATION: Final = re.compile(r"^>.*", re.MULTILINE)
 
 
 class Mention(NamedTuple):
@@ -23,15 +26,21 @@ class Mention(NamedTuple):
 
 
 class MentionFinder:
-    """Finds the mentions of a council's members. Case is ignored, and the longest name that fits counts."""
+    """Finds the mentions of a council's members. Case and accents are ignored, and the longest name counts."""
 
     def __init__(self, names: Mapping[bytes, str]) -> None:
         """names: the name of each membership."""
         self.names: Final = names
-        self._members = dict[str, frozenset[bytes]]()
+        whole, short = defaultdict[str, set[bytes]](set), defaultdict[str, set[bytes]](set)
         for member, name in names.items():
-            self._members[_fold(name)] = self._members.get(_fold(name), frozenset()) | {member}
-        self._prefixes = {name[:length] for name in self._members for length in range(1, len(name) + 1)}
+            whole[_fold(name)].add(member)
+            words = _fold(name).split()
+            for count in range(1, len(words)):
+                short[" ".join(words[:count])].add(member)
+        unique = {name: members for name, members in short.items() if len(members) == 1}
+        self.spellings: Final = {name: frozenset(members) for name, members in (unique | whole).items()}
+        """Whom each folded spelling mentions: whole names, and the first words of a name if they fit one member."""
+        self._prefixes = {name[:length] for name in self.spellings for length in range(1, len(name) + 1)}
 
     def find_all(self, text: str) -> Iterator[Mention]:
         """Yield the mentions in a text, in reading order."""
@@ -41,14 +50,14 @@ class MentionFinder:
                 typed += _fold(char)
                 if typed not in self._prefixes:
                     break
-                if typed in self._members and _ends_word(char, rest[length : length + 1]):
-                    found = Mention(match.start(), match.end() + length, self._members[typed])
+                if typed in self.spellings and _ends_word(char, rest[length : length + 1]):
+                    found = Mention(match.start(), match.end() + length, self.spellings[typed])
             if found is not None:
                 yield found
 
     def is_mentioned(self, member: bytes, text: str | None) -> bool:
-        """Return whether a text mentions a member."""
-        return any(member in mention.members for mention in self.find_all(text or ""))
+        """Return whether a text mentions a member outside its quotations."""
+        return any(member in mention.members for mention in self.find_all(_QUOTATION.sub("", text or "")))
 
 
 def build_mention_finder(council: Council, names: PeopleNames) -> MentionFinder:
@@ -62,7 +71,7 @@ def has_mention_sign(text: str) -> bool:
 
 
 def _fold(text: str) -> str:
-    return normalize("NFKD", text).casefold().replace("’", "'")
+    return _ACCENTS.sub("", normalize("NFKD", text)).casefold().replace("’", "'")
 
 
 def _ends_word(last: str, following: str) -> bool:
