@@ -38,6 +38,7 @@ from node.web.formatted_text import (
     render_paragraphs,
 )
 from node.web.log_copies import is_copied
+from node.web.notifications.alert_choices import AlertChoices
 from node.web.replaced_server import find_replacement_notice
 from node.web.rescue_exchange import name_delivery
 from node.web.server.template_cache import TemplateCache
@@ -75,6 +76,7 @@ _PUBLIC_FRAME: Final[dict[str, Any]] = {
     "speaks_for": None,
     "speaks_in": [],
     "guest_path": None,
+    "alerts": None,
     "get_mentions": lambda: MentionFinder({}),
 }
 """The values of the template variables that all pages need, for pages that belong to no council."""
@@ -211,6 +213,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         "shares_note": describe_share_majority(visit.council, visit.hall.get_language(visit.browser)),
         "newcomer": visit.is_newcomer,
         "spot": spot,
+        "alerts": None if visit.is_for_download else AlertChoices(visit),
         "get_mentions": lambda: visit.mentions,
         # A button is shown only if the reader may do what it does (node/pending/feature.py).
         "offers": lambda action, id: action in visit.get_actions(id).allowed,

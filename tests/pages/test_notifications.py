@@ -101,7 +101,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         assert find_barriers(ben) == []
         ben.get_by_label("What is the code in the email").fill(digits[0])
         ben.get_by_role("button", name="Confirm my address").click()
-        expect(ben.get_by_text("We email ben@home.example once a day at most.")).to_be_visible()
+        expect(ben.get_by_text("We email ben@home.example once an hour at most.")).to_be_visible()
         digest = letterbox.came.get(timeout=60)
         laptop = phones.new()  # the browser in which he reads his email, where he is not signed in
         laptop.goto(digest["list-unsubscribe"].strip(" <>"))

@@ -1,7 +1,7 @@
 """Find what a member is told about discussions: mentions, replies, new talks, and suggestions that were taken in."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cache
 from typing import Final, Literal, NamedTuple, get_args
@@ -13,9 +13,11 @@ from node.api.messages.attachments import attachment_text, load_title, proposal_
 from node.api.messages.comment_texts import comment_text
 from node.api.messages.current_text import find_current_text
 from node.api.messages.mentions import build_mention_finder
+from node.api.messages.objections import parse_objection
 from node.api.messages.people import PeopleNames
 from node.api.queries.comments import is_withdrawn_question
 from node.api.queries.discussions import (
+    find_comment_target,
     find_discussion,
     find_known,
     find_topic,
@@ -24,22 +26,23 @@ from node.api.queries.discussions import (
     list_roots,
     read_announced_text,
 )
+from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.operations import find_title
 from node.api.queries.suggestions import read_suggested_text
 from node.api.schemas.news import NewsAnswer
 from node.councils.visitor_view import CouncilSource
 from node.texts.merge import is_contained
+from node.texts.paragraphs import split_quote
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.council.discussion.proposals import Version
-from protocol.council.operations.annotations import Suggest
-from protocol.ids import format_operation_id
+from protocol.council.operations.annotations import Suggest, Touch
+from protocol.ids import Membership, format_operation_id
 
 EventKind = Literal["mentioned", "answered", "taken", "talk", "commented"]
 DISCUSSION_KINDS: Final[tuple[EventKind, ...]] = get_args(EventKind)
 """The kinds of news about discussions, the most important first."""
-_PERSONAL_KINDS: Final = ("mentioned", "answered", "taken")
 _MAX_LINES_BY_ONE: Final = 3
 """The most discussions that get a line each because of one member. If there are more, they share one."""
 _MAX_MERGED: Final = 20
@@ -54,8 +57,9 @@ _MAX_CACHED: Final = 10_000
 class DiscussionEvent(NamedTuple):
     """Something in a discussion of which a member is told.
 
-    id: the comment, suggestion or talk. For `taken`, the version that took the member's suggestion in.
+    id: the message, talk, draft or block. For `taken`, the version that took the member's suggestion in.
     subject: the discussion on whose page it is shown.
+    is_personal: whether it is addressed to the member. A plain message in their own topic is not.
     """
 
     kind: EventKind
@@ -63,13 +67,15 @@ class DiscussionEvent(NamedTuple):
     subject: bytes
     author: bytes | None
     time: int
+    is_personal: bool = True
 
 
 @dataclass(slots=True)
 class _Cache:
-    """A council's suggestions, the latest first, and whether a version contains one: (suggestion, version) -> bool."""
+    """A council's suggestions, the latest first, its `talk.touch`, and (suggestion, version) -> whether it is in it."""
 
     suggestions: CachedValue[list[tuple[Annotation, Suggest]]] = field(default_factory=CachedValue)
+    statements: CachedValue[list[Annotation]] = field(default_factory=CachedValue)
     contained: dict[tuple[bytes, bytes], bool] = field(default_factory=dict)
 
 
@@ -77,42 +83,115 @@ _CACHES: "WeakKeyDictionary[Council, _Cache]" = WeakKeyDictionary()
 
 
 def list_discussion_events(
-    service: CouncilSource, council: Council, names: PeopleNames, me: bytes, since: int, *, personal: bool = False
+    service: CouncilSource,
+    council: Council,
+    names: PeopleNames,
+    me: bytes,
+    since: int,
+    *,
+    personal: bool = False,
+    after: int | None = None,
+    also: Iterable[bytes] = (),
+    followed: Collection[bytes] = (),
 ) -> list[DiscussionEvent]:
     """List what others wrote after `since` (ms) that concerns the member `me`.
 
     Hidden and erased texts are left out, and so is what the member knew when they last commented in that discussion.
 
-    personal: list only mentions, replies, and suggestions that were taken in.
+    personal: list only what is addressed to the member.
+    after: a position in the log. What arrived later is listed instead, whatever time it claims.
+    also: earlier operations to consider too.
+    followed: the topics whose messages concern the member, even if they did not write there.
     """
-    suggestions = _list_suggestions(council)
-    recent = [
-        *council.talk.since(since),
-        *(annotation.id for annotation, _ in suggestions if annotation.time > since),
-        *(talk.id for talk in council.talks.said.values() if talk.time > since),
-    ]
+    suggestions, blocks = _list_suggestions(council), _find_blocks(council, since)
+    if after is None:
+        others = [*(one for one, _ in suggestions), *_list_statements(council), *council.talks.said.values()]
+        ids = [*(one.id for one in others), *blocks]
+        recent = [*council.talk.since(since), *(id for id in ids if council.time_of(id) > since)]
+    else:
+        recent = [*council.dag.ids[after + 1 :]]
     get_finder = cache(lambda: build_mention_finder(council, names))
     by_subject = defaultdict[bytes, list[DiscussionEvent]](list)
-    for id in recent:
-        author, remark = get_writer(council, id), council.talk.remarks.get(id)
-        if author == me or (text := read_announced_text(service, council, id)) is None:
+    for id in (*also, *recent):
+        on, remark = blocks.get(id) or _find_target(council, id), council.talk.remarks.get(id)
+        if on is None or (author := get_writer(council, id)) == me:
             continue
-        kind: EventKind = "talk" if id in council.talks.said else "commented"
-        if text and get_finder().is_mentioned(me, text):
+        if remark is not None or id in council.talks.said or council.beside.suggestion(id):
+            text = read_announced_text(service, council, id)
+        else:
+            text = None if is_hidden(council, id) else read_words(service, council, id)
+        if text is None:
+            continue
+        kind: EventKind = "talk" if on == id else "commented"
+        # The first text counts too, so that an edit alerts no one.
+        first = attachment_text(service, council, id, remark.text) if remark and text else text
+        if is_personal := bool(text) and all(get_finder().is_mentioned(me, one) for one in {text, first}):
             kind = "mentioned"
-        elif remark is not None and get_writer(council, remark.on) == me:
-            kind = "answered"
-        if kind in _PERSONAL_KINDS or not personal:
-            subject = find_topic(council, id) if remark is None else find_discussion(council, id)
-            by_subject[subject].append(DiscussionEvent(kind, id, subject, author, council.time_of(id)))
-    events = [event for subject, found in by_subject.items() for event in _select_unknown(council, me, subject, found)]
+        elif me in (get_writer(council, on), get_writer(council, find_comment_target(council, on))):
+            is_topic = on in council.talks.said or on in council.talk.proposal_of or on in council.box.ballots
+            is_plain = is_topic and remark and parse_objection(comment_text(service, council, id)) is None
+            kind, is_personal = "answered", not is_plain
+        if is_personal or not personal:
+            subject = find_discussion(council, on)
+            by_subject[subject].append(DiscussionEvent(kind, id, subject, author, council.time_of(id), is_personal))
+    events = [
+        event
+        for subject, found in by_subject.items()
+        for event in _select_unknown(council, me, subject, found, followed)
+    ]
     own = [entry for entry in suggestions if entry[0].author == me][:_MAX_MERGED]
     for annotation, body in own:
-        version = _find_taking_version(service, council, annotation, body, since)
-        if version is not None and version.author != me:
+        version = _find_taking_version(service, council, annotation, body, since if after is None else 0)
+        if version is not None and version.author != me and council.dag.rows[version.id] > (after or 0):
             proposal = council.talk.proposal_of[version.id]
             events.append(DiscussionEvent("taken", version.id, proposal, version.author, version.time))
     return events
+
+
+def _find_target(council: Council, id: bytes) -> bytes | None:
+    """Return what a message answers, or the id itself if it begins a talk or a draft. None for other operations."""
+    if (message := council.talk.remarks.get(id) or council.beside.suggestion(id)) is not None:
+        return message.on
+    if (annotation := council.beside.said.get(id)) is not None and isinstance(annotation.body, Touch):
+        return annotation.body.on if annotation in council.beside.touched(annotation.body.on) else None
+    return id if id in council.talks.said else None
+
+
+def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
+    """Map each open block that its voter has not replaced to its ballot, if that ends after `since` (ms)."""
+    return {
+        cast.id: ballot.id
+        for ballot in council.box.ballots.values()
+        if ballot.current.deadline > since
+        for cast in ballot.casts.values()
+        if cast.choice == "block" and cast in ballot.latest(Membership(cast.voter))
+    }
+
+
+def read_words(service: CouncilSource, council: Council, id: bytes) -> str:
+    """Return the author's own words in the operation of a `DiscussionEvent`, without a quotation. They may be empty."""
+    if id in council.talk.remarks:
+        text = comment_text(service, council, id) or ""
+        return split_quote(text)[1] or text
+    envelope = None if id in council.talk.proposal_of else service.find_envelope(council.id, id)
+    if envelope is None:
+        return ""
+    field = {"proposal.suggest": "note", "ballot.cast": "reason"}.get(envelope.operation.kind, "text")
+    return attachment_text(service, council, id, envelope.operation.body.get(field)) or ""
+
+
+def list_written(council: Council, me: bytes, subject: bytes) -> list[bytes]:
+    """List what a member wrote in a discussion, including the text or question that it is about."""
+    roots = list_roots(council, subject)
+    ids = (*roots, *list_contributions(council, subject), *(one.id for one in council.beside.touched(*roots)))
+    return [id for id in ids if get_writer(council, id) == me]
+
+
+def _list_statements(council: Council) -> list[Annotation]:
+    said = council.beside.said
+    return _CACHES.setdefault(council, _Cache()).statements.of(
+        (council.head, len(said)), lambda: [one for one in said.values() if isinstance(one.body, Touch)]
+    )
 
 
 def _list_suggestions(council: Council) -> list[tuple[Annotation, Suggest]]:
@@ -123,17 +202,17 @@ def _list_suggestions(council: Council) -> list[tuple[Annotation, Suggest]]:
 
 
 def _select_unknown(
-    council: Council, me: bytes, subject: bytes, events: Iterable[DiscussionEvent]
+    council: Council, me: bytes, subject: bytes, events: Iterable[DiscussionEvent], followed: Collection[bytes]
 ) -> Iterator[DiscussionEvent]:
-    """Yield the events of one discussion that `me` does not know. Other comments only concern those who wrote there."""
+    """Yield the events of one discussion that `me` does not know. Other comments only concern its followers."""
     if is_withdrawn_question(council, subject):
         return
-    contributions = list_contributions(council, subject)
-    written = [id for id in (*list_roots(council, subject), *contributions) if get_writer(council, id) == me]
+    topic, written = find_topic(council, subject), list_written(council, me, subject)
+    follows = written or topic in followed or (topic != subject and list_written(council, me, topic))
     own = [id for id in written if id in council.talk.remarks]
-    known = find_known(council, contributions, own)
+    known = find_known(council, list_contributions(council, subject), own)
     for event in events:
-        if event.id not in known and not (own and event.id == subject) and (written or event.kind != "commented"):
+        if event.id not in known and not (own and event.id == subject) and (follows or event.kind != "commented"):
             yield event
 
 

@@ -1,4 +1,4 @@
-"""Send email to members who asked for it: the titles of what is waiting for them, once a day at most.
+"""Send email to members who asked for it, and store their addresses.
 
 Members are given by the ids of their memberships.
 """
@@ -25,6 +25,7 @@ from msgspec import structs
 
 from node.errors import Refused
 from node.web.json_file import JsonFile
+from node.web.notifications.alert_state import AlertProgress, AlertSettings
 
 log: Final = logging.getLogger("folkmoot.hall")
 _DAY: Final = 86_400
@@ -71,6 +72,8 @@ class Mailbox(msgspec.Struct, frozen=True):
     """Part of the address for unsubscribing in each email. It works without signing in."""
     devices: tuple[bytes, ...] = ()
     """The key of the device on which the address was entered. Empty if that was not recorded."""
+    settings: AlertSettings = msgspec.field(default_factory=AlertSettings)
+    progress: AlertProgress = msgspec.field(default_factory=AlertProgress)
 
 
 class Mailboxes:
@@ -138,10 +141,12 @@ class Mailboxes:
             (entry for entry in mailboxes if secrets.compare_digest(entry[1].secret.encode(), secret.encode())), None
         )
 
-    def list_due(self) -> list[tuple[bytes, Mailbox]]:
+    def list_due(self, pause: float = _DAY) -> list[tuple[bytes, Mailbox]]:
         """List the members who can be sent an email now, as (membership id, mailbox).
 
-        They got none for a day, and their address is verified and not disabled or paused after failed deliveries.
+        Their address is verified, and not disabled or paused after failed deliveries.
+
+        pause: the seconds for which they got no email about pending items.
         """
         # Use absolute differences, since an email may have been sent while the clock was years ahead.
         now = self._now()
@@ -152,7 +157,9 @@ class Mailboxes:
             if box.address and not box.digits and box.dead < _MAX_REFUSED_MAILS
         ]
         return [
-            (member, box) for member, box in active if abs(now - box.sent) >= _DAY and abs(now - box.tried) >= box.pause
+            (member, box)
+            for member, box in active
+            if abs(now - box.sent) >= pause and abs(now - box.tried) >= box.pause
         ]
 
     def is_given_up(self, member: bytes) -> bool:
@@ -177,8 +184,12 @@ class Mailboxes:
 
         keys: the keys (`format_item_key`) of the pending items in the email.
         """
+        self.update(member, address, sent=self._now(), told=keys, pause=0, dead=0)
+
+    def update(self, member: bytes, address: str, **changes: object) -> None:
+        """Change fields of a member's mailbox, unless the member has another address by now."""
         if (box := self.find_mailbox(member)) is not None and box.address == address:
-            self._store.put(member.hex(), structs.replace(box, sent=self._now(), told=keys, pause=0, dead=0))
+            self._store.put(member.hex(), structs.replace(box, **changes))
 
 
 class UndeliveredMail(Refused):

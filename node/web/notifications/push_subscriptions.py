@@ -16,6 +16,7 @@ from msgspec import structs
 
 from node.errors import Refused
 from node.web.json_file import JsonFile
+from node.web.notifications.alert_state import AlertProgress, AlertSettings
 
 FILE_NAME: Final = "bells.json"
 
@@ -35,15 +36,15 @@ The web server connects to no others; otherwise members could make it send reque
 _SECRET_BYTES: Final = 16
 _DAY: Final = 86_400
 _MIN_INTERVAL_SECONDS: Final = 900
-"""The shortest time between two messages to a phone, in seconds."""
+"""The shortest time between two messages about pending items, and after a failure, in seconds."""
 
 
 class PushSubscription(msgspec.Struct, frozen=True):
     """The address for push messages to a phone, and the keys that encrypt them. Times are seconds since 1970.
 
-    address: the URL at the browser's push service to which messages are posted.
+    address: the URL at the browser's push service to which messages are posted. Empty while it has expired.
     point, secret: the browser's public key and its authentication secret (RFC 8291).
-    sent: when the last message was sent.
+    sent: when the last message about pending items was sent.
     """
 
     address: str
@@ -59,6 +60,8 @@ class PushSubscription(msgspec.Struct, frozen=True):
     """The time at which the push service last refused a message."""
     pause: float = 0.0
     """Seconds after `tried` for which the push service asked to wait."""
+    settings: AlertSettings = msgspec.field(default_factory=AlertSettings)
+    progress: AlertProgress = msgspec.field(default_factory=AlertProgress)
 
 
 class PushSubscriptions:
@@ -75,12 +78,13 @@ class PushSubscriptions:
 
     def find_subscription(self, device: bytes) -> PushSubscription | None:
         """Return a phone's subscription, or None."""
-        return self._store.get(device.hex())
+        subscription = self._store.get(device.hex())
+        return subscription if subscription is not None and subscription.address else None
 
     @property
     def has_subscriptions(self) -> bool:
         """True if any phone has subscribed."""
-        return bool(self._store.items())
+        return bool(self.list_all())
 
     def subscribe(self, device: bytes, address: str, point: str, secret: str, language: str) -> None:
         """Subscribe a phone to notifications. Raises `Refused` for an address or a key that is not from a browser.
@@ -95,9 +99,10 @@ class PushSubscriptions:
         key, shared = _decode_base64(point), _decode_base64(secret)
         if not is_public_key(key) or len(shared) != _SECRET_BYTES:
             raise Refused("bell", "This is not a browser's key.")
-        previous = self.find_subscription(device)
-        announced = previous.told if previous else ()
-        self._store.put(device.hex(), PushSubscription(address, key, shared, language, announced, self._now()))
+        new = PushSubscription(address, key, shared, language, since=self._now())
+        if (previous := self._store.get(device.hex())) is not None:
+            new = structs.replace(new, told=previous.told, settings=previous.settings, progress=previous.progress)
+        self._store.put(device.hex(), new)
         self.changed.set()
         self.changed = trio.Event()
 
@@ -105,32 +110,29 @@ class PushSubscriptions:
         """Stop notifying a phone."""
         self._store.drop(device.hex())
 
+    def keep_only(self, is_valid: Callable[[bytes], object]) -> None:
+        """Delete everything about the phones whose keys fail this check."""
+        self._store.drop(*(name for name, _ in self._store.items() if not is_valid(bytes.fromhex(name))))
+
+    def update(self, device: bytes, **changes: object) -> None:
+        """Change fields of a phone's subscription, if it has one."""
+        if (subscription := self.find_subscription(device)) is not None:
+            self._store.put(device.hex(), structs.replace(subscription, **changes))
+
     def list_all(self) -> list[tuple[bytes, PushSubscription]]:
         """List all subscribed phones, each with its key."""
-        return [(bytes.fromhex(name), subscription) for name, subscription in self._store.items()]
+        return [(bytes.fromhex(name), one) for name, one in self._store.items() if one.address]
 
-    def list_due(self) -> list[tuple[bytes, PushSubscription]]:
-        """List `(key, subscription)` for each phone whose waiting time after the last message or failure is over."""
-        # Use absolute differences, since a message may have been sent while the clock was years ahead.
-        now = self._now()
-        return [
-            (device, subscription)
-            for device, subscription in self.list_all()
-            if abs(now - subscription.sent) >= _MIN_INTERVAL_SECONDS
-            and abs(now - subscription.tried) >= max(_MIN_INTERVAL_SECONDS, subscription.pause)
-        ]
+    def get_next_attempt(self, subscription: PushSubscription, *, today: bool | None = None) -> float:
+        """Return the earliest time (s since 1970) at which a phone may get its next message. 0 if it need not wait.
 
-    def get_next_attempt(self, subscription: PushSubscription, *, today: bool) -> float:
-        """Return the earliest time (s since 1970) at which a phone may get its next message.
-
-        today: whether the message is too urgent to wait for the daily one.
+        today: whether the pending items are too urgent to wait for the daily message. None for an alert to talk.
         """
-        retry_at = subscription.tried + max(_MIN_INTERVAL_SECONDS, subscription.pause)
-        return max(subscription.sent + (_MIN_INTERVAL_SECONDS if today else _DAY), retry_at)
-
-    def is_daily_message_due(self, subscription: PushSubscription) -> bool:
-        """Return whether a day has passed since a phone got its last message."""
-        return abs(self._now() - subscription.sent) >= _DAY
+        pauses = [(subscription.tried, max(_MIN_INTERVAL_SECONDS, subscription.pause))]
+        if today is not None:
+            pauses.append((subscription.sent, _MIN_INTERVAL_SECONDS if today else _DAY))
+        # Use absolute differences, since a message may have been sent while the clock was years ahead.
+        return max((last + pause for last, pause in pauses if abs(self._now() - last) < pause), default=0.0)
 
     def record_known_items(self, device: bytes, keys: tuple[str, ...], *, sent: bool = False) -> None:
         """Record which open votes, questions and tasks a phone's owner knows about, so they are not announced again.
@@ -139,9 +141,7 @@ class PushSubscriptions:
         keys: the keys that identify these votes, questions and tasks. They replace the earlier list.
         sent: whether a push message has just been sent.
         """
-        if (subscription := self.find_subscription(device)) is not None:
-            times = {"since": self._now(), "sent": self._now()} if sent else {}
-            self._store.put(device.hex(), structs.replace(subscription, told=keys, **times))
+        self.update(device, told=keys, **({"since": self._now(), "sent": self._now()} if sent else {}))
 
     def record_failure(self, device: bytes, pause: float) -> None:
         """Record that a push service temporarily refused a notification for a phone, which delays the next attempt.
@@ -149,8 +149,7 @@ class PushSubscriptions:
         device: the phone's public key.
         pause: for how many seconds the service asks to wait.
         """
-        if (subscription := self.find_subscription(device)) is not None:
-            self._store.put(device.hex(), structs.replace(subscription, tried=self._now(), pause=pause))
+        self.update(device, tried=self._now(), pause=pause)
 
 
 def _decode_base64(text: str) -> bytes:

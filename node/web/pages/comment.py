@@ -16,6 +16,7 @@ from node.api.queries.hidden_comments import build_hiding_answer, list_appeals
 from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import Accepted, PersonAnswer
 from node.web.components.discussion import get_comment_path
+from node.web.notifications.alert_choices import AlertChoices
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, AccessDenied, Visit, VisitDependency
 from protocol.council.operations.annotations import SayInApp, Suggest, Touch
@@ -98,7 +99,7 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
 def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response[Accepted]:
     """Mute or unmute a member in this browser only.
 
-    The browser stores the list, so that the web server does not know who reads whom.
+    The browser stores the list. The web server has a copy only if it sends notifications or emails to the reader.
     """
     member = Membership(parse_operation_id(data.member))
     if member not in visit.council.head.members or member == visit.me:
@@ -106,7 +107,9 @@ def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response
     suffix = data.member[-MEMBER_SUFFIX_LENGTH:]
     suffixes = [other for other in visit.hall.list_muted_suffixes(visit.browser) if other != suffix]
     response = Response(Accepted())
-    response.cookies.append(visit.hall.build_muted_cookie([*suffixes, suffix] if data.muted else suffixes))
+    suffixes += [suffix] if data.muted else []
+    response.cookies.append(visit.hall.build_muted_cookie(suffixes))
+    AlertChoices(visit).save_muted(suffixes)
     return response
 
 

@@ -1,4 +1,4 @@
-// Notifications about a member's pending items. form_actions.js passes the forms' actions on, and page.js shows notices
+// Notifications of pending items and messages. form_actions.js passes the forms' actions on, and page.js shows notices
 // while the page is hidden.
 import { forget, keep, kept } from "./browser_storage.js";
 import { call } from "./submit_operation.js";
@@ -44,15 +44,30 @@ async function subscribe(path, key, registration) {
 }
 const fetchPushSettings = (path) => call(`${path}/bell`, undefined, "application/json", "GET");
 
-export async function bell({ path }) {
+export async function bell({ path }, _, formData) {
   if (!globalThis.Notification || !globalThis.PushManager) throw new Error("unable");  // iPhones only have these in pages on the home screen
   if ((await Notification.requestPermission()) !== "granted") throw new Error("denied");
-  return subscribe(path, (await fetchPushSettings(path)).key, await getRegistration());
+  await subscribe(path, (await fetchPushSettings(path)).key, await getRegistration());
+  if (formData.has("topic")) await call(`${path}/bell/topic`, { on: formData.get("topic"), followed: true });
 }
+
+export async function declineBell() {
+  await keep("bell declined", true);
+  for (const offer of document.querySelectorAll("[data-bell-offer]")) offer.hidden = true;
+}
+
+export async function followTopic({ path }, data, _, __, button) {
+  const followed = button.getAttribute("aria-pressed") !== "true";
+  await call(`${path}/bell/topic`, { on: data.on, followed });
+  return { told: followed ? data.followed : data.silent };
+}
+
+export const includeWords = ({ path }, { channel }, formData) => call(`${path}/bell/words`, { channel, words: formData.has("words") });
 
 export async function unbell({ path }) {
   await call(`${path}/bell`, {});
   await forget("bell");
+  await declineBell();
   await (await (await getRegistration())?.pushManager?.getSubscription())?.unsubscribe();
 }
 

@@ -159,11 +159,11 @@ addEventListener("fetch", (event) => {
   event.respondWith(isNavigation ? respondOrFallBack(pending, request.url) : pending);
 });
 
-// Show a push message about a pending item. The hall wrote it in this phone's language, and the push service could not
+// Show a push message. The hall wrote it in this phone's language, and the push service could not
 // read it (notifications.js).
 addEventListener("push", (event) => {
-  const { title, body, path, icon } = event.data.json();
-  event.waitUntil(registration.showNotification(title, { body, icon, tag: "folkmoot", renotify: true, data: path }));
+  const { title, body, path, icon, tag } = event.data.json();
+  event.waitUntil(registration.showNotification(title, { body, icon, tag: tag || "folkmoot", renotify: true, data: path }));
 });
 
 addEventListener("pushsubscriptionchange", (event) => event.waitUntil(resubscribe(registration)));
@@ -171,5 +171,5 @@ addEventListener("pushsubscriptionchange", (event) => event.waitUntil(resubscrib
 addEventListener("notificationclick", (event) => {
   const { notification } = event, address = new URL(notification.data, location).href;
   notification.close();
-  event.waitUntil(clients.matchAll({ type: "window" }).then((windows) => windows.find(({ url }) => url.split("#")[0] === address)?.focus() ?? clients.openWindow(address)));
+  event.waitUntil(clients.matchAll({ type: "window" }).then((windows) => windows.find(({ url }) => url.split("#")[0] === address.split("#")[0])?.focus() ?? clients.openWindow(address)));
 });

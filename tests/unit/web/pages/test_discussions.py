@@ -8,9 +8,6 @@ from typing import Any
 import pytest
 
 from node.api.queries.news import list_news
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from node.web.notifications.push_messages import build_push_message
 from protocol.ids import format_operation_id as text_id
 from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
@@ -217,7 +214,7 @@ async def test_each_member_is_told_what_concerns_them(tmp_path: Path) -> None:
         world.hide(BEN, rude)
         assert await tell() == [["folded"], ["commented"], []]
         world.say(ADA, "talk.edit", {"on": second, "text": 0}, (second,), texts=("Or beer, @Cleo?",))
-        assert await tell() == [["folded"], ["commented"], ["mentioned"]]
+        assert await tell() == [["folded"], ["commented"], []], "an edit alerts no one"
         world.erase(ADA, second)
         world.comment(CLEO, first, "On paper, with Ada")
         assert await tell() == [["folded"], [], []]
@@ -253,42 +250,6 @@ async def test_discussion_with_a_pending_item_has_one_row(tmp_path: Path) -> Non
         ben = Phone(house, BEN)
         assert await ben.news() == []
         assert re.search(r"Heat the hall</h2><small>[^<]*Cleo has mentioned you\. “Or three", await ben.open())
-
-
-async def test_push_and_email_announce_each_event_once_without_its_text(tmp_path: Path) -> None:
-    world = Street()
-    talk = world.talk(ADA, "Slugs")
-    async with open_pages(tmp_path, world) as house:
-        hall, me = house.hall, world.member(BEN)
-        told: dict[str, tuple[str, ...]] = {"push": (), "mail": ()}
-
-        async def announce() -> str:
-            await house.hears()
-            push = build_push_message(hall, BEN.device(0), told["push"], world.clock, hall.load_language("en"))
-            box = Mailbox(world.council.id, "ben@home.example", "en", told=told["mail"])
-            digest = build_digest(hall, "hall@mill.example", me, box)
-            assert bool(push.words) == (digest is not None)
-            if digest is None:
-                return ""
-            assert (push.words, push.today) == (("Ben, there is news for you in a discussion.",), False)
-            told.update(push=push.names, mail=digest[1])
-            assert len(push.names) == 1
-            return str(digest[0].get_content())
-
-        own = world.comment(BEN, talk, "Ducks.")
-        world.comment(CLEO, talk, "Beer.")
-        assert await announce() == ""
-        mentions = [world.comment(CLEO, talk, "Pellets, @Ben?") for _ in range(3)]
-        body = await announce()
-        assert "- Cleo has mentioned you in “Slugs”." in body
-        assert "Pellets" not in body
-        world.erase(CLEO, mentions[-1])
-        assert await announce() == ""
-        now, world.clock = world.clock, world.clock - 3 * DAY
-        world.comment(ADA, own, "Written offline.", deps=(own,))
-        world.clock = now
-        assert "- Ada has replied to you about “Slugs”." in await announce()
-        assert await announce() == ""
 
 
 async def test_author_hears_once_that_a_suggestion_is_in_the_text(tmp_path: Path) -> None:
