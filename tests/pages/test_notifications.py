@@ -1,14 +1,9 @@
 """Tests of the ways to learn about pending items: a calendar, a feed, email, and a notice on an open page."""
 
 import re
-import socketserver
 import threading
 from collections.abc import Iterator
-from email import message_from_bytes
-from email.message import EmailMessage
-from email.policy import default
 from pathlib import Path
-from queue import Queue
 
 import pytest
 from playwright.sync_api import Browser, expect
@@ -17,6 +12,7 @@ from node.i18n.languages import load_language
 from node.maintenance.doctor import examine_home
 from node.web.admin.doctor_messages import build_doctor_messages
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.notification_services import FakeMailServer
 from tests.pages.halls import (
     BEN,
     CLEO,
@@ -31,34 +27,6 @@ from tests.pages.halls import (
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 
 HOSTILE = "Bins\r\nBcc: all@evil.example? <script> https://evil.example/x,y;z\\ BEGIN:VEVENT"
-
-
-class _SmtpHandler(socketserver.StreamRequestHandler):
-    """A mail server's side of SMTP, as far as sending an email needs it."""
-
-    def handle(self) -> None:
-        self.wfile.write(b"220 here\r\n")
-        for line in self.rfile:
-            command = line[:4].upper()
-            if command == b"DATA":
-                self.wfile.write(b"354 go on\r\n")
-                lines = iter(self.rfile.readline, b".\r\n")
-                data = b"".join(part.removeprefix(b".") if part.startswith(b"..") else part for part in lines)
-                self.server.came.put(message_from_bytes(data, policy=default))
-            self.wfile.write({b"QUIT": b"221 bye\r\n", b"MAIL": self.server.takes}.get(command, b"250 well\r\n"))
-            if command == b"QUIT":
-                return
-
-
-class FakeMailServer(socketserver.ThreadingTCPServer):
-    """A simulated mail server on this computer, and the emails that it has received."""
-
-    daemon_threads = True
-
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), _SmtpHandler)
-        self.came: Queue[EmailMessage] = Queue()
-        self.takes = b"250 well\r\n"
 
 
 @pytest.fixture(scope="module")

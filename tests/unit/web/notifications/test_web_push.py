@@ -2,12 +2,11 @@
 
 import json
 import threading
-from base64 import urlsafe_b64decode, urlsafe_b64encode
+from base64 import urlsafe_b64decode
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
 from email.utils import format_datetime
 from http.client import HTTPConnection
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
@@ -15,9 +14,6 @@ import trio
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
-from cryptography.hazmat.primitives.ciphers.aead import AESGCM
-from cryptography.hazmat.primitives.kdf.hkdf import HKDF
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from node.errors import Refused
 from node.i18n.languages import load_language
@@ -35,6 +31,7 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
+from tests.notification_services import FakePushService, Phone, encode_base64, encode_point
 from tests.page_client import PageClient, open_pages
 from tests.small_councils import Person, World
 from tests.unit.council.federation.test_founder_handover import leave
@@ -47,34 +44,6 @@ ADDRESS = "https://fcm.googleapis.com/fcm/send/ben"
 
 def decode_base64(text: str) -> bytes:
     return urlsafe_b64decode(text + "=" * (-len(text) % 4))
-
-
-def encode_base64(data: bytes) -> str:
-    return urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
-def encode_point(key: ec.EllipticCurvePrivateKey) -> bytes:
-    return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
-
-
-class Phone:
-    """A simulated browser that has subscribed to notifications, and decrypts them as in RFC 8291."""
-
-    def __init__(self, number: int = 7, secret: bytes = b"sixteen letters!") -> None:
-        self.key, self.secret = ec.derive_private_key(number, ec.SECP256R1()), secret
-
-    def opens(self, message: bytes) -> bytes:
-        salt, sender, body = message[:16], message[21:86], message[86:]
-        shared = self.key.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), sender))
-        info = b"WebPush: info\0" + encode_point(self.key) + sender
-        seed = HKDF(hashes.SHA256(), 32, self.secret, info).derive(shared)
-        key, nonce = (
-            HKDF(hashes.SHA256(), length, salt, b"Content-Encoding: " + what + b"\0").derive(seed)
-            for length, what in ((16, b"aes128gcm"), (12, b"nonce"))
-        )
-        opened, _, filled = AESGCM(key).decrypt(nonce, body, None).rpartition(b"\2")
-        assert not filled.strip(b"\0")
-        return opened
 
 
 def test_encryption_matches_the_rfc_8291_example() -> None:
@@ -184,38 +153,6 @@ def test_a_hall_contacts_only_known_push_services(tmp_path: Path, address: str) 
 def test_an_invalid_browser_key_is_refused_at_once(tmp_path: Path, key: str, secret: str) -> None:
     with pytest.raises(Refused):
         PushSubscriptions(tmp_path / "bells.json").subscribe(b"ben", ADDRESS, key, secret, "en")
-
-
-class FakePushService(ThreadingHTTPServer):
-    """A simulated local push service, which records requests in `came` and answers each with `status`."""
-
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), _Post)
-        self.came: list[tuple[str, dict[str, str], bytes]] = []
-        self.status = 201
-        self.pause = ""
-        self.first = threading.Event()
-
-    def connect(self, _: str) -> HTTPConnection:
-        return HTTPConnection("127.0.0.1", self.server_address[1], timeout=30)
-
-
-class _Post(BaseHTTPRequestHandler):
-    server: FakePushService
-
-    def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers["content-length"]))
-        self.server.came.append((self.path, {name.lower(): one for name, one in self.headers.items()}, body))
-        self.server.first.set()
-        self.send_response(self.server.status)
-        self.send_header("location", "http://127.0.0.1:1/elsewhere")  # The hall must not follow it.
-        if self.server.pause:
-            self.send_header("retry-after", self.server.pause)
-        self.send_header("content-length", "0")
-        self.end_headers()
-
-    def log_message(self, *_: object) -> None:
-        pass
 
 
 @pytest.fixture
@@ -454,6 +391,7 @@ async def test_subscription_ends_when_the_member_leaves_or_the_phone_is_revoked(
     async with open_pages(tmp_path, world) as hall:
         ben = Subscriber(hall, service)
         ends(world, BEN)
+        world.say(ADA, "talk.open", {"title": 0}, texts=("Where is @Ben?",))
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 3 * HOUR}, texts=("Soup?",))
         assert await ben.hears() == []
         assert not hall.hall.push_subscriptions.has_subscriptions
