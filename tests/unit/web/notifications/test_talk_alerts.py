@@ -217,6 +217,17 @@ async def test_backdated_message_is_notified_when_it_arrives(street: Street) -> 
         assert [await street.hear(), await street.hear(60)] == [MENTIONED, ""]
 
 
+async def test_message_whose_words_arrive_later_is_notified_then(street: Street) -> None:
+    async with street.run() as world:
+        late, service = street.write(CLEO, "@Ada?"), street.hall.service
+        whole = world.said[-1]
+        await service.submit([whole.bare().encode()])
+        street.write(BEN, "@Ada?")
+        assert await street.hear() == "Ben has mentioned you."
+        await service.add_attachment(world.council.id, late, 0, whole.contents[0])
+        assert [await street.hear(), await street.hear(60)] == [MENTIONED, ""]
+
+
 async def test_subscription_without_settings_hears_only_what_came_after_its_last_message(street: Street) -> None:
     street.write(BEN, "Old news, @Ada.")
     async with street.run():
