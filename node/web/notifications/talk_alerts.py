@@ -16,6 +16,7 @@ from node.api.messages.reader_context import Reader
 from node.api.queries.discussion_news import DiscussionEvent, list_discussion_events, read_words, summarize_events
 from node.api.queries.discussions import find_topic
 from node.api.queries.hidden_comments import is_hidden
+from node.api.schemas.news import NewsAnswer
 from node.councils.visitor_view import VisitorView
 from node.web.notifications.alert_state import AlertProgress, AlertSettings
 from node.web.notifications.feeds import plain_line
@@ -138,9 +139,23 @@ class TalkAlert:
                 item = replace(item, title=None)
             if not is_prompt:
                 item = replace(item, kind="commented")
-            headline = status.describe_news(item, Reader(self._now, None, self._service.language))
+            headline = _describe(council, event, item, Reader(self._now, None, self._service.language))
             words = read_words(self._service, council, event.id) if self._settings.words else ""
             yield AlertLine(plain_line(headline), plain_line(words), _get_path(council, topic, event), is_prompt)
+
+
+def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader: Reader) -> str:
+    """Return the sentence of a news item, or a more exact one for a draft, a suggestion or a block."""
+    language, name = reader.language, item.people[0].name
+    if item.kind == "talk" and event.id in council.talk.proposals:
+        sentence = language.gettext("%(name)s has shared a draft.", name=name)
+    elif item.kind == "answered" and council.beside.suggestion(event.id):
+        sentence = language.gettext("%(name)s suggests a change to your text.", name=name)
+    elif item.kind == "answered" and event.id not in council.talk.remarks and event.id not in council.beside.said:
+        sentence = language.gettext("%(people)s cannot live with it", people=name)
+    else:
+        return status.describe_news(item, reader)
+    return f"{item.title}: {sentence}" if item.title else sentence
 
 
 def _rank(one: _Waiting) -> tuple[bool, int, bool, int]:

@@ -53,7 +53,7 @@ export async function bell({ path }, _, formData) {
 
 export async function declineBell() {
   await keep("bell declined", true);
-  for (const offer of document.querySelectorAll("[data-bell-offer]")) offer.hidden = true;
+  document.documentElement.classList.remove("offers-bell");
 }
 
 export async function followTopic({ path }, data, _, __, button) {

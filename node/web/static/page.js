@@ -176,7 +176,7 @@ async function fillLocalState() {
   for (const element of document.querySelectorAll("[data-unwritten]")) element.hidden = !(await kept("words"));
   for (const element of document.querySelectorAll("[data-unkept]")) element.hidden = Boolean(await kept("words"));
   for (const element of document.querySelectorAll("[data-silenced]")) element.hidden = !(await isSilenced());
-  for (const element of document.querySelectorAll("[data-bell-offer]")) element.hidden = Boolean(await kept("bell declined"));
+  document.documentElement.classList.toggle("offers-bell", !(await kept("bell declined")));
   for (const element of document.querySelectorAll("[data-speaks]")) element.hidden = personText(device.publicKey) === element.dataset.speaks;
   for (const element of document.querySelectorAll("[data-papers]")) await acts.remind(context, element);
   await showWaiting();

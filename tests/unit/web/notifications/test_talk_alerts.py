@@ -105,12 +105,16 @@ async def test_what_is_addressed_to_a_member_is_notified_at_once_without_words(s
         own, text = street.write(ADA, "Ducks."), world.proposal(ADA)
         tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
         ballot = open_ballot(world, tellers, {"rule": "consent/1"}, deadline=world.clock + 3000 * MINUTE)
-        replied = "Cleo has replied to you."
         for kind, body, words, expected in [
-            ("comment.write", {"on": own, "text": 0}, "Geese.", replied),
-            ("comment.write", {"on": text, "text": 0}, "✗ Too dear.", replied),
-            ("proposal.suggest", {"on": text, "text": 0}, "Two stoves.", replied),
-            ("ballot.cast", {"ballot": ballot, "revision": 0, "choice": "block", "reason": 0}, "Smoke.", replied),
+            ("comment.write", {"on": own, "text": 0}, "Geese.", "Cleo has replied to you."),
+            ("comment.write", {"on": text, "text": 0}, "✗ Too dear.", "Cleo has replied to you."),
+            ("proposal.suggest", {"on": text, "text": 0}, "Two stoves.", "Cleo suggests a change to your text."),
+            (
+                "ballot.cast",
+                {"ballot": ballot, "revision": 0, "choice": "block", "reason": 0},
+                "Smoke.",
+                "Cleo cannot live with it",
+            ),
             ("talk.touch", {"on": world.proposal(BEN), "touched": True, "text": 0}, "@Ada knows why.", MENTIONED),
             ("talk.open", {"title": 0}, "Bins", "Cleo wants to talk."),
             ("comment.write", {"on": street.talk, "text": 0}, "Beer, @ada?", MENTIONED),
@@ -219,7 +223,7 @@ async def test_backdated_message_is_notified_when_it_arrives(street: Street) -> 
 
 async def test_message_whose_words_arrive_later_is_notified_then(street: Street) -> None:
     async with street.run() as world:
-        late, service = street.write(CLEO, "@Ada?"), street.hall.service
+        late, service = street.write(CLEO, "@Ada?"), street.pages.node.service
         whole = world.said[-1]
         await service.submit([whole.bare().encode()])
         street.write(BEN, "@Ada?")
