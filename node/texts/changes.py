@@ -1,15 +1,19 @@
 """List the differences between two versions of a text, paragraph by paragraph."""
 
 from bisect import bisect_left, bisect_right
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import Final, NamedTuple
 
-from node.texts.invisible import build_revealer, differs_only_in_joiners, reveal_controls, reveal_passage
+from node.texts.invisible import build_revealer, differs_only_in_joiners, reveal_invisible, reveal_passage
 from node.texts.pairing import pair_up
-from node.texts.paragraphs import Paragraph, find_style, list_paragraphs, list_sentence_spans, normalize_line_breaks
-from node.texts.text_diff import DiffPart, diff_texts
+from node.texts.paragraphs import Paragraph, list_paragraphs, list_sentence_spans, normalize_line_breaks
+from node.texts.places import Place, list_places, shorten
+from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, align_items, diff_texts
 
+MAX_SHORT_LENGTH: Final = 600
+_MAX_SHORT_CHANGES: Final = 3
 _MARKS: Final = {"gone": ("[-", "-]"), "new": ("{+", "+}")}
 
 
@@ -18,15 +22,50 @@ class Change(NamedTuple):
 
     old, new: the indexes of the paragraphs that it touches in each version. The range is empty, and starts at the
         place of the change, in the version that lacks them.
-    heading: the nearest heading above it in the earlier version, without its sign.
     parts: the changed sentences, word by word, with invisible characters made visible. "…" stands for unchanged
         sentences between them.
+    place: where it is. `after` is empty if the section says enough. Only `compare_texts` sets it.
+    origin: where it was, if it has moved.
     """
 
     old: range
     new: range
-    heading: str | None
     parts: list[DiffPart]
+    place: Place = Place()
+    origin: Place | None = None
+
+
+class Differences(NamedTuple):
+    """Everything in which two versions differ.
+
+    title: the old and the new title, word by word. Empty if they are equal.
+    added, removed: the names of files. A file without a name has an empty one, and a renamed one is in both.
+    matters: the old and the new subject, each empty for none. None if they are equal.
+    is_known: False if `changes` is empty because a text is missing, erased, or too long to compare.
+    """
+
+    changes: Sequence[Change] = ()
+    title: Sequence[DiffPart] = ()
+    added: Sequence[str] = ()
+    removed: Sequence[str] = ()
+    matters: tuple[str, str] | None = None
+    is_known: bool = True
+
+    @property
+    def total(self) -> int:
+        """The number of differences."""
+        return len(self.changes) + bool(self.title) + len(self.added) + len(self.removed) + bool(self.matters)
+
+    @property
+    def size(self) -> int:
+        """The number of characters in the changed sentences, titles and file names."""
+        parts = [*self.title, *(part for change in self.changes for part in change.parts)]
+        return sum(len(text) for _, text in parts) + sum(map(len, (*self.added, *self.removed)))
+
+    @property
+    def is_short(self) -> bool:
+        """Whether all of them fit on a card of the home page."""
+        return self.is_known and self.total <= _MAX_SHORT_CHANGES and self.size <= MAX_SHORT_LENGTH
 
 
 class Difference(NamedTuple):
@@ -47,12 +86,98 @@ def list_changes(before: str, after: str) -> list[Change]:
     before, after = normalize_line_breaks(before), normalize_line_breaks(after)
     if before == after:
         return []
-    old = list_paragraphs(before)
-    changes, heading, read = list[Change](), None, 0
-    for difference in list_differences(before, after, old, list_paragraphs(after)):
-        heading, read = _find_last_heading(old[read : difference.old.start]) or heading, difference.old.start
-        changes.append(Change(difference.old, difference.new, heading, _reveal(_keep_changed(difference.parts))))
-    return changes
+    differences = list_differences(before, after, list_paragraphs(before), list_paragraphs(after))
+    return [Change(one.old, one.new, _reveal(_keep_changed(one.parts))) for one in differences]
+
+
+def compare_titles(old: str, new: str) -> list[DiffPart]:
+    """Return the differences between two titles, word by word. Empty if they are equal."""
+    if old == new:
+        return []
+    return _reveal(diff_texts(old, new) if len(old + new) <= MAX_SHORT_LENGTH else [("gone", old), ("new", new)])
+
+
+def compare_texts(before: str, after: str, old_title: str = "", new_title: str = "") -> Differences:
+    """Return all differences with their places. A paragraph whose place has changed is listed in full, as moved."""
+    title = compare_titles(old_title, new_title)
+    if max(len(before), len(after)) > MAX_TEXT_LENGTH:
+        return Differences(title=title, is_known=False)
+    changes = list_changes(before, after)
+    return Differences(_Placer(before, after).place(changes) or changes, title)
+
+
+class _Placer:
+    """Adds places to the changes between two texts, and finds the paragraphs that have moved."""
+
+    def __init__(self, before: str, after: str) -> None:
+        paragraphs = list_paragraphs(before), list_paragraphs(after)
+        self._old, self._new = ([one.text for one in side] for side in paragraphs)
+        self._was, self._now = map(list_places, paragraphs)
+        self._sentences = Counter(text[start:end] for text in self._old for start, end in list_sentence_spans(text))
+        self._copies = Counter(zip(self._old, (place.key for place in self._was), strict=True))
+
+    def place(self, changes: Sequence[Change]) -> list[Change]:
+        """Return the result of `list_changes` with places and moves, in the order of the later text."""
+        pairs, kept = self._pair(changes)
+        order = [b for b, a in sorted(pairs.items()) if self._was[a].key == self._now[b].key]
+        aligned = align_items([str(b) for b in sorted(order, key=pairs.__getitem__)], [str(b) for b in order])
+        moved = pairs.keys() - {order[b] for a, b in aligned if a is not None and b is not None}
+        found = [self._locate(one) for one in kept if not (one.new and one.new.start in moved)]
+        runs = list[list[int]]()
+        for b in sorted(moved):
+            a = pairs[b]
+            follows = b - 1 in moved and pairs[b - 1] == a - 1
+            if follows and self._old[a - 1 : a + 1] == self._new[b - 1 : b + 1]:
+                runs[-1].append(b)
+            else:
+                runs.append([b])
+        found += [self._move(range(pairs[run[0]], pairs[run[-1]] + 1), range(run[0], run[-1] + 1)) for run in runs]
+        return sorted(found, key=lambda one: (one.new.start, bool(one.new)))
+
+    def _pair(self, changes: Sequence[Change]) -> tuple[dict[int, int], list[Change]]:
+        """Return new index -> old index for the paragraphs that both texts have, and the changes other than moves."""
+        old, new = self._old, self._new
+        left = sorted(set(range(len(old))).difference(*(one.old for one in changes)))
+        right = sorted(set(range(len(new))).difference(*(one.new for one in changes)))
+        pairs, gone, kept = dict(zip(right, left, strict=True)), defaultdict[str, list[int]](list), list[Change]()
+        reworded = [one for one in changes if [old[a] for a in one.old] != [new[b] for b in one.new]]
+        for a in reversed([a for one in reworded for a in one.old]):
+            gone[old[a]].append(a)
+        pairs |= {b: gone[new[b]].pop() for one in reworded for b in one.new if gone[new[b]]}
+        paired = set(pairs.values())
+        for one in changes:
+            removed, added = [a for a in one.old if a not in paired], [b for b in one.new if b not in pairs]
+            keys = {self._was[a].key for a in removed} | {self._now[b].key for b in added}
+            is_whole = (len(removed), len(added)) == (len(one.old), len(one.new))
+            if is_whole and len(removed) == len(added) == 1:
+                pairs[added[0]] = removed[0]
+                kept.append(one)
+            elif is_whole and (len(keys) == 1 or not removed or not added):
+                kept.append(one)
+            else:
+                kept += [Change(range(a, a + 1), one.new[:0], _reveal([("gone", old[a])])) for a in removed]
+                kept += [Change(one.old[:0], range(b, b + 1), _reveal([("new", new[b])])) for b in added]
+        return pairs, kept
+
+    def _locate(self, change: Change) -> Change:
+        """Add the place, and as much context as tells the changed sentence from an equal one."""
+        place = self._now[change.new.start] if change.new else self._was[change.old.start] if change.old else Place()
+        text, parts = self._old[change.old.start] if change.old else "", change.parts
+        first, *rest = [text[start:end] for start, end in list_sentence_spans(text)]
+        is_unclear = not place.heading or any(self._sentences[one] > 1 for one in rest)
+        if rest and is_unclear and change.new and self._new[change.new.start].startswith(first):
+            parts = parts if parts[0][1].lstrip()[:20] in first else [("same", f"{shorten(first)} … "), *parts]
+        is_clear = place.section and self._copies[text, place.key] < 2
+        return change._replace(parts=parts, place=place._replace(after="") if is_clear else place)
+
+    def _move(self, old: range, new: range) -> Change:
+        before, after = "\n".join(self._old[old.start : old.stop]), "\n".join(self._new[new.start : new.stop])
+        whole: list[DiffPart] = [("gone", reveal_invisible(before)), ("new", reveal_invisible(after))]
+        parts = whole if before == after else _reveal(diff_texts(before, after))
+        places = [self._now[new.start], self._was[old.start]]
+        if places[0].section != places[1].section:
+            places = [place._replace(after="") if place.section else place for place in places]
+        return Change(old, new, parts, *places)
 
 
 def format_changes(before: str, after: str) -> list[str]:
@@ -126,13 +251,6 @@ def _find_span(paragraphs: Sequence[Paragraph], indexes: range) -> tuple[int, in
     """Return the offsets of some paragraphs. An empty range lies at the end of the paragraph before it."""
     end = paragraphs[indexes.stop - 1].end if indexes.stop else 0
     return paragraphs[indexes.start].start if indexes else end, end
-
-
-def _find_last_heading(paragraphs: Sequence[Paragraph]) -> str | None:
-    for paragraph in reversed(paragraphs):
-        if paragraph.text[0] == "#" and (sign := find_style(paragraph.text)[1]):
-            return reveal_controls(paragraph.text[len(sign) :].strip())
-    return None
 
 
 def _keep_changed(parts: list[DiffPart]) -> list[DiffPart]:

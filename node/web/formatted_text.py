@@ -5,7 +5,7 @@ import re
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, Literal, NamedTuple
-from unicodedata import category, normalize
+from unicodedata import bidirectional, category, normalize
 from urllib.parse import unquote, urlsplit
 
 import nh3
@@ -20,12 +20,15 @@ from node.texts.invisible import (
     reveal_passage,
 )
 from node.texts.paragraphs import Paragraph, find_style, list_paragraphs, normalize_line_breaks
+from node.texts.places import shorten
 from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
 
 __all__ = [
     "MAX_TEXT_LENGTH",
     "diff_texts",
+    "find_direction",
     "link_addresses",
+    "list_headings",
     "render_comparison",
     "render_marked",
     "render_member_text",
@@ -41,6 +44,9 @@ _ADDRESS_WITHOUT_SCHEME: Final = re.compile(
 )
 """Addresses as people write them: without `https://`, or for email."""
 _TRAILING_PUNCTUATION: Final = re.compile(r"[.,;:!?'’*_~،؛؟。，、]$")
+_UNDIRECTED: Final = re.compile(r"[@＠]\S+(?: [A-ZÀ-Þ]\S*)*|(?:https?://|www\.)\S+|\[U\+\w+\]")
+_MAX_SWAP: Final = 20
+"""The most characters of an old and a new wording that stay together on one line."""
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
 
 
@@ -70,16 +76,47 @@ def render_member_text(text: str | None, *own_origins: str) -> Markup:
     return Markup("\n").join(render_paragraphs(text, *own_origins))
 
 
-def render_paragraphs(text: str | None, *own_origins: str) -> list[Markup]:
+def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False) -> list[Markup]:
     """Render a text like `render_member_text`, with one element for each entry of `list_paragraphs`."""
     normalized = normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH])
     return [_render_paragraph(normalized, one, [], own_origins) for one in list_paragraphs(normalized)]
 
 
-def render_marked(parts: Sequence[DiffPart]) -> Markup:
-    """Render the parts of a `Change` as the content of a paragraph. `hall.css` isolates each passage's direction."""
-    tags = {"same": "{}", "gone": "<del>{}</del>", "new": "<ins>{}</ins>"}
-    return Markup("".join(tags[kind].format(_escape_lines(text)) for kind, text in parts))
+def list_headings(text: str | None) -> list[tuple[int, str]]:
+    """Return the index of each paragraph that is a heading, with its words."""
+    return [
+        (index, shorten(one.text.lstrip("#")))
+        for index, one in enumerate(list_paragraphs((text or "")[:MAX_TEXT_LENGTH]))
+        if one.text[0] == "#" and find_style(one.text)[0] == "heading"
+    ]
+
+
+def find_direction(text: str) -> Literal["ltr", "rtl", "auto"]:
+    """Return the direction in which most words of a paragraph are written, apart from signs, mentions and addresses."""
+    if text.isascii():
+        return "auto"
+    words = _UNDIRECTED.sub(" ", text[len(find_style(text)[1]) :][:1000])
+    sides = [bidirectional(word[0]) != "L" for word in re.findall(r"[^\W\d_]\S*", words)]
+    if not sides:
+        return "auto"
+    return "rtl" if 2 * sum(sides) + sides[0] > len(sides) else "ltr"
+
+
+def render_marked(parts: Sequence[DiffPart], labels: tuple[str, str] = ("removed:", "added:")) -> Markup:
+    """Render the parts of a `Change` as the content of a paragraph. `hall.css` isolates each passage's direction.
+
+    labels: what screen readers say before a removed and an added passage.
+    """
+    tags, html = {"gone": ("del", labels[0]), "new": ("ins", labels[1])}, list[str]()
+    for index, (kind, text) in enumerate(parts):
+        piece = _escape_lines(text)
+        if kind != "same":
+            tag, label = tags[kind]
+            piece = f'<span class="aloud" data-words="{escape(label)}"></span><{tag}>{piece}</{tag}>'
+        if kind == "new" and index and parts[index - 1][0] == "gone" and len(parts[index - 1][1] + text) <= _MAX_SWAP:
+            piece = f'<span class="swap">{html.pop()}{piece}</span>'
+        html.append(piece)
+    return Markup("".join(html))
 
 
 def render_comparison(before: str | None, after: str | None, *own_origins: str) -> Markup:

@@ -26,12 +26,14 @@ from node.i18n.languages import Language, get_language_name, list_languages, loa
 from node.parsing.dates import next_day_start
 from node.support.hook_registry import feature_files
 from node.support.isolated_tasks import FaultCounter
-from node.texts.invisible import format_code_point, reveal_invisible
+from node.texts.invisible import format_code_point, reveal_controls, reveal_invisible
 from node.texts.stacked_marks import limit_stacked_marks
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.formatted_text import (
     MAX_TEXT_LENGTH,
+    find_direction,
     link_addresses,
+    list_headings,
     render_comparison,
     render_marked,
     render_member_text,
@@ -226,6 +228,8 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         response.cookies.append(visit.hall.build_opened_cookie(visit.browser, visit.browser.url.path))
     if visit.is_navigation or visit.shown_discussions:
         _save_read_marks(visit, response)
+    if visit.seen_texts != visit.hall.list_seen_texts(visit.browser):
+        response.cookies.append(visit.hall.build_seen_texts_cookie(visit.seen_texts))
     if template not in _UNCACHED_TEMPLATES and visit.hall.can_store_pages(visit.browser):
         response.headers["whose"] = visit.device.hex()
         # Phones compare this in order to detect stored pages from before a decision (static/worker.js).
@@ -336,8 +340,8 @@ def _mark_mentions(context: jinja2.runtime.Context, html: Markup) -> Markup:
 
 
 @jinja2.pass_context
-def _render_paragraphs(context: jinja2.runtime.Context, text: str | None) -> list[Markup]:
-    return render_paragraphs(text, *context["halls"])
+def _render_paragraphs(context: jinja2.runtime.Context, text: str | None, anchors: bool = False) -> list[Markup]:
+    return render_paragraphs(text, *context["halls"], anchors=anchors)
 
 
 @jinja2.pass_context
@@ -394,7 +398,10 @@ def _build_environment(language: Language) -> jinja2.Environment:
         "linked": _render_with_links,
         "against": parse_objection,
         "paragraphs": _render_paragraphs,
-        "marked": render_marked,
+        "marked": partial(render_marked, labels=(language.gettext("removed:"), language.gettext("added:"))),
+        "headings": list_headings,
+        "direction": find_direction,
+        "visible": reveal_controls,
         "revealed": reveal_invisible,
         "compared": _render_comparison,
         "begun": partial(capitalize, language=language),

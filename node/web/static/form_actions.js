@@ -33,6 +33,8 @@ const writeComment = ({ say }, on, text) => say("comment.write", { on: parseOper
 // With the box "Strongly affects me", the text is a statement that the others read before they answer.
 export const comment = (context, { on }, formData) => (formData.has("affected") ? touch(context, { on }, formData) : writeComment(context, on, formData.get("text")));
 
+export const markTextRead = ({ path }, { version }) => call(`${path}/read/${version}`, {});
+
 // A refusal is a comment that begins with this sign (node/api/messages/objections.py).
 // earlier: the earlier texts to which the member agrees, and may no longer want to.
 export async function refuse(context, { on, holds, earlier }, formData) {

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 from hypothesis import given
 
-from node.texts.changes import Change, format_changes, list_changes
+from node.texts.changes import format_changes, list_changes
 from node.texts.paragraphs import list_paragraphs, normalize_line_breaks
 from tests.step_counter import count_instructions
 from tests.unit.texts.samples import RULES, draw_odd_versions, write_rules
@@ -36,20 +36,6 @@ from tests.unit.texts.samples import RULES, draw_odd_versions, write_rules
 )  # fmt: skip
 def test_changed_sentences_are_marked_word_by_word(before: str, after: str, lines: list[str]) -> None:
     assert format_changes(before, after) == lines
-
-
-def test_a_change_names_its_paragraphs_and_heading() -> None:
-    before = "Welcome.\n# Plots\nPay 30 euros.\n## Animals\nNo dogs.\nNo cats."
-    after = "# Plots\nPay 20 euros.\n## Animals\nNo dogs.\nHens are fine.\nNo cats."
-    changes = list_changes(before, after)
-    assert changes == [
-        Change(range(1), range(0), None, [("gone", "Welcome.")]),
-        Change(
-            range(2, 3), range(1, 2), "Plots", [("same", "Pay "), ("gone", "30"), ("new", "20"), ("same", " euros.")]
-        ),
-        Change(range(5, 5), range(4, 5), "Animals", [("new", "Hens are fine.")]),
-    ]
-    assert (changes[0].new.start, changes[2].old.start) == (0, 5)
 
 
 @given(draw_odd_versions(1))

@@ -1,0 +1,47 @@
+"""Put the differences between two texts into plain lines, for terminals and emails."""
+
+from collections.abc import Iterator, Sequence
+
+from node.i18n.languages import Language
+from node.texts.changes import Differences
+from node.texts.places import Place
+from node.texts.text_diff import DiffPart
+
+
+def format_differences(found: Differences, language: Language) -> list[str]:
+    """Return each change under its place, as `Before:` and `After:`. Members' words never begin a line."""
+    lines = [language.gettext("Title:"), *_format_sides(found.title, language)] if found.title else []
+    for change in found.changes:
+        place = _describe_place(change.place, language)
+        if change.origin is not None:
+            lines.append(language.gettext("Moved from: %(place)s", place=_describe_place(change.origin, language)))
+            place = language.gettext("Moved to: %(place)s", place=place)
+        lines += [place, *_format_sides(change.parts, language)]
+    if not found.is_known:
+        lines.append(
+            language.gettext("The texts cannot be compared here: one is too long, deleted, or has not arrived yet.")
+        )
+    for label, names in (
+        (language.gettext("New file:"), found.added),
+        (language.gettext("Removed file:"), found.removed),
+    ):
+        lines += [f"{label} {name or language.gettext('without a name')}" for name in names]
+    if found.matters:
+        old, new = (matter or language.gettext("No subject: for all communes") for matter in found.matters)
+        lines += [
+            language.gettext("Which subject is it about?"),
+            *_format_sides([("gone", old), ("new", new)], language),
+        ]
+    return lines or [language.gettext("The words are the same.")]
+
+
+def _describe_place(place: Place, language: Language) -> str:
+    parts = [language.gettext("In %(place)s", place=place.section)] if place.section else []
+    parts += [language.gettext("Below %(paragraph)s", paragraph=place.after)] if place.after else []
+    return " · ".join(parts) or language.gettext("At the beginning")
+
+
+def _format_sides(parts: Sequence[DiffPart], language: Language) -> Iterator[str]:
+    for label, other in ((language.gettext("Before:"), "new"), (language.gettext("After:"), "gone")):
+        words = "".join(text for kind, text in parts if kind != other).strip("\n") or language.gettext("(nothing)")
+        yield from (f"  {label} {line}" for line in words.split("\n"))

@@ -1,0 +1,91 @@
+"""Say where each paragraph stands in its text, since "dogs" means one thing under "Allowed" and another under "Banned"."""
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from node.texts.invisible import reveal_invisible
+from node.texts.paragraphs import Paragraph, find_style
+
+_MAX_LABEL: Final = 120
+_MAX_DEPTH: Final = 6
+"""The most levels of a list that count. Deeper items belong to the last of them."""
+_COLONS: Final = (":", "：")
+_SECTION_NUMBER: Final = re.compile(r"^(?:\d+\.)+\d* ")
+
+
+class Place(NamedTuple):
+    """Where a paragraph stands. The first three fields are shortened for display, and may be empty.
+
+    heading, intro: the headings above it, and the lines that introduce its list.
+    after: the paragraph before it. If that occurs twice, the nearest one that does not comes first.
+    key: equal for paragraphs under the same headings and introducing lines, even if sections were renumbered.
+    """
+
+    heading: str = ""
+    intro: str = ""
+    after: str = ""
+    key: tuple[str, ...] = ()
+
+    @property
+    def section(self) -> str:
+        """The headings and introducing lines: `1. Booking › Each flat can book:`."""
+        return " › ".join(filter(None, (self.heading, self.intro)))
+
+    @property
+    def label(self) -> str:
+        """The section, or else the paragraph before."""
+        return self.section or self.after
+
+
+class _Parent(NamedTuple):
+    """A paragraph under which others can stand. level: its sign, in a form that its siblings share."""
+
+    level: str
+    label: str
+    key: str
+
+
+def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
+    """Return the place of each paragraph of a text."""
+    styles = [find_style(one.text) for one in paragraphs]
+    words = [one.text[len(sign) :].strip() for one, (_, sign) in zip(paragraphs, styles, strict=True)]
+    counts = Counter(_SECTION_NUMBER.sub("", one) for one in words)
+    places, headings, intros, after, unique = list[Place](), list[_Parent](), list[_Parent](), "", ""
+    for index, (paragraph, (style, sign)) in enumerate(zip(paragraphs, styles, strict=True)):
+        level = re.sub(r"\d+", "1", re.sub(r"[^\W\d]+", "a", sign.rstrip()))
+        name = _SECTION_NUMBER.sub("", words[index])
+        label = shorten(words[index] if style == "heading" else paragraph.text)
+        if style == "heading":
+            headings, intros = [one for one in headings if len(one.level) < len(level)], []
+        elif style == "item":
+            intros = _list_parents(intros, level)
+        else:  # Lines without signs are a list too, if they follow a colon without a blank line between them.
+            is_listed = index and paragraph.start == paragraphs[index - 1].end + 1 and not name.endswith(_COLONS)
+            intros = [one for one in intros[:1] if is_listed and one.key.endswith(_COLONS)]
+        heading, intro = (" › ".join(one.label for one in parents) for parents in (headings, intros))
+        places.append(Place(heading, intro, after, tuple(one.key for one in (*headings, *intros))))
+        is_unique = counts[name] == 1
+        key = name if is_unique or (style == "heading" and name == words[index]) else paragraph.text.strip()
+        (headings if style == "heading" else intros).append(_Parent(level, label, key))
+        after, unique = (label, label) if is_unique else (f"{unique} … {label}".lstrip(), unique)
+    return places
+
+
+def _list_parents(candidates: Sequence[_Parent], level: str) -> list[_Parent]:
+    """Return the paragraphs under which an item stands: those before the first that is its sibling, or indented more."""
+    parents, indent = list[_Parent](), len(level) - len(level.lstrip())
+    for one in candidates[:_MAX_DEPTH]:
+        if one.level == level or len(one.level) - len(one.level.lstrip()) > indent:
+            break
+        parents.append(one)
+    return parents
+
+
+def shorten(text: str) -> str:
+    """Return a paragraph on one line, without its middle if it is long."""
+    line, half = " ".join(text.split()), _MAX_LABEL // 2
+    if len(line) > _MAX_LABEL:
+        line = f"{line[:half].rsplit(' ', 1)[0]} … {line[-half:].split(' ', 1)[-1]}"
+    return reveal_invisible(line)

@@ -1,0 +1,158 @@
+"""What a member is shown before answering a version: its changes, the reason and the objections (`change.html`)."""
+
+from base64 import urlsafe_b64encode
+from collections.abc import Sequence
+from hashlib import sha256
+from typing import Final, Literal, NamedTuple
+
+from node.api.messages.attachments import attachment_text, content_state, format_version_title
+from node.api.queries.ballot_texts import build_pinned_text
+from node.api.queries.text_changes import (
+    Basis,
+    Why,
+    compare_in_thread,
+    compare_versions,
+    find_basis,
+    find_lookalike,
+    locate_version,
+)
+from node.api.schemas import PersonAnswer
+from node.api.schemas.ballots import PinnedText
+from node.texts.changes import MAX_SHORT_LENGTH, Differences
+from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.web.components.voices import Voices, list_voices
+from node.web.visits import Visit
+from protocol.council.voting.ballot import Ballot
+
+_MAX_SEEN: Final = 40
+"""The number of proposals for which a browser remembers a version. Of any other, its owner gets the whole text."""
+Obstacle = Literal["erased", "text", "file", "long"]
+
+
+class Lookalike(NamedTuple):
+    """A rule in force that a new proposal resembles, but would not replace."""
+
+    title: str
+    address: str
+    differences: Differences
+
+
+class ChangeView(NamedTuple):
+    """A version as one reader has to see it.
+
+    differences: those from the version `basis`, which was chosen because of `why`. All None if there is none.
+    obstacle: why it cannot be answered: it was erased, its text or a file has not arrived, or no page can show it.
+    """
+
+    text: PinnedText
+    title: str
+    author: PersonAnswer
+    address: str
+    basis: bytes | None
+    basis_title: str
+    why: Why | None
+    differences: Differences | None
+    lookalike: Lookalike | None
+    reason: str | None
+    voices: Voices
+    obstacle: Obstacle | None
+
+    @property
+    def total(self) -> int:
+        """The number of differences."""
+        return 0 if self.differences is None else self.differences.total
+
+    @property
+    def can_answer(self) -> bool:
+        """Whether the reader can see all that they would agree to."""
+        return self.obstacle is None
+
+    @property
+    def needs_whole(self) -> bool:
+        """Whether the whole text has to precede the buttons."""
+        return self.differences is None or not self.differences.is_known or self.why in ("first", "lookalike")
+
+    @property
+    def fits_now(self) -> bool:
+        """Whether all that has to precede the buttons is short enough for the home page."""
+        lists = self.differences, None if self.lookalike is None else self.lookalike.differences
+        is_long = self.needs_whole and len(self.text.text or "") > MAX_SHORT_LENGTH
+        return self.can_answer and not is_long and all(one is None or one.is_short for one in lists)
+
+
+async def build_change(
+    visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, also: Sequence[bytes] = ()
+) -> ChangeView:
+    """Return the version `id` as the reader has to see it. ballot, also: as for `list_voices`."""
+    change = build_quick_change(visit, id, ballot, also)
+    if change.basis is None or (change.differences and change.differences.is_known and not change.lookalike):
+        return change
+    for old in filter(None, {change.basis, find_lookalike(visit.service, visit.council, id)}):
+        await compare_in_thread(visit.service, visit.council, old, id)
+    return build_quick_change(visit, id, ballot, also)
+
+
+def build_quick_change(
+    visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, also: Sequence[bytes] = ()
+) -> ChangeView:
+    """Return the result of `build_change`, but without comparing long texts for the first time."""
+    service, council = visit.service, visit.council
+    text = build_pinned_text(service, council, visit.names, id)
+    me, seen = (None, None) if visit.is_for_download else (visit.me, _find_seen(visit, id))
+    basis, lookalike = find_basis(service, council, id, me, seen), None
+    if basis is not None and (rule := find_lookalike(service, council, id)) is not None:
+        differences = compare_versions(service, council, rule, id, quick=True)
+        lookalike = Lookalike(format_version_title(service, council, rule), visit.get_version_path(rule), differences)
+    return ChangeView(
+        text=text,
+        title=format_version_title(service, council, id),
+        author=visit.names.person(locate_version(council, id)[1].author),
+        address=visit.get_version_path(id),
+        basis=None if basis is None else basis.id,
+        basis_title="" if basis is None else format_version_title(service, council, basis.id),
+        why=None if basis is None else basis.why,
+        differences=None if basis is None else compare_versions(service, council, basis.id, id, quick=True),
+        lookalike=lookalike,
+        reason=attachment_text(service, council, id, getattr(locate_version(council, id)[1].body, "note", None)),
+        voices=list_voices(visit, id, ballot, also),
+        obstacle=_find_obstacle(visit, id, text),
+    )
+
+
+def _find_obstacle(visit: Visit, id: bytes, text: PinnedText) -> Obstacle | None:
+    proposal, version = locate_version(visit.council, id)
+    titled = proposal.titled(id) or version
+    if text.erased:
+        return "erased"
+    if (
+        text.text is None
+        or content_state(visit.service, visit.council, titled.id, titled.body.title or 0) == "fetching"
+    ):
+        return "text"
+    if any(file.state == "fetching" for file in text.files):
+        return "file"
+    return "long" if len(text.text) > MAX_TEXT_LENGTH else None
+
+
+def mark_opened(visit: Visit, id: bytes) -> None:
+    """Have the browser remember a version that this page shows, if it is the first of its proposal that it opens."""
+    is_decided = visit.council.head.in_force(visit.council.talk.proposal_of[id]) is not None
+    is_first = visit.is_navigation and not is_decided and _find_seen(visit, id) is None
+    if is_first and not _find_obstacle(visit, id, build_pinned_text(visit.service, visit.council, visit.names, id)):
+        remember_version(visit, Basis(id, "opened"))
+
+
+def remember_version(visit: Visit, seen: Basis) -> None:
+    """Add a version to `visit.seen_texts`. Only the browser stores these, so the hall has no list of who reads what."""
+    visit.seen_texts[:] = [*visit.seen_texts, seen.why[0] + _hash_version(visit, seen.id)][-_MAX_SEEN:]
+
+
+def _find_seen(visit: Visit, id: bytes) -> Basis | None:
+    versions = {_hash_version(visit, one): one for one in locate_version(visit.council, id)[0].versions}
+    entry = next((entry for entry in reversed(visit.seen_texts) if entry[1:] in versions), None)
+    return None if entry is None else Basis(versions[entry[1:]], "read" if entry[0] == "r" else "opened")
+
+
+def _hash_version(visit: Visit, id: bytes) -> str:
+    """Return a hash that is too long for an author to write two versions that share it."""
+    return urlsafe_b64encode(sha256(visit.me + id).digest()[:18]).decode()

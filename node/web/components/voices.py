@@ -1,0 +1,118 @@
+"""Choose what a member hears from others before answering: the objections, or else the last message."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final, Literal, NamedTuple
+
+from node.api.messages.attachments import attachment_text
+from node.api.messages.comment_texts import comment_text, is_editable
+from node.api.messages.objections import list_objections, parse_objection
+from node.api.queries.alternatives import compute_wording_digest, list_bases
+from node.api.queries.discussions import find_discussion, get_writer, list_contributions
+from node.api.queries.hidden_comments import is_hidden
+from node.api.queries.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
+from node.api.queries.text_changes import list_assents, locate_version
+from node.api.schemas import PersonAnswer
+from node.web.components.unread_comments import find_muted
+from node.web.visits import Visit
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+_MAX_SHOWN: Final = 3
+Kind = Literal["block", "disagree", "affected", "earlier", "message"]
+"""`earlier` is a disagreement with an earlier wording."""
+
+
+class Voice(NamedTuple):
+    """What one member said. words: empty if there are none, or if they are hidden or muted."""
+
+    member: PersonAnswer
+    kind: Kind
+    words: str
+    address: str
+
+
+class Voices(NamedTuple):
+    """The voices above the buttons, the further objections, and the number of messages in the discussion."""
+
+    shown: Sequence[Voice] = ()
+    more: Sequence[Voice] = ()
+    messages: int = 0
+
+
+def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, also: Sequence[bytes] = ()) -> Voices:
+    """Return the voices on a version or ballot, one for each member, blocks first.
+
+    ballot: the vote on that version, or its id.
+    also: further versions whose objections count.
+    """
+    council, remarks = visit.council, visit.council.talk.remarks
+    vote = ballot if isinstance(ballot, Ballot) else council.box.ballots.get(ballot or id)
+    subject = id if vote is None else vote.id
+    page = visit.get_version_path(id) if subject in council.talk.proposal_of else visit.get_page_path(subject)
+    messages = [one for one in list_contributions(council, find_discussion(council, subject)) if one in remarks]
+    found = dict[bytes, Voice]()
+
+    def add(member: bytes, kind: Kind, said: bytes, words: str | None) -> None:
+        words = "" if is_hidden(council, said) or find_muted(visit, [member]) else words
+        reason = parse_objection(words)
+        words = (words or "") if reason is None else reason
+        if (words or kind != "message") and member in council.head.members:
+            voice = Voice(visit.names.person(member), kind, words, f"{page}#{format_operation_id(said)}")
+            first = found.setdefault(member, voice)
+            found[member] = first if first.words or not words else voice._replace(kind=first.kind)
+
+    for objection in _list_objections(visit, (vote and vote.adopts) or id, vote, also):
+        add(*objection)
+    proposer = get_writer(council, subject)
+    for one in sorted(messages, key=council.dag.rows.__getitem__, reverse=True):
+        if found:
+            break
+        if remarks[one].author != proposer and is_editable(text := comment_text(visit.service, council, one)):
+            add(remarks[one].author, "message", one, text)
+    voices = sorted(found.values(), key=lambda voice: (voice.kind != "block", not voice.words))
+    return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], len(messages))
+
+
+def _list_objections(
+    visit: Visit, id: bytes, vote: Ballot | None, also: Sequence[bytes]
+) -> Iterator[tuple[bytes, Kind, bytes, str | None]]:
+    """Yield `(member, kind, operation, words)`. Hidden and secret votes have no `choice`, so they never appear."""
+    service, council = visit.service, visit.council
+    for cast in () if vote is None else vote.casts.values():
+        if vote and cast.choice in ("block", "disagree") and cast in vote.latest(Membership(cast.voter)):
+            envelope = service.find_envelope(council.id, cast.id)
+            index = None if envelope is None else envelope.operation.body.get("reason")
+            yield (
+                vote.now(Membership(cast.voter)),
+                cast.choice,
+                cast.id,
+                attachment_text(service, council, cast.id, index),
+            )
+    statements = [] if vote is None else list_affected_by_ballot(service, council, visit.names, vote)
+    if id in council.talk.proposal_of:
+        proposal = locate_version(council, id)[0]
+        kinds = _map_related(visit, id) | dict.fromkeys(also, "disagree")
+        agree = {member for member, _, basis in list_assents(council, proposal) if basis == (id, "agreed")}
+        for member, said in list_objections(service, council, kinds).items():
+            if member not in agree:
+                yield member, kinds[council.talk.remarks[said].on], said, comment_text(service, council, said)
+        statements = statements if vote else list_affected_by_proposal(service, council, visit.names, proposal)
+    for one in statements:
+        touch = parse_operation_id(one.touch)
+        yield council.beside.said[touch].author, "affected", touch, one.text
+
+
+def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:
+    """Return the versions whose objections count for this one, so that neither a copy nor an edit gets rid of them."""
+    service, council, dag = visit.service, visit.council, visit.council.dag
+    proposal, version = locate_version(council, id)
+    adopted, bases = council.head.adopted.get(proposal.id), {one.id for one in list_bases(proposal, version)}
+    digest, kinds = compute_wording_digest(service, council, proposal, version), dict[bytes, Kind]()
+    for one in proposal.versions.values():
+        if one.id in council.talk.thread:
+            is_recent = adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch
+            if one is version or (digest and digest == compute_wording_digest(service, council, proposal, one)):
+                kinds[one.id] = "disagree"
+            elif is_recent and one.depth < version.depth and (one.id in bases or one.author == version.author):
+                kinds[one.id] = "earlier"
+    return kinds
