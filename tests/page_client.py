@@ -73,9 +73,12 @@ class PageClient:
             self.app, self.hall.address.host, address, language, cookies, self.adds
         )
         self.headers = {name.decode(): value.decode() for name, value in headers}
+        self._note_cookies(headers)
+        return status, self.data.decode(errors="replace")
+
+    def _note_cookies(self, headers: Any) -> None:
         set_cookies = [value.decode().partition(";")[0] for name, value in headers if name == b"set-cookie"]
         self.given = dict(pair.split("=", 1) for pair in set_cookies)
-        return status, self.data.decode(errors="replace")
 
     async def download(self, who: Person, path: str) -> bytes:
         """Return a file that the council's web server offers for download.
@@ -108,7 +111,7 @@ class PageClient:
             cookie = self.hall.build_session_cookie(self.hall.sessions.create_session(who.device(device), brief=brief))
             cookies[cookie.key] = cookie.value or ""
         address = path[1:] if path.startswith("//") else f"/c/{format_operation_id(self.world.council.id)}{path}"
-        status, _, body = await _asked(
+        status, headers, body = await _asked(
             self.app,
             self.hall.address.host,
             address,
@@ -117,6 +120,7 @@ class PageClient:
             {"origin": self.adds["origin"]} if "origin" in self.adds else {},
             payload if isinstance(payload, bytes) else json.dumps(payload).encode(),
         )
+        self._note_cookies(headers)
         return status, body
 
     async def hears(self) -> None:
