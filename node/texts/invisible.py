@@ -8,11 +8,17 @@ from unicodedata import bidirectional, category
 
 from node.texts.text_diff import DiffPart
 
-_CONTROLS: Final = "\x00-\x08\x0b-\x1f\x7f-\x9f\u202d\u202e"
-"""Control characters, and the two that reverse the text after them: someone could sign 50 and show 05."""
-_CONTROL: Final = re.compile(f"[{_CONTROLS}]")
-_MISLEADING: Final = re.compile(f"[{_CONTROLS}\u061c\u200f\u202b\u2067]")
-"""Also the characters that begin right-to-left text, which turn "20 30" into "30 20"."""
+_CONTROLS: Final = "\x00-\x08\x0b-\x1f\x7f-\x9f\u202b\u202d\u202e\u2067\U000e0000-\U000e007f"
+"""Control characters, tags, which can spell a hidden sentence, and those with which someone could sign 50 and show 05."""
+_FLAG: Final = "\U0001f3f4\U000e0067\U000e0062[\U000e0061-\U000e007a]{3}\U000e007f"
+"""The flags of England, Scotland and Wales, which are written with tags."""
+_MARKS: Final = "\u061c\u200e\u200f\u202a\u2066\u2068"
+"""Other characters that set a direction. They can turn "20 30" into "30 20"."""
+_CONTROL: Final = re.compile(f"({_FLAG})|[{_CONTROLS}]")
+_CONTROL_OR_RIGHT_MARK: Final = re.compile(f"({_FLAG})|[{_CONTROLS}\u061c\u200f]")
+_CONTROL_OR_MARK: Final = re.compile(f"({_FLAG})|[{_CONTROLS}{_MARKS}]")
+_WITHOUT_LETTERS: Final = re.compile(r"[\W\d_]{3,}")
+_NUMBER: Final = re.compile(r"\d+(?:[.,:/٫٬]\d+)*")
 _UNUSUAL: Final = re.compile(r"[^\w\t\n -~]|[\u115f\u1160\u3164\uffa0]")
 _BLANK: Final = re.compile(
     "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\u3164\ufe00-\ufe0f\uffa0\U000e0000-\U000e0fff]"
@@ -32,17 +38,20 @@ def format_code_point(char: str) -> str:
 def reveal_controls(paragraph: str) -> str:
     """Replace characters that would vanish or reorder digits with their code points.
 
-    Right-to-left marks stay if the paragraph has right-to-left letters, since Arabic and Hebrew need them.
+    Arabic and Hebrew need direction marks, so these stay there, unless one stands with several numbers.
     """
     return build_revealer(paragraph)(paragraph)
 
 
 def build_revealer(paragraph: str) -> Callable[[str], str]:
     """Return a function that does the work of `reveal_controls` for any part of a paragraph."""
-    if not _MISLEADING.search(paragraph):
+    if paragraph.isprintable() or not _CONTROL_OR_MARK.search(paragraph):
         return str
-    is_right_to_left = any(char.isalpha() and bidirectional(char) in ("R", "AL") for char in set(paragraph))
-    return partial((_CONTROL if is_right_to_left else _MISLEADING).sub, lambda match: format_code_point(match[0]))
+    pattern = _CONTROL_OR_RIGHT_MARK
+    if any(char.isalpha() and bidirectional(char) in ("R", "AL") for char in set(paragraph)):
+        marked = filter(_CONTROL_OR_MARK.search, _WITHOUT_LETTERS.findall(paragraph))
+        pattern = _CONTROL_OR_MARK if any(len(_NUMBER.findall(run)) > 1 for run in marked) else _CONTROL
+    return partial(pattern.sub, lambda match: match[1] or format_code_point(match[0]))
 
 
 def reveal_invisible(text: str, *, joiners: bool = False) -> str:

@@ -8,10 +8,18 @@ from unicodedata import category
 
 MAX_QUOTE_LENGTH: Final = 200
 """The most characters of a paragraph that a comment on it quotes."""
-_PARAGRAPH_ENDS: Final = tuple(".!?:;。！？؟।")
-_SIGN: Final = re.compile(
-    r"(?:(?P<heading>#{1,3})|[ \t]*+(?P<item>[-*•]|\d{1,3}[.)]|\((?:\d{1,3}|[a-z])\)|[a-z]\))|(?P<quote>>))[ \t](?=\s*+(\S))"
+_PARAGRAPH_ENDS: Final = tuple(".!?:;。！？：；؟।")
+_NUMBER: Final = r"(?:\d{1,3}|[a-zA-Zа-яα-ωא-תأ-ي]|[ivx]{2,5}|[IVX]{2,5})"
+_ITEM: Final = re.compile(
+    rf"""[ \t\xa0\u3000]*+(?:
+        (?: [-*+–—·] | {_NUMBER}[.)] | \({_NUMBER}\) | \d{{1,3}}(?:\.\d\d?){{1,5}}\.? ) [ \t\xa0\u3000]
+        | [o§Øü] (?: \t | [ \xa0](?=[ \xa0]) )  # Word's bullets without their font
+        | (?: [•◦‣⁃▪▫■□●○◆➢✓・･①-⑳\uf020-\uf0ff] | [\d一二三四五六七八九十]{{1,3}}[、．](?!\d) | （\w\w?） ) [ \t\xa0\u3000]?
+    )(?=\s*+\S)""",
+    re.VERBOSE,
 )
+_HEADING: Final = re.compile(r"(#{1,3}[ \t])\s*+(?:(?:§ ?\d++\w?\.?|(?:\d++[.)])++\d*+)\s++)?(\S)")
+_QUOTE_SIGN: Final = re.compile(r">[ \t](?=\s*+(\S))")
 _AMOUNT_CATEGORIES: Final = ("Nd", "No", "Sc", "Sm")
 """Digits, fractions, currency signs and mathematical signs."""
 _SENTENCE_END: Final = re.compile(r"[.!?؟](?<=[^\W\d_]{4}.)(\s++)(?=[^\W\d_])|[。！？।](\s*+)(?=\w)")
@@ -45,17 +53,23 @@ def normalize_line_breaks(text: str) -> str:
 def find_style(paragraph: str) -> tuple[Style, str]:
     """Return a paragraph's style and the sign with which it begins, including indentation and one space or tab.
 
-    Before an amount, "-", "*" and ">" may be arithmetic, so such a paragraph is prose, which has no sign.
+    Prose has no sign. "# of guests", "# 5" and "> 5 euros" are prose, since their signs mean something.
     """
-    match = _SIGN.match(paragraph.partition("\n")[0])
-    if match is None or (match[0].strip() in ("-", "*", ">") and category(match[4]) in _AMOUNT_CATEGORIES):
-        return "prose", ""
-    return "heading" if match["heading"] else "item" if match["item"] else "quote", match[0]
+    line = paragraph.partition("\n")[0]
+    if match := _ITEM.match(line):
+        return "item", match[0]
+    if (match := _HEADING.match(line)) and match[2].isalpha() and match[2] == match[2].title():
+        return "heading", match[1]
+    if (match := _QUOTE_SIGN.match(line)) and category(match[1]) not in _AMOUNT_CATEGORIES:
+        return "quote", match[0]
+    return "prose", ""
 
 
 def is_continued(line: str, next_line: str) -> bool:
     """Return whether two adjacent lines that are not blank belong to one paragraph, as in text pasted from an email."""
-    return not (line.rstrip().endswith(_PARAGRAPH_ENDS) or find_style(next_line)[1] or find_style(line)[0] == "heading")
+    if line.rstrip().endswith(_PARAGRAPH_ENDS) or find_style(next_line)[1]:
+        return False
+    return not (_HEADING.match(line) or _HEADING.match(next_line))
 
 
 def list_paragraphs(text: str) -> list[Paragraph]:

@@ -3,6 +3,7 @@
 import pytest
 from hypothesis import given
 
+from node.texts.invisible import reveal_controls
 from node.texts.paragraphs import (
     QuoteIndex,
     find_style,
@@ -27,7 +28,7 @@ def test_all_kinds_of_line_break_become_one() -> None:
         ("\n# Plots\nKeep them tidy\r\n \r\nAlways", [(2, "# Plots"), (3, "Keep them tidy"), (5, "Always")]),
         ("§ 1 Ban\r\n(1) On\r\n•\tfire\r\n2.\tdogs", [(1, "§ 1 Ban"), (2, "(1) On"), (3, "•\tfire"), (4, "2.\tdogs")]),
         ("Banned\n- fires\n  at night\n  (a) all", [(1, "Banned"), (2, "- fires\n  at night"), (4, "  (a) all")]),
-        ("100 euros\n- 50 euros", [(1, "100 euros\n- 50 euros")]),
+        ("Fees\n- 50 euros\n# of guests\nten", [(1, "Fees"), (2, "- 50 euros"), (3, "# of guests"), (4, "ten")]),
         ("Note: \n三月支付。\nहै।\nEnd", [(1, "Note: "), (2, "三月支付。"), (3, "है।"), (4, "End")]),
         (" \n", []),
     ],
@@ -47,9 +48,37 @@ def test_only_white_space_lies_between_paragraphs(text: str) -> None:
     assert not normalized[offset:].strip()
 
 
-@pytest.mark.parametrize("line", ["> 50 euros", "- 50", "- €50", "* ½", "300*12*2", "#5 is the shed", "> ٥٠", "- \nx"])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "> 50 euros",
+        "# 5 Euro",
+        "# of us",
+        "# 2.5 m",
+        "1.000 euros",
+        "o gato",
+        "300*12*2",
+        "#5 is the shed",
+        "> ٥٠",
+        "- \nx",
+    ],
+)
 def test_arithmetic_is_not_formatting(line: str) -> None:
     assert find_style(line) == ("prose", "")
+
+
+def test_headings_and_the_items_of_word_processors_are_recognized():
+    for line in ("# Quiet", "## 3. Guests", "# 1.2 Fees", "# § 4 Dogs", "# 费用", "# წესები"):
+        assert find_style(line) == ("heading", line.split()[0] + " ")
+    for sign in ("\uf0b7\t", "· ", "o\t", "– ", "a. ", "ii. ", "1.1 ", "・", "  (b) ", "一、", "•\xa0"):
+        assert [find_style(one.text) for one in list_paragraphs(f"{sign}van\n{sign}sauna")] == [("item", sign)] * 2
+
+
+def test_tags_and_marks_that_could_swap_numbers_are_revealed():
+    for text in ("Pay \U000e0041", "א Pay \u202b500 - 5", "א Pay \u200f500 - 5", "שלם \u2066500 - 5", "שלם 0\u200f5"):
+        assert reveal_controls(text).count("[U+") == 1
+    for text in ("שלם \u200f2.50", "\U0001f3f4\U000e0067\U000e0062\U000e0077\U000e006c\U000e0073\U000e007f"):
+        assert reveal_controls(text) == text
 
 
 @pytest.mark.parametrize(
