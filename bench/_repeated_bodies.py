@@ -253,6 +253,7 @@ _KINDS: Final[dict[str, _Body]] = {
     "talk.rule": _on("proposal.open"),
     "talk.names": _on("proposal.open", names="plan.pdf"),
     "talk.edit": _on("comment.write", **_TEXT),
+    "talk.draft": _on("proposal.open", draft=True),
     "talk.like": _on("comment.write", likes=True),
     "app.say": lambda r: {**dict.fromkeys(("on", "version"), r.last("proposal.open")), "word": "note", **_TITLE},
     "book.entry": lambda r: {**_EUROS, "lines": sorted([["member", r.member, 5], ["member", r.other, -5]])},

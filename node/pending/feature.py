@@ -124,6 +124,7 @@ class ActionRequest(NamedTuple):
     together: whether a member who has several requests of this kind sees only one of them.
     says: the sentence that members read beside the item's title; None for that of the `ItemKind`.
     urgency: the request's rank in a member's inbox, where 1 comes first; None for that of the `ItemKind`.
+    page: the page on which to answer it, if that is not the item's.
     """
 
     kind: str
@@ -135,6 +136,7 @@ class ActionRequest(NamedTuple):
     together: bool = False
     says: str | None = None
     urgency: int | None = None
+    page: str = ""
 
 
 class PendingItem(NamedTuple):

@@ -104,7 +104,10 @@ def _build_inbox_item(
         idle=item.idle,
         says=request.says or kind.says,
         can=list(kind.can),
-        page=item.page or kind.page.format(id=item.id) or _get_item_page(council, parse_operation_id(item.id)),
+        page=request.page
+        or item.page
+        or kind.page.format(id=item.id)
+        or _get_item_page(council, parse_operation_id(item.id)),
         command=" ".join(kind.command.format(id=item.id, how=item.how or "").split()),
         section=kind.section or ("news" if request.fresh else "waiting"),
     )

@@ -12,6 +12,7 @@ from node.api.messages.attachments import proposal_title
 from node.api.messages.comment_texts import comment_text
 from node.api.messages.objections import list_objected_proposals, list_objections, parse_objection
 from node.api.queries.alternatives import Wording, list_bases
+from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.api.queries.suggestions import list_unanswered_suggestions
 from node.i18n.languages import gettext_noop
@@ -114,7 +115,7 @@ class _QuietProposals:
             return None
         if id in council.beside.suggested or council.box.adopting.get(id) or self._needed <= 1:
             return None
-        if is_reserved(council, id):
+        if is_reserved(council, id) or id in council.beside.drafted:
             return None
         if id in self._known:
             return self._known[id]
@@ -151,9 +152,7 @@ def _build_item(
         else snapshot.voters - frozenset.intersection(*map(_list_done, wordings)),
         "comment.write": snapshot.members,
         "proposal.amend": snapshot.members,
-        "ballot.open": NO_MEMBERS
-        if is_final or is_in_force or ballot or council.head.forming
-        else list_allowed_openers(council),
+        "ballot.open": NO_MEMBERS if is_final or ballot or council.head.forming else list_allowed_openers(council),
         "talk.deed": snapshot.members if is_in_force else NO_MEMBERS,
     }
     editors = {
@@ -187,24 +186,35 @@ def _build_item(
             requests=(ActionRequest("proposal", NO_MEMBERS, asked.version.time, asked.version.author),)
         )
     is_text = asked is statuses.arrange(proposal).text
+    if is_draft(council, proposal.id):
+        suggested = tuple(_ask_about_suggestions(snapshot, proposal))
+        return item._replace(requests=suggested, is_optional=not any(request.members for request in suggested))
     is_stuck = snapshot.voters <= answered and not council.head.forming
     requests = list[ActionRequest]()
     if is_stuck:
         requests.append(_ask_to_withdraw(snapshot, item, asked))
     elif is_text:
         requests += _ask_about_text(snapshot, statuses, item, proposal, asked)
-    if is_text and (suggestions := list_unanswered_suggestions(council, proposal)):
-        proposer = snapshot.members & {proposal.author}
-        requests.append(ActionRequest("suggestion", proposer, suggestions[-1].time, suggestions[-1].author))
+    if is_text:
+        requests += _ask_about_suggestions(snapshot, proposal)
     requests += [_ask_about_copy(one) for one in wordings if one.split]
     requests += [
-        _ask_about_alternative(snapshot, statuses, proposal, one)
+        _ask_about_alternative(snapshot, statuses, proposal, one)._replace(page=_get_page(proposal, one.version))
         for one in statuses.list_open_alternatives(proposal)[:_MAX_ASKED]
     ]
     return item._replace(
         requests=tuple(requests),
         is_optional=not any(request.members for request in requests) and (is_stuck or not is_text),
     )
+
+
+def _ask_about_suggestions(snapshot: CouncilSnapshot, proposal: Proposal) -> Iterator[ActionRequest]:
+    for last in list_unanswered_suggestions(snapshot.council, proposal)[-1:]:
+        yield ActionRequest("suggestion", snapshot.members & {proposal.author}, last.time, last.author)
+
+
+def _get_page(proposal: Proposal, version: Version) -> str:
+    return f"p/{format_operation_id(proposal.id)}?text={format_operation_id(version.id)}"
 
 
 def _list_agreed(wording: Wording) -> MemberSet:

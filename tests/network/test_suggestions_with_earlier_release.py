@@ -59,6 +59,7 @@ def test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_s
     start(old)
     start(ada, old)
     heating = say(ADA, "proposal.open", {"title": 0, "text": 1}, "Heating", "One stove.")
+    say(ADA, "talk.draft", {"on": heating, "draft": True}, on=heating)
     kept, withdrawn, insult = (
         say(BEN, "proposal.suggest", {"on": heating, "text": 0}, text, on=heating)
         for text in ("Two stoves.", "No stove.", "Ada can freeze.")
@@ -79,6 +80,7 @@ def test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_s
             ("proposal.suggest", {"on": slugs, "text": 0}),
             ("talk.like", {"on": heating, "likes": True}),
             ("talk.like", {"on": [1], "likes": "yes"}),
+            ("talk.draft", {"on": heating, "draft": False}),
             ("talk.open", {"title": 0, "more": 1}),
         )
     ]

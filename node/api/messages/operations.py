@@ -70,6 +70,7 @@ _CORE_TEXTS: Final = {
     "talk.erase": OperationTexts("deleted something they had written", gettext_noop("You deleted something you had written")),
     "talk.hide": OperationTexts("said whether a comment should be hidden", gettext_noop("You said whether someone’s comment should be hidden")),
     "talk.like": OperationTexts("said whether they like a comment or a suggestion", gettext_noop("You said whether you like a comment or a suggestion")),
+    "talk.draft": OperationTexts("said whether a proposal is a draft", gettext_noop("You said whether this is a draft")),
     "talk.names": OperationTexts("named the attached files", gettext_noop("You attached files"), action_on_title="named the files of %s"),
     "talk.open": OperationTexts("began a talk", gettext_noop("You began this talk"), text_fields=("title", "text")),
     "talk.rule": OperationTexts("said whether it is a rule or something to do", gettext_noop("You said whether this is a rule or something to do"), action_on_title="said whether %s is a rule or something to do"),

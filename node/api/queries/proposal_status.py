@@ -12,6 +12,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.alternatives import ProposalVersions, Wording, arrange_versions
 from node.api.queries.ballot_results import has_lapsed, is_voted_down
 from node.api.queries.ballot_texts import list_ballot_versions
+from node.api.queries.drafts import is_draft
 from node.api.schemas import StandingAnswer
 from node.api.schemas.decisions import Reservation
 from node.councils.visitor_view import CouncilSource
@@ -237,6 +238,7 @@ class ProposalStatuses:
             decided=None if assents is None else len(assents),
             final=council.adopted(proposal.id) != adopted,
             assembly=self._find_reservation(proposal.id),
+            draft=is_draft(council, proposal.id),
         )
 
     def _find_reservation(self, proposal: bytes) -> Reservation | None:

@@ -352,6 +352,8 @@ class StandingAnswer(Answer, frozen=True):
     """Why members cannot agree to the proposal, or vote on it outside an assembly; null if they can."""
     lacking_classes: list[str] = msgspec.field(default_factory=list)
     """The classes of members in which more than half still have to agree. `needed` is then a minimum."""
+    draft: bool = False
+    """Whether it is a draft, about which no one is asked yet. Any motion, ballot or agenda item ends that."""
 
 
 class ProposalLine(Answer, frozen=True):

@@ -20,6 +20,7 @@ __all__ = [
     "EditComment",
     "Hide",
     "Like",
+    "MarkDraft",
     "NameFiles",
     "SayInApp",
     "Suggest",
@@ -156,6 +157,13 @@ class Like(Body, frozen=True):
     likes: bool
 
 
+class MarkDraft(Body, frozen=True):
+    """`talk.draft`: the author of the proposal `on` says whether it is a draft, about which no one is asked yet."""
+
+    on: Bytes32
+    draft: bool
+
+
 class SayInApp(Body, frozen=True):
     """`app.say`: data that a member enters in an app, which is an HTML file attached to a proposal.
 
@@ -185,6 +193,7 @@ ANNOTATION_KINDS: Final[dict[str, type[Body]]] = {
     "app.say": SayInApp,
     "proposal.suggest": Suggest,
     "talk.like": Like,
+    "talk.draft": MarkDraft,
 }
 
 ANNOTATION_BODIES: Final = (
@@ -198,6 +207,7 @@ ANNOTATION_BODIES: Final = (
     SayInApp,
     Suggest,
     Like,
+    MarkDraft,
 )
 
 

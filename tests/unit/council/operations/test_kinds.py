@@ -105,6 +105,7 @@ BODIES: list[tuple[str, dict[str, Any]]] = [
     ("talk.names", {"on": ID, "names": 0}),
     ("talk.edit", {"on": ID, "text": 0}),
     ("proposal.suggest", {"on": ID, "text": 0, "title": 0, "note": 0}),
+    ("talk.draft", {"on": ID, "draft": True}),
     ("talk.like", {"on": ID, "likes": True}),
     ("talk.open", {"title": 0, "text": 0, "files": [0]}),
     (

@@ -1,0 +1,21 @@
+"""Tell drafts, about which no one is asked yet, from other proposals."""
+
+from protocol.council.council import Council
+from protocol.council.operations.annotations import MarkDraft
+from protocol.council.operations.kinds import Adopt, Move
+
+
+def is_draft(council: Council, proposal: bytes) -> bool:
+    """Return whether the proposer calls a proposal a draft, and no motion, ballot or agenda has ever named it."""
+    if proposal not in council.beside.drafted or council.withdrawn(proposal):
+        return False
+    if not [one.body.draft for one in council.beside.about(proposal) if isinstance(one.body, MarkDraft)][-1]:
+        return False
+    effects = (motion.body.effect for motion in council.motions.values() if isinstance(motion.body, Move))
+    versions = council.talk.proposals[proposal].versions.keys()
+    return not (
+        proposal in council.head.adopted
+        or any(isinstance(effect, Adopt) and effect.proposal == proposal for effect in effects)
+        or any(versions & {one.adopts, one.body.proposal, *one.body.pins} for one in council.box.ballots.values())
+        or any(item.version in versions for assembly in council.assemblies.values() for item in assembly.agenda)
+    )
