@@ -26,6 +26,7 @@ from node.api.queries.discussions import (
     list_roots,
     read_announced_text,
 )
+from node.api.queries.drafts import is_draft
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.operations import find_title
 from node.api.queries.suggestions import read_suggested_text
@@ -37,7 +38,7 @@ from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.council.discussion.proposals import Version
-from protocol.council.operations.annotations import Suggest, Touch
+from protocol.council.operations.annotations import MarkDraft, Suggest, Touch
 from protocol.ids import Membership, format_operation_id
 
 EventKind = Literal["mentioned", "answered", "taken", "talk", "commented"]
@@ -72,7 +73,7 @@ class DiscussionEvent(NamedTuple):
 
 @dataclass(slots=True)
 class _Cache:
-    """A council's suggestions, the latest first, its `talk.touch`, and (suggestion, version) -> whether it is in it."""
+    """A council's suggestions, the latest first, its labels, and (suggestion, version) -> whether it is in it."""
 
     suggestions: CachedValue[list[tuple[Annotation, Suggest]]] = field(default_factory=CachedValue)
     statements: CachedValue[list[Annotation]] = field(default_factory=CachedValue)
@@ -112,8 +113,9 @@ def list_discussion_events(
         recent = [*council.dag.ids[after + 1 :]]
     get_finder = cache(lambda: build_mention_finder(council, names))
     by_subject = defaultdict[bytes, list[DiscussionEvent]](list)
-    for id in (*also, *recent):
-        on, remark = blocks.get(id) or _find_target(council, id), council.talk.remarks.get(id)
+    for operation in (*also, *recent):
+        id = (draft := _find_shared_draft(council, operation)) or operation
+        on, remark = draft or blocks.get(id) or _find_target(council, id), council.talk.remarks.get(id)
         if on is None or (author := get_writer(council, id)) == me:
             continue
         if remark is not None or id in council.talks.said or council.beside.suggestion(id):
@@ -149,12 +151,21 @@ def list_discussion_events(
 
 
 def _find_target(council: Council, id: bytes) -> bytes | None:
-    """Return what a message answers, or the id itself if it begins a talk or a draft. None for other operations."""
+    """Return what a message answers, or the id itself if it begins a talk. None for other operations."""
     if (message := council.talk.remarks.get(id) or council.beside.suggestion(id)) is not None:
         return message.on
     if (annotation := council.beside.said.get(id)) is not None and isinstance(annotation.body, Touch):
         return annotation.body.on if annotation in council.beside.touched(annotation.body.on) else None
     return id if id in council.talks.said else None
+
+
+def _find_shared_draft(council: Council, id: bytes) -> bytes | None:
+    """Return the proposal that this operation first called a draft, if it still is one."""
+    label = council.beside.said.get(id)
+    if label is None or not isinstance(label.body, MarkDraft) or council.erased(label.body.on):
+        return None
+    first = next(one for one in council.beside.about(label.body.on) if isinstance(one.body, MarkDraft))
+    return label.body.on if first.id == id and is_draft(council, label.body.on) else None
 
 
 def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
@@ -190,7 +201,7 @@ def list_written(council: Council, me: bytes, subject: bytes) -> list[bytes]:
 def _list_statements(council: Council) -> list[Annotation]:
     said = council.beside.said
     return _CACHES.setdefault(council, _Cache()).statements.of(
-        (council.head, len(said)), lambda: [one for one in said.values() if isinstance(one.body, Touch)]
+        (council.head, len(said)), lambda: [one for one in said.values() if isinstance(one.body, Touch | MarkDraft)]
     )
 
 

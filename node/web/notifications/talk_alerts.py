@@ -33,12 +33,14 @@ _MAX_UNSAVED: Final = 200
 
 
 class AlertLine(NamedTuple):
-    """The news of one topic. `words` is empty unless the reader asked for them."""
+    """The news of the operation `id`. `words` is empty unless the reader asked for them."""
 
     headline: str
     words: str
     path: str
     is_prompt: bool
+    council: Council
+    id: bytes
 
 
 class _Waiting(NamedTuple):
@@ -141,7 +143,8 @@ class TalkAlert:
                 item = replace(item, kind="commented")
             headline = _describe(council, event, item, Reader(self._now, None, self._service.language))
             words = read_words(self._service, council, event.id) if self._settings.words else ""
-            yield AlertLine(plain_line(headline), plain_line(words), _get_path(council, topic, event), is_prompt)
+            path = _get_path(council, topic, event)
+            yield AlertLine(plain_line(headline), plain_line(words), path, is_prompt, council, event.id)
 
 
 def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader: Reader) -> str:

@@ -274,3 +274,40 @@ async def test_email_brings_messages_hourly_unless_a_phone_is_notified(street: S
         assert await street.hear() == "Ben has mentioned you."
         await street.press("/bell")
         assert await street.read_mail(60) == ""
+
+
+async def test_draft_is_notified_once_however_often_it_is_labelled(street: Street) -> None:
+    async with street.run() as world:
+        draft, heard = world.proposal(CLEO), []
+        for is_draft in (True, False, True):
+            world.say(CLEO, "talk.draft", {"on": draft, "draft": is_draft}, (draft,))
+            heard.append(await street.hear(10))
+        assert heard == ["Cleo has shared a draft.", "", ""]
+
+
+@pytest.mark.parametrize(("words", "is_vote"), [(True, False), (True, True), (False, False)])
+async def test_emails_show_changes_only_with_the_words(street: Street, words: bool, is_vote: bool) -> None:
+    async with street.run(subscribe=False) as world:
+        rules = world.proposal(ADA, "Rules", "Pay 200 euros.")
+        effect = {"kind": "adopt", "proposal": rules, "version": rules, "replaces": None}
+        motion = world.move(ADA, effect, (rules,))
+        for who in (BEN, CLEO):
+            world.assent(who, motion)
+        world.epoch()
+        await street.give_address()
+        await street.press("/bell/words", channel="mail", words=words)
+        world.say(CLEO, "proposal.suggest", {"on": rules, "text": 0}, (rules,), texts=("Pay 2000 euros.",))
+        body = {"proposal": rules, "replaces": rules, "text": 0}
+        version = world.say(BEN, "proposal.amend", body, (rules,), texts=("Pay 2000 euros.",))
+        effect |= {"version": version, "replaces": rules}
+        if is_vote:
+            tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+            terms = {"deadline": world.clock + 30_000 * MINUTE, "effect": effect}
+            open_ballot(world, tellers, {"rule": "majority-simple/1"}, **terms)
+        else:
+            world.move(BEN, effect, (version,))
+        reminder, too_soon, alert = [await street.read_mail(minutes) for minutes in (0, 59, 1)]
+        assert too_soon == ""
+        assert "Cleo suggests a change" in alert
+        for text in (reminder, alert):
+            assert ("Before: Pay 200 euros" in text, "After: Pay 2000 euros" in text, "euros" in text) == (words,) * 3
