@@ -11,7 +11,7 @@ from litestar import get, put
 from litestar.params import FromPath
 from litestar.response import Stream
 
-from node.api.messages.attachments import list_attached_files, list_ballot_files
+from node.api.messages.attachments import list_operation_files
 from node.api.schemas import Accepted
 from node.api.streaming import stream_attachment
 from node.errors import Refused
@@ -40,6 +40,12 @@ def detect_image_type(data: bytes) -> str | None:
     if data[:4] == b"RIFF" and data[8:12] == b"WEBP":
         return "image/webp"
     return None
+
+
+def is_picture(visit: Visit, operation: bytes, index: int) -> bool:
+    """Return whether an attachment is here, and is a picture that pages can show."""
+    attachment = visit.service.open_attachment(visit.council.id, operation, index)
+    return attachment is not None and detect_image_type(attachment.read(0, _SIGNATURE_BYTES) or b"") is not None
 
 
 @put(_PATH, request_max_body_size=_MAX_BODY_BYTES)
@@ -95,14 +101,7 @@ def _format_filename_parameter(visit: Visit, operation: str, index: int) -> str:
 
     operation, index: the operation that the file is attached to, and its index there.
     """
-    id, talk = parse_operation_id(operation), visit.council.talk
-    if id in talk.proposal_of:
-        body = talk.proposals[talk.proposal_of[id]].versions[id].body
-        files = list_attached_files(visit.service, visit.council, id, body.files or ())
-    elif id in visit.council.talks.said:
-        files = list_attached_files(visit.service, visit.council, id, visit.council.talks.said[id].body.files or ())
-    else:
-        files = list_ballot_files(visit.service, visit.council, id) if id in visit.council.box.ballots else []
+    files = list_operation_files(visit.service, visit.council, parse_operation_id(operation))
     name = next((file.name for file in files if file.index == index), None)
     return "" if name is None else "; filename*=UTF-8''" + quote(re.split(r"[/\\]", name)[-1], safe="")
 

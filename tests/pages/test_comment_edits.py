@@ -3,7 +3,7 @@
 import pytest
 
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
-from tests.pages.test_hidden_comments import open_comment_options, write_comment
+from tests.pages.messages import open_more, reply_to, send_message
 
 
 @pytest.mark.long
@@ -11,13 +11,11 @@ def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: RunningHall
     address = hall.proposes(ADA, "A swing", "From the old oak.")
     ada, ben = phones.of(ADA), phones.of(BEN)
     ben.goto(address)
-    write_comment(ben, "Oak is storng.")
+    send_message(ben, "Oak is storng.")
     ada.goto(address)
-    ada.locator("#talk").get_by_text("Reply").first.click()
-    ada.get_by_label("Your reply to Ben").fill("It is!")
-    ada.locator("#talk").get_by_role("button", name="Send").click()
+    reply_to(ada, "Oak is storng.", "It is!")
     expect(ben.locator("#talk")).to_contain_text("It is!")
-    open_comment_options(ben, "Oak is storng.")
+    open_more(ben, "Oak is storng.")
     assert find_barriers(ben) == []
     text = ben.get_by_label("Your comment")
     expect(text).to_have_value("Oak is storng.")
@@ -27,12 +25,12 @@ def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: RunningHall
     talk = ada.locator("#talk")
     expect(talk).to_contain_text("Oak is strong.")
     expect(talk).not_to_contain_text("storng")
-    expect(talk.locator("li li")).to_contain_text("before the edit")
+    expect(talk.locator(".msg:has(.cited)")).to_contain_text("before the edit")
     ada.get_by_role("link", name="edited").click()
     expect(ada.get_by_text("Oak is storng.")).to_be_visible()
     assert find_barriers(ada) == []
     # When it is deleted, its earlier texts are deleted too.
-    open_comment_options(ben, "Oak is strong.")
+    open_more(ben, "Oak is strong.")
     ben.get_by_role("button", name="Delete what I wrote").click()
     expect(ben.get_by_text("This was deleted.")).to_be_visible()
     expect(ben.get_by_text("Oak is")).to_have_count(0)
@@ -42,8 +40,8 @@ def test_edited_comment_shows_its_earlier_text(phones: Phones, hall: RunningHall
 def test_an_edit_without_a_connection_is_sent_later(phones: Phones, hall: RunningHall) -> None:
     address, ben = hall.proposes(ADA, "A hammock", "Between the birches."), phones.of(BEN)
     ben.goto(address)
-    write_comment(ben, "Birches are weka.")
-    open_comment_options(ben, "Birches are weka.")
+    send_message(ben, "Birches are weka.")
+    open_more(ben, "Birches are weka.")
     text = ben.get_by_label("Your comment")
     expect(ben.get_by_role("button", name="Save")).to_be_enabled()
     ben.route("**/draft", lambda route: route.abort())

@@ -1,9 +1,11 @@
 """Test: a member comments on a phone, and the others see it without reloading the page."""
 
+from pathlib import Path
+
 import pytest
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers
-from tests.pages.test_hidden_comments import write_comment
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers, wait_until_interactive
+from tests.pages.messages import find_message, press_message, send_message, suggest
 
 
 @pytest.mark.long
@@ -18,16 +20,65 @@ def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Running
 
 
 @pytest.mark.long
-def test_typed_text_survives_another_members_comment(phones: Phones) -> None:
-    ada, cleo = phones.of(ADA), phones.of(CLEO)
-    for phone in (ada, cleo):
-        phone.get_by_role("link", name="Topics").click()
-        phone.get_by_role("link", name="Heat the hall").click()
-    ada.get_by_label("Your comment").fill("Half a sent")
-    cleo.get_by_label("Your comment").fill("Oak.")
-    cleo.get_by_role("button", name="Send").last.click()
-    expect(ada.locator("#talk")).to_contain_text("Oak.")
-    expect(ada.get_by_label("Your comment")).to_have_value("Half a sent")
+def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
+    phones: Phones, hall: RunningHall, tmp_path: Path
+) -> None:
+    address = hall.proposes(ADA, "Fees", "# Room\n\nIt costs 10 euros.\n\n# Van\n\nIt costs 10 euros.\n\nBook early.")
+    ben, cleo = phones.of(BEN), phones.of(CLEO, fresh=True, viewport={"width": 360, "height": 740})
+    for phone in (ben, cleo):
+        phone.goto(address)
+        wait_until_interactive(phone)
+    field, send = cleo.get_by_label("Your comment"), cleo.get_by_role("button", name="Send")
+    cleo.evaluate("() => { window.presses = []; addEventListener('pointerdown', () => presses.push(1)); }")
+
+    def count_presses() -> object:
+        return cleo.evaluate("presses.splice(0).length")
+
+    send_message(ben, "Who has a key?")
+    find_message(cleo, "Who has a key?").locator(".said").click()
+    cleo.get_by_role("button", name="Reply").click()
+    cleo.keyboard.type("I do.")
+    first = cleo.locator("[aria-live] > .msg").element_handle()
+    for number in range(7):
+        send_message(ben, f"Key {number}")
+    expect(find_message(cleo, "Key 6")).to_be_visible()
+    expect(field).to_be_focused()
+    assert first.evaluate("(message) => message.isConnected"), "screen readers hear only the new messages"
+    height = first.evaluate("(message) => message.parentElement.offsetHeight - message.offsetTop")
+    assert height <= 740 - 56 - 60, "eight messages fit between the bar and the composer"
+    send.click()
+    expect(find_message(ben, "I do.").locator(".cited")).to_have_text("You Who has a key?")
+    expect(cleo.locator("#composer[aria-busy]")).to_have_count(0)
+    assert count_presses() == 3
+
+    suggest(cleo, "Book early.", "Book late.", "Plans change.")
+    expect(find_message(ben, "Plans change.").locator("ins")).to_contain_text("late")
+    assert count_presses() == 3
+    cleo.get_by_text("It costs 10 euros.").last.click()
+    cleo.keyboard.type("Far too cheap.")
+    assert find_barriers(cleo) == []
+    send.click()
+    expect(find_message(cleo, "Far too cheap.").locator(".cited")).to_have_text("Van It costs 10 euros.")
+    assert count_presses() == 2
+
+    photo = tmp_path / "van.png"
+    photo.write_bytes(cleo.screenshot() + b"GPS 52.5 13.4")
+    cleo.route("**/draft", lambda route: route.abort())
+    with cleo.expect_file_chooser() as chooser:
+        cleo.get_by_label("Add a photo or file").click()
+    chooser.value.set_files(photo)
+    send.click()
+    expect(cleo.locator(".unsent")).to_contain_text("van.jpg")
+    assert count_presses() == 2, "the third is in the phone's own list of photos"
+    cleo.unroute("**/draft")
+    cleo.reload()
+    sent = ben.get_by_alt_text("Photo by Cleo").evaluate("async ({ src }) => (await fetch(src)).text()")
+    assert "JFIF" in sent
+    assert "GPS 52.5" not in sent
+    cleo.locator(".msg:has(img) .time").click()
+    cleo.locator("#talk").get_by_role("link", name="More").click()
+    cleo.get_by_role("button", name="Delete this file").click()
+    expect(ben.locator("#talk")).to_contain_text("This file was deleted.")
 
 
 @pytest.mark.long
@@ -45,17 +96,18 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     cleo.keyboard.press("Enter")
     cleo.keyboard.type("says.")
     expect(field).to_have_value("Frogs, @Ben says.")
+    expect(cleo.locator("#composer")).to_contain_text("This mentions Ben.")
     cleo.get_by_role("button", name="Send").last.click()
     expect(cleo.locator("#talk .mention")).to_have_text("@Ben")
 
     ben.goto(hall.path)
     expect(ben.locator("summary").filter(has_text="A pond by the gate?")).to_contain_text("Cleo has mentioned you.")
     ben.goto(address)
-    like = ben.get_by_role("button", name="Good point")
+    like = press_message(ben, "Frogs").get_by_role("button", name="Good point")
     like.click()
     expect(like).to_have_attribute("aria-pressed", "true")
-    expect(cleo.locator("#talk")).to_contain_text("Ben thinks this is a good point")
-    write_comment(ben, "And newts.")
+    expect(cleo.locator("#talk")).to_contain_text("Good point: Ben")
+    send_message(ben, "And newts.")
     expect(ben.locator("#talk > li")).to_contain_text(["New for you", "Frogs", "And newts."])
     assert find_barriers(ben) == []
 
@@ -64,6 +116,7 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     expect(ben.locator(".unsent")).to_be_visible()
     ben.unroute("**/draft")
     ben.reload()
+    press_message(ben, "Frogs")
     expect(like).to_have_attribute("aria-pressed", "false")
     expect(ben.get_by_text("New for you")).to_have_count(0)
 

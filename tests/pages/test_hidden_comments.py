@@ -1,24 +1,13 @@
 """Browser tests of hiding a comment for a public reason, appealing, muting a person, and deleting a comment."""
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
-from tests.pages.other_councils import EVE
+from tests.pages.messages import open_more, send_message
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
-
-
-def write_comment(phone: Page, words: str) -> None:
-    phone.get_by_label("Your comment").fill(words)
-    phone.get_by_role("button", name="Send").last.click()
-    expect(phone.locator("#talk")).to_contain_text(words[:20])
-
-
-def open_comment_options(phone: Page, text: str) -> None:
-    """Open the page with the options for the comment that contains `text`."""
-    phone.locator("#talk li").filter(has_text=text).get_by_role("link", name="More options for what").first.click()
 
 
 @pytest.mark.long
@@ -26,9 +15,9 @@ def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: Ru
     ada, ben, cleo = phones.of(ADA), phones.of(BEN), phones.of(CLEO)
     address = hall.proposes(ADA, "A noticeboard", "Of cork.")
     cleo.goto(address)
-    write_comment(cleo, "Whoever wants this is a fool.")
+    send_message(cleo, "Whoever wants this is a fool.")
     ben.goto(address)
-    open_comment_options(ben, "is a fool")
+    open_more(ben, "is a fool")
     assert find_barriers(ben) == []
     ben.get_by_label("Why?").fill(f"It calls names. {HOSTILE[:200]}")
     ben.get_by_role("button", name="Hide it", exact=True).click()
@@ -63,16 +52,16 @@ def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: Ru
 def test_person_is_muted_on_one_phone_only(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A choir", "On Mondays."))
-    write_comment(ada, "I sing loudest of all.")
+    send_message(ada, "I sing loudest of all.")
     ben.goto(ada.url)
-    open_comment_options(ben, "I sing loudest")
+    open_more(ben, "I sing loudest")
     ben.get_by_role("button", name="Mute").click()
     expect(ben.get_by_role("button", name="Unmute")).to_be_visible()
     ben.goto(ada.url)
     expect(ben.get_by_text("I sing loudest of all.")).to_be_hidden()
     ada.reload()
     expect(ada.get_by_text("I sing loudest of all.")).to_be_visible()
-    ben.get_by_role("link", name="Ben", exact=True).click()
+    ben.goto(f"{hall.path}/me")
     ben.get_by_role("button", name="Unmute").click()
     expect(ben.get_by_role("heading", name="People you have muted")).to_have_count(0)
     ben.goto(ada.url)
@@ -83,7 +72,7 @@ def test_person_is_muted_on_one_phone_only(phones: Phones, hall: RunningHall) ->
 def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A goat", "For the meadow."))
-    write_comment(ada, "It eats the grass.")
+    send_message(ada, "It eats the grass.")
     for phone, words in ((ada, "For it: no mower."), (ben, "For it: no mower. Against it: the smell.")):
         phone.goto(ada.url)
         phone.locator("#rarely > summary").click()
@@ -93,19 +82,6 @@ def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Run
     assert find_barriers(ben) == []
     ben.get_by_text("Earlier summaries", exact=True).click()
     expect(ben.locator("#reasons .talk")).to_contain_text("For it: no mower.")
-
-
-@pytest.mark.long
-def test_long_thread_collapses_its_earlier_replies(phones: Phones) -> None:
-    eve = phones.of(EVE, council="Oak Yard")
-    eve.get_by_role("link", name="Topics", exact=True).click()
-    eve.get_by_role("link", name="A hedge").click()
-    thread = eve.locator("#talk")
-    expect(thread.get_by_text("Bird 8")).to_be_visible()
-    expect(thread.get_by_text("Bird 5")).to_be_hidden()
-    thread.get_by_text("5 earlier replies").press("Enter")
-    expect(thread.get_by_text("Bird 5")).to_be_visible()
-    assert find_barriers(eve) == []
 
 
 def test_only_members_can_be_muted(hall: RunningHall) -> None:

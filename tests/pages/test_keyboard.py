@@ -71,8 +71,9 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     # Ada answers and agrees; after each press the focus is on the next item.
     ada.goto(phone.url)
     wait_until_interactive(ada)
+    tab_to(ada, ada.locator(".msg .time").inner_text()).press("Enter")
     tab_to(ada, "Reply").press("Enter")
-    tab_to(ada, "Your reply to Cleo").type("I do.")
+    ada.keyboard.type("I do.")
     tab_to(ada, "Send").press("Enter")
     expect(ada.locator("#talk")).to_contain_text("I do.")
     ada.wait_for_function(_IS_FOCUS_VISIBLE)

@@ -15,6 +15,7 @@ from node.i18n.languages import load_language
 from tests.clocks import use_clock
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item, wait_until_interactive
 from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
+from tests.pages.messages import open_more
 from tests.warm_moot import start_preloaded_moot
 
 TOUCHED, HOW = "Does this strongly affect you?", "How, and what would help?"
@@ -208,7 +209,7 @@ def hide_and_restore_comment(street: MonthScenario, people: MemberPhones, bench:
     expect(hans.locator("#talk")).to_contain_text("Only fools")
     street.alike()
     open_page(cleo, bench)
-    cleo.locator("#talk li").filter(has_text="Only fools").get_by_role("link", name="More options for what").click()
+    open_more(cleo, "Only fools")
     cleo.get_by_label("Why?").fill("It calls names.")
     press_button(cleo, "Hide it")
     expect_text(cleo, "This is hidden")

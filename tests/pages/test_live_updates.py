@@ -73,24 +73,17 @@ def test_comment_is_posted_once_despite_a_lost_answer(phones: Phones, hall: Runn
     field.fill("It rings twice.")
     intercept_next(cleo, "**/operations", drop_response)
     send.click()
-    comment = cleo.locator("#talk > li").filter(has_text="It rings twice.")
+    comment = cleo.locator(".msg").filter(has_text="It rings twice.")
     expect(comment).to_have_count(1)  # it arrived
     expect(cleo.locator(".unsent")).to_have_count(0)  # the same request was sent again
     expect(field).to_have_value("")
     field.fill("It rings once.")
     cleo.evaluate("() => { IDBFactory.prototype.open = () => { throw new Error('lost') } }")  # as happens on iPhones
     send.click()
-    expect(cleo.locator("#talk > li")).to_have_count(2)
+    expect(cleo.locator(".msg")).to_have_count(2)
     expect(comment).to_have_count(1)
     cleo.reload()
     expect(field).to_have_value("")
-    # A typo is corrected by deleting the comment and writing it again.
-    comment.get_by_role("link", name="More options for what").click()
-    cleo.get_by_role("button", name="Delete and rewrite").click()
-    cleo.wait_for_url(f"{bell}#word")
-    expect(field).to_have_value("It rings twice.")
-    expect(comment).to_have_count(0)
-    field.fill("")
 
 
 def test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it(phones: Phones, hall: RunningHall) -> None:

@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
+from tests.pages.messages import open_more, send_message
 from tests.pages.raw_requests import send_request, sign_in_headers
-from tests.pages.test_hidden_comments import write_comment
 from tests.pages.test_main_pages import HOSTILE, open_tab
 
 
@@ -28,7 +28,7 @@ def build_png(width: int, height: int) -> bytes:
 def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> None:
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(hall.proposes(ADA, "A well", "Behind the barn."))
-    write_comment(ada, f"The dowser says: twelve metres. {HOSTILE}")
+    send_message(ada, f"The dowser says: twelve metres. {HOSTILE}")
     ben.get_by_role("link", name="Search", exact=True).click()
     assert find_barriers(ben) == []
     ben.get_by_label("Search all texts").fill("DOWSER metres")
@@ -40,7 +40,7 @@ def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> N
     expect(ben.locator("#word")).to_contain_text("twelve metres")
 
     # Deleted text is no longer found, although it was found before.
-    ada.locator("#talk").get_by_role("link", name="More options for what").first.click()
+    open_more(ada, "twelve metres")
     ada.get_by_role("button", name="Delete what I wrote").click()
     expect(ada.get_by_text("This was deleted.")).to_be_visible()
     ben.go_back()

@@ -42,6 +42,7 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     while not talk.count():  # talks come after everything that other tests have left open
         ben.goto(more.evaluate("(link) => link.href"))
     talk.click()
+    ben.locator("#bar").get_by_label("More").click()
     ben.get_by_role("link", name="Make it a proposal").click()
     expect(ben.get_by_label("Why, and how?")).to_have_value("They ate all my lettuce.")
     ben.get_by_label("What should happen?").fill("We keep ducks")

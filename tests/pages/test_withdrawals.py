@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
+from tests.pages.messages import open_more
 
 
 @pytest.mark.long
@@ -27,7 +28,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
         ADA, council, "talk.hide", {"on": comment, "hidden": True, "reason": 0}, ["It calls names."], [comment_id]
     )
     hall.node.say(CLEO, council, "talk.hide", {"on": comment, "hidden": False}, needs=[comment_id])
-    ben.locator("#talk").get_by_role("link", name="More options for what").click()
+    open_more(ben, "")
     expect(ben.get_by_role("heading", name="Cleo asks for this to be shown again.")).to_be_visible()
     ben.get_by_label("Why?").fill("It does.")
     ben.get_by_role("button", name="Keep it hidden").click()

@@ -15,6 +15,7 @@ from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.annotations import NameFiles
 from protocol.log.operation import ATTACHMENT
 
+_MAX_COMMENT_FILES = 16
 _MAX_TITLE_LENGTH = 200
 """The longest title that is shown in full within a sentence, in characters."""
 
@@ -44,7 +45,7 @@ def content_state(
     """Return whether an attachment is on this node (`here`), was erased, or has yet to be fetched from a peer."""
     if index in council.erased(operation):
         return "erased"
-    return "fetching" if service.find_attachment(council.id, operation, index) is None else "here"
+    return "fetching" if service.open_attachment(council.id, operation, index) is None else "here"
 
 
 def list_attached_files(
@@ -85,6 +86,17 @@ def list_ballot_files(service: CouncilSource, council: Council, ballot: bytes) -
         if content.sort == ATTACHMENT and index not in text_indexes
     ]
     return list_attached_files(service, council, ballot, attached)
+
+
+def list_operation_files(service: CouncilSource, council: Council, id: bytes) -> list[FileAnswer]:
+    """List the files of a version, talk, ballot or comment. Those of a comment are its first 16 further attachments."""
+    talk = council.talk
+    if id in talk.remarks:
+        return list_ballot_files(service, council, id)[:_MAX_COMMENT_FILES]
+    if id in council.box.ballots:
+        return list_ballot_files(service, council, id)
+    record = talk.proposals[talk.proposal_of[id]].versions[id] if id in talk.proposal_of else council.talks.said.get(id)
+    return [] if record is None else list_attached_files(service, council, id, record.body.files or ())
 
 
 def proposal_title(

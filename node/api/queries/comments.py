@@ -36,7 +36,7 @@ def list_comments(
             edits[id] = comment_edits[-1]
         if (parent_edit := edits.get(talk.remarks[id].on)) is not None:
             replies[id] = parent_edit.id
-    informed = _find_informed_replies(council, replies)
+    informed = find_informed_replies(council, replies)
     return [
         CommentAnswer(
             comment=format_operation_id(id),
@@ -55,7 +55,7 @@ def list_comments(
     ]
 
 
-def _find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> set[bytes]:
+def find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> set[bytes]:
     """Return the ids of the replies that were written after their authors had received an edit of the parent comment.
 
     These replies are descendants of the edit in the log's graph. Timestamps prove nothing, since each author sets their

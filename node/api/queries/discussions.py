@@ -1,6 +1,6 @@
 """Find which comments form one discussion, and which of them a member knew when they last wrote there.
 
-A discussion is named by its subject: a proposal, a suggestion, a talk, a ballot or another operation. The motions and
+A discussion is named by its subject: a proposal, a talk, a ballot or another operation. The motions and
 ballots to adopt a text share the discussion of its proposal.
 """
 
@@ -94,7 +94,7 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
         operation = roots.get(operation) or remarks[operation].on
     roots.update(dict.fromkeys(chain, operation))
     annotation = council.beside.said.get(operation)
-    if annotation is not None and not isinstance(annotation.body, Suggest):
+    if annotation is not None:
         operation = annotation.body.on
     if (question := hooks.find_question.ask(council, operation)) is not None:
         return question
@@ -117,12 +117,12 @@ def list_roots(council: Council, subject: bytes) -> list[bytes]:
 
 
 def list_contributions(council: Council, subject: bytes) -> list[bytes]:
-    """List the comments and suggestions of a discussion. The replies to a suggestion are a discussion of their own."""
+    """List the comments and suggestions of a discussion, with all replies."""
     roots = list_roots(council, subject)
     annotations = council.beside.about(*roots)
     statements = [annotation.id for annotation in annotations if isinstance(annotation.body, Touch)]
     suggestions = [annotation.id for annotation in annotations if isinstance(annotation.body, Suggest)]
-    return [*list_comment_ids(council, [*roots, *statements]), *suggestions]
+    return [*list_comment_ids(council, [*roots, *statements, *suggestions]), *suggestions]
 
 
 def get_writer(council: Council, operation: bytes) -> bytes | None:

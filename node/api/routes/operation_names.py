@@ -16,6 +16,7 @@ _NAMES: Final = {
     "get ~/book": "getImportedPayments",
     "get ~/book/{file}": "exportAccounts",
     "get ~/comments/{operation}": "listComments",
+    "get ~/comments/{operation}/files": "listCommentFiles",
     "get ~/consequences/{of}": "listConsequences",
     "get ~/decided": "listDecisions",
     "get ~/effort/{ballot}": "getBallotEffort",

@@ -3,14 +3,17 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
+from node.api.messages.attachments import list_operation_files
 from node.api.messages.people import PeopleNames
 from node.api.queries.comments import is_withdrawn_question, list_comments
+from node.api.queries.discussions import find_discussion, list_contributions
+from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.talk_answers import build_talk_answer, list_talk_lines
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas import CommentAnswer
+from node.api.schemas import CommentAnswer, FileAnswer
 from node.api.schemas.talks import TalkAnswer, TalkLine
 from node.errors import Refused
-from protocol.ids import parse_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"
 
@@ -45,4 +48,23 @@ def comments_on(local: NodeDependency, council: FromPath[str], operation: FromPa
     return list_comments(local.service, target, PeopleNames(local.service, target), id)
 
 
-ROUTES = [comments_on, one_talk, talks]
+@get(f"{_BASE}/comments/{{operation:str}}/files", sync_to_thread=False)
+def comment_files(
+    local: NodeDependency, council: FromPath[str], operation: FromPath[str]
+) -> dict[str, list[FileAnswer]]:
+    """List the photos and files in the discussion of an operation, by the ids of their comments.
+
+    Hidden comments are left out.
+    """
+    target, id = local.get_council(council), parse_operation_id(operation)
+    if id not in target.dag.rows:
+        raise Refused("unknown-operation", f"There is no operation {operation} in this council's log on this computer.")
+    subject = find_discussion(target, id)
+    return {
+        format_operation_id(comment): files
+        for comment in ([] if is_withdrawn_question(target, subject) else list_contributions(target, subject))
+        if (files := list_operation_files(local.service, target, comment)) and not is_hidden(target, comment)
+    }
+
+
+ROUTES = [comment_files, comments_on, one_talk, talks]

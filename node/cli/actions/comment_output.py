@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 
-from node.api.schemas import CommentAnswer
+from node.api.schemas import CommentAnswer, FileAnswer
 from node.api.schemas.annotations import FoldingAnswer
 from node.api.schemas.talks import TalkAnswer
 from node.cli.actions.version_output import format_files
@@ -40,6 +40,14 @@ def show_comment(comment: CommentAnswer, subject: str | None = None) -> None:
         return print_lines(indent(f"({reasons}. To read it: moot show {short_id(comment.comment)})", margin + 2))
     placeholder = "(deleted)" if comment.erased else "(not received yet)"
     return print_lines(indent(placeholder if comment.text is None else comment.text, margin + 2))
+
+
+def show_comment_files(files: Mapping[str, Sequence[FileAnswer]]) -> None:
+    """Print the files of a discussion, given by the ids of their comments, and how to save them."""
+    if files:
+        print_lines(["", "Files in comments. To save one: moot show COMMENT --save NUMBER FILE"])
+    for comment, attached in files.items():
+        print_lines([f"  {short_id(comment)}", *format_files(attached)])
 
 
 def describe_hiding(folding: FoldingAnswer | None) -> str | None:

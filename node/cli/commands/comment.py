@@ -13,7 +13,7 @@ from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_opera
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 from node.support.name_matching import LATEST_WORDS, is_copied_id, normalized_name
-from node.texts.paragraphs import list_paragraphs, quote_paragraph
+from node.texts.quotes import QuotedText
 from protocol.ids import format_operation_id
 
 _TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.suggest", "talk.open")
@@ -94,9 +94,10 @@ def _pick_subject(signer: Signer, query: str) -> Resolved:
 def _quote_line(version: VersionAnswer, line: int) -> str:
     if version.text is None:
         raise Refused("text-missing", "The text was deleted or has not arrived yet, so it cannot be quoted.")
-    for paragraph in list_paragraphs(version.text):
+    text = QuotedText(version.text)
+    for index, paragraph in enumerate(text.paragraphs):
         if paragraph.line <= line <= paragraph.line + paragraph.text.count("\n"):
-            return quote_paragraph(paragraph.text)
+            return text.quote(index)
     command = f"moot show {short_id(version.version)} --lines"
     raise Refused("text", f"Line {line} is blank, or the text is shorter. To see the numbers: {command}")
 

@@ -3,11 +3,19 @@
 import click
 
 from node.api.messages import status
-from node.api.schemas import CommentAnswer, MotionAnswer, OperationAnswer, ProposalAnswer, ProposalLine, Resolved
+from node.api.schemas import (
+    CommentAnswer,
+    FileAnswer,
+    MotionAnswer,
+    OperationAnswer,
+    ProposalAnswer,
+    ProposalLine,
+    Resolved,
+)
 from node.api.schemas.decisions import SuggestionAnswer
 from node.api.schemas.talks import TalkAnswer, TalkLine
 from node.cli.actions.ballots import show_ballot, show_ballot_comments, wait_for_ballot
-from node.cli.actions.comment_output import show_comments, show_talk
+from node.cli.actions.comment_output import show_comment_files, show_comments, show_talk
 from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
 from node.cli.actions.proposal_output import (
     ProposalView,
@@ -179,6 +187,9 @@ def command(
             print_json(operation)
         else:
             show_operation(operation)
+        return None
+    if diff is None and not caller.as_json:
+        show_comment_files(client.get(f"{path}/comments/{picked.id}/files", dict[str, list[FileAnswer]]))
     return None
 
 

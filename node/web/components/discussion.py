@@ -1,73 +1,61 @@
-"""The discussion below a proposal, a suggestion, a vote or a talk, for the template `discussion.html`."""
+"""The messages below a proposal, a vote or a talk, for the template `discussion.html`."""
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from heapq import nlargest
 from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
+from node.api.messages.comment_texts import list_edits
 from node.api.messages.contact_details import parse_contact_details
-from node.api.messages.reader_context import join_names
-from node.api.queries.comments import list_comments
-from node.api.queries.discussions import find_comment_target, find_discussion, find_topic, get_writer, list_roots
-from node.api.queries.proposal_status import list_comment_ids
-from node.api.schemas import CommentAnswer
-from node.web.components.comment_threads import Thread, group_comments, split_threads
+from node.api.queries.comments import find_informed_replies
+from node.api.queries.discussions import (
+    find_comment_target,
+    find_discussion,
+    get_writer,
+    list_contributions,
+    list_roots,
+)
+from node.web.components.messages import Message, cite_message, read_message
+from node.web.components.paragraph_notes import QuotedTexts
 from node.web.components.unread_comments import get_reading, read_new
 from node.web.visits import Visit
 from protocol.council.council import Council
 from protocol.council.operations.annotations import Touch
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 MAX_COMMENTS: Final = 50
-"""The number of comments that a page shows at first. These are the latest ones."""
+"""The number of messages that a page shows at first. These are the latest ones."""
 _MAX_NEW: Final = 100
-"""The number of new comments that a page shows even if they are not among the latest."""
+"""The number of new messages that a page shows even if they are not among the latest."""
 _OLDER_COMMENTS: Final = 200
-"""The number of older comments that each press adds."""
-
-
-class Likes(NamedTuple):
-    """Who finds a comment a good point: their number and names, and whether the reader is among them."""
-
-    number: int
-    names: str
-    is_mine: bool
+"""The number of older messages that each press adds."""
 
 
 class Discussion(NamedTuple):
-    """The comments that a page shows.
+    """The messages that a page shows, by their ids, in the order of their arrival.
 
     on: the id of the operation on which a new comment is written.
-    threads: all threads that are shown. They are divided into those that are `folded`, those that are `read`, and
-        those below the line "New for you" (`unread`).
-    new: the ids of the comments that are new for the reader.
-    replies: the id of each statement by someone who is strongly affected -> the replies to it.
+    total: the number of messages, with those that are not shown.
     supporters: the memberships whose comments are labelled "agrees".
-    muted: the suffixes of the memberships that the reader has muted.
-    earlier: the number of comments that are not shown.
-    more: the query of the address that shows more of them.
+    more: the query of the address that shows more messages.
     affected: whether the form has the box "Strongly affects me".
     is_secret: whether it is about a secret or hidden vote. There are no likes and no labels then.
-    names: the names that the form offers after `@`.
     reading: the value of the header that keeps the page's arrangement in live updates.
     """
 
     on: str
-    threads: list[Thread]
-    folded: list[Thread]
-    read: list[Thread]
-    unread: list[Thread]
-    new: set[str]
-    likes: dict[str, Likes]
-    replies: dict[str, list[CommentAnswer]]
+    messages: dict[bytes, Message]
+    total: int
     supporters: Collection[str | None]
-    muted: Sequence[str]
-    earlier: int
     more: str
     affected: bool
     is_secret: bool
-    names: list[str]
     reading: str
+
+    @property
+    def unread(self) -> Message | None:
+        """The first message that is new for the reader."""
+        return next((message for message in self.messages.values() if message.is_new), None)
 
 
 def build_discussion(
@@ -85,70 +73,65 @@ def build_discussion(
     The response to `visit` marks it as read.
 
     on: the operation on which a new comment is written, such as the version that the page shows.
-    words: how many of the latest comments to show, if more than usual. By default, the address says so.
+    words: how many of the latest messages to show, if more than usual. By default, the address says so.
     affected: whether readers can say with their comment that `on` strongly affects them.
     related: other subjects whose comments the page shows too, such as motions with the same effect.
     """
-    council, service, names = visit.council, visit.service, visit.names
+    council = visit.council
     subjects = list(dict.fromkeys(find_discussion(council, id) for id in (subject, *related)))
     readings = [get_reading(visit, id) for id in subjects]
     visit.shown_discussions.update(reading.key for reading in readings if reading.is_shown)
-    roots = [root for id in subjects for root in list_roots(council, id)]
-    ids, limit = list_comment_ids(council, roots), max(words or _get_requested_number(visit), MAX_COMMENTS)
+    ids, limit = list_message_ids(council, *subjects), max(words or _get_requested_number(visit), MAX_COMMENTS)
     new = {id: text for one in subjects for id, text in read_new(visit, one).items()}
-    opened = service.count_until_row(council.id, readings[0].opened)
-    late = {id for id in ids if council.dag.rows[id] >= opened}
-    shown = set(ids) if visit.is_for_download else _select_comments(visit, ids, new, late, limit)
-    threads = group_comments(
-        [
-            comment
-            for root in roots
-            for comment in list_comments(service, council, names, root, shown)
-            if parse_contact_details(comment.text) is None  # Contact details are shown with members' names instead.
-        ]
-    )
-    new_ids = {format_operation_id(id) for id in new.keys() & shown}
-    folded, read, unread = split_threads(threads, new_ids, set(map(format_operation_id, late & shown)))
-    if limit > MAX_COMMENTS:  # The reader has asked for the earlier ones.
-        folded, read = [], [*folded, *read]
-    touches = [annotation.id for annotation in council.beside.about(*roots) if isinstance(annotation.body, Touch)]
-    is_secret = is_under_secret_vote(council, subject)
+    opened = visit.service.count_until_row(council.id, readings[0].opened)
+    shown = set(ids) if visit.is_for_download else {*subjects, *_select_messages(visit, ids, new, opened, limit)}
+    is_secret, messages, skipped = is_under_secret_vote(council, subject), dict[bytes, Message](), 0
+    for id in ids:
+        if id not in shown:
+            skipped += 1
+            continue
+        message = read_message(visit, id, is_secret=is_secret)
+        # Contact details are shown with members' names instead.
+        if message.kind != "comment" or parse_contact_details(message.text) is None:
+            message.is_new, message.skipped, skipped = id in new, skipped, 0
+            messages[id] = message
+    _add_citations(visit, messages, {id for id in ids if id not in council.talk.proposal_of} - {subject}, is_secret)
     return Discussion(
         on=format_operation_id(find_comment_target(council, on)),
-        threads=threads,
-        folded=folded,
-        read=read,
-        unread=unread,
-        new=new_ids,
-        likes={} if is_secret else _map_likes(visit, shown),
-        replies={format_operation_id(id): list_comments(service, council, names, id) for id in touches},
+        messages=messages,
+        total=len(ids),
         supporters=() if is_secret else supporters,
-        muted=visit.hall.list_muted_suffixes(visit.browser),
-        earlier=len(ids) - len(shown),
         more=urlencode({**visit.browser.query_params, "words": limit + _OLDER_COMMENTS}),
         affected=affected,
         is_secret=is_secret,
-        names=sorted({name for member, name in visit.mentions.names.items() if member != visit.me}, key=str.casefold),
         reading=",".join(reading.format() for reading in readings),
     )
 
 
+def list_message_ids(council: Council, *subjects: bytes) -> list[bytes]:
+    """List the messages of discussions in the order of their arrival at this node, which no author can choose."""
+    ids = set[bytes]()
+    for subject in subjects:
+        roots = list_roots(council, subject)
+        last = {one.author: (one.id, one.body) for one in council.beside.about(*roots) if isinstance(one.body, Touch)}
+        ids.update(id for id, body in last.values() if body.touched and body.text is not None)
+        ids.update(id for id in roots if id in council.talks.said or (id != subject and id in council.talk.proposal_of))
+        ids.update(list_contributions(council, subject))
+    return sorted(ids, key=council.dag.rows.__getitem__)
+
+
 def is_under_secret_vote(council: Council, subject: bytes) -> bool:
     """Return whether a subject is a secret or hidden vote, or such a vote is running on its proposal."""
-    roots = list_roots(council, find_topic(council, find_discussion(council, subject)))
+    roots = list_roots(council, find_discussion(council, subject))
     ballots = [council.box.ballots.get(subject), *map(council.box.running.get, roots)]
     return any(ballot is not None and (ballot.secret or ballot.body.hidden) for ballot in ballots)
 
 
 def get_comment_path(visit: Visit, id: bytes) -> str:
-    """Return the path of a comment in its discussion, on a page that shows enough earlier comments to include it."""
-    council, remarks = visit.council, visit.council.talk.remarks
-    subject, later = find_discussion(council, id), 0
-    if id in remarks:
-        ids = list_comment_ids(council, list_roots(council, subject))
-        later = sum(remarks[other].depth >= remarks[id].depth for other in ids)
-    query = f"?words={later + MAX_COMMENTS}" if later > MAX_COMMENTS else ""
-    return f"{visit.get_page_path(subject)}{query}#{format_operation_id(id)}"
+    """Return the path of a message in its discussion, on a page that shows it however old it is."""
+    subject, name = find_discussion(visit.council, id), format_operation_id(id)
+    is_old = id in list_message_ids(visit.council, subject)[:-MAX_COMMENTS]
+    return f"{visit.get_page_path(subject)}{f'?around={name}' if is_old else ''}#{name}"
 
 
 def _get_requested_number(visit: Visit) -> int:
@@ -156,44 +139,45 @@ def _get_requested_number(visit: Visit) -> int:
     return int(number) if number.isascii() and number.isdigit() and len(number) < 10 else 0
 
 
-def _select_comments(
-    visit: Visit, ids: Sequence[bytes], new: dict[bytes, str], late: set[bytes], limit: int
-) -> set[bytes]:
-    """Return the comments to show: the latest, the new ones, and those to which these reply.
+def _select_messages(
+    visit: Visit, ids: list[bytes], new: Mapping[bytes, str], opened: int, limit: int
+) -> Sequence[bytes]:
+    """Return the messages to show: the latest, the new ones, and those around the one that the address names.
 
-    If too many are new, mentions of the reader and replies to them come first.
+    Comments push no suggestions off the page. If too many are new, mentions and replies to the reader come first.
 
-    late: those that arrived after the page was opened. They push no others off it.
+    opened: the first row that arrived after the page was opened. Such messages push no others off it.
     """
-    council, remarks = visit.council, visit.council.talk.remarks
+    council, remarks, rows = visit.council, visit.council.talk.remarks, visit.council.dag.rows
 
-    def get_order(id: bytes) -> tuple[int, bytes]:
-        return remarks[id].depth, id
-
-    def get_priority(id: bytes) -> tuple[bool, bool, int, bytes]:
+    def get_priority(id: bytes) -> tuple[bool, bool, int]:
         is_mention = bool(new[id]) and visit.mentions.is_mentioned(visit.me, new[id])
-        return is_mention, get_writer(council, remarks[id].on) == visit.me, *get_order(id)
+        return is_mention, id in remarks and get_writer(council, remarks[id].on) == visit.me, rows[id]
 
-    early, shown = [id for id in ids if id not in late], set[bytes]()
-    for id in (
-        *nlargest(limit, early, key=get_order),
+    early = [id for id in ids if rows[id] < opened]
+    shown = [
+        *early[-limit:],
+        *[id for id in early if id in council.beside.said][-limit:],
         *nlargest(_MAX_NEW, (id for id in early if id in new), key=get_priority),
-        *nlargest(_OLDER_COMMENTS, late, key=get_order),
-    ):
-        while id in remarks and id not in shown:
-            shown.add(id)
-            id = remarks[id].on
+        *ids[len(early) :][-_OLDER_COMMENTS:],
+    ]
+    if (name := visit.browser.query_params.get("around")) and (wanted := parse_operation_id(name)) in ids:
+        shown += ids[max(ids.index(wanted) - MAX_COMMENTS // 2, 0) :][:MAX_COMMENTS]
     return shown
 
 
-def _map_likes(visit: Visit, comments: Iterable[bytes]) -> dict[str, Likes]:
-    council, names = visit.council, visit.names
-    return {
-        format_operation_id(id): Likes(
-            len(likers),
-            join_names([names.person(member).name for member in likers], names.language),
-            visit.me in likers,
-        )
-        for id in comments
-        if (likers := council.beside.likers(id, council.head.members))
-    }
+def _add_citations(visit: Visit, messages: Mapping[bytes, Message], citable: set[bytes], is_secret: bool) -> None:
+    """Give each comment the line of the paragraph that it quotes, or of the `citable` message to which it replies."""
+    council, texts, edits = visit.council, QuotedTexts(visit), dict[bytes, bytes]()
+    for id, message in messages.items():
+        on = council.talk.remarks[id].on if message.kind == "comment" else b""
+        if on in citable:
+            parent = messages.get(on) or read_message(visit, on, is_secret=is_secret)
+            query = "" if on in messages else "?" + urlencode({**visit.browser.query_params, "around": parent.id})
+            message.cited = cite_message(visit, parent, f"{query}#{parent.id}")
+            if parent.is_edited:
+                edits[id] = list_edits(council, on)[-1].id
+        elif on in council.talk.proposal_of and message.text:
+            message.cited, message.text = texts.cite(on, message.text)
+    for id in edits.keys() - find_informed_replies(council, edits):
+        messages[id].is_before_edit = True

@@ -4,22 +4,24 @@ from typing import NamedTuple
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import FromPath, JSONBody
+from litestar.params import FromPath, FromQuery, JSONBody
+from litestar.response import Redirect
 
 from node import hooks
-from node.api.messages.attachments import attachment_text, signed_at
+from node.api.messages.attachments import attachment_text, list_operation_files, signed_at
 from node.api.messages.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
 from node.api.messages.objections import parse_objection
 from node.api.messages.operations import list_text_fields
-from node.api.queries.discussions import find_discussion
 from node.api.queries.hidden_comments import build_hiding_answer, list_appeals
 from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import Accepted, PersonAnswer
 from node.web.components.discussion import get_comment_path
+from node.web.components.messages import read_message
+from node.web.components.proposal_editing import get_proposal, get_version
 from node.web.notifications.alert_choices import AlertChoices
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, AccessDenied, Visit, VisitDependency
-from protocol.council.operations.annotations import SayInApp, Suggest, Touch
+from protocol.council.operations.annotations import SayInApp
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
@@ -31,21 +33,6 @@ class MuteRequest(msgspec.Struct, frozen=True):
 
     member: str
     muted: bool
-
-
-class _RewriteForm(NamedTuple):
-    """The data for prefilling a form, so that the author of an erased comment can write it again.
-
-    text: the text of the erased comment.
-    at: the path of the page with the form.
-    act: the form's action, such as `comment`.
-    spot: the name of its text field, or the id of the operation that the comment replies to.
-    """
-
-    text: str
-    at: str
-    act: str
-    spot: str
 
 
 class _Comment(NamedTuple):
@@ -91,7 +78,7 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
         ),
         unread=visit.hall.list_muted_suffixes(visit.browser),
         address=_get_comment_path(visit, id),
-        anew=None if comment.text is None else _build_rewrite_form(visit, id, comment.text),
+        message=read_message(visit, id, is_secret=True) if id in remarks or id in visit.council.talks.said else None,
     )
 
 
@@ -113,26 +100,21 @@ def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response
     return response
 
 
-def _build_rewrite_form(visit: Visit, id: bytes, text: str) -> _RewriteForm | None:
-    """Return the data for the button "Delete and rewrite", which erases a comment and puts its text into a new form.
+@get("/c/{council:str}/p/{proposal:str}/s/{suggestion:str}", sync_to_thread=False)
+def show_suggestion(visit: VisitDependency, proposal: FromPath[str], suggestion: FromPath[str]) -> Redirect:
+    """Redirect to a suggestion among the messages about its proposal."""
+    id = parse_operation_id(suggestion)
+    if (body := visit.council.beside.suggestion(id)) is None or body.on not in get_proposal(visit, proposal).versions:
+        raise AccessDenied
+    return Redirect(get_comment_path(visit, id))
 
-    None if `id` is not a comment. Other texts have forms of their own.
 
-    text: the comment's text.
-    """
-    remarks = visit.council.talk.remarks
-    if id not in remarks:
-        return None
-    path, root, objection = visit.get_page_path(find_discussion(visit.council, id)), id, parse_objection(text)
-    while remarks[root].on in remarks:
-        root = remarks[root].on
-    if objection is not None and root == id:
-        return _RewriteForm(objection, f"{path}#answer", "refuse", "against")
-    statement = visit.council.beside.said.get(remarks[root].on)
-    target = statement.id if statement is not None and isinstance(statement.body, Touch) else root
-    if target != id:
-        return _RewriteForm(text, get_comment_path(visit, target), "comment", format_operation_id(target))
-    return _RewriteForm(text, f"{path}#word", "comment", "word")
+@get("/c/{council:str}/p/{proposal:str}/at/{line:int}", sync_to_thread=False)
+def show_paragraph(visit: VisitDependency, proposal: FromPath[str], text: FromQuery[str | None] = None) -> Redirect:
+    """Redirect from the address of a paragraph to its proposal, or to the version `text`."""
+    record = get_proposal(visit, proposal)
+    version = get_version(record, text)
+    return Redirect(f"{visit.get_page_path(record.id) if version is None else visit.get_version_path(version.id)}#text")
 
 
 def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
@@ -155,7 +137,8 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
         if id in council.talk.remarks
         else [attachment_text(visit.service, council, id, index) for index in readable]
     )
-    erasable = [index for index in (*text_indexes, *(body.get("files") or ())) if index not in council.erased(id)]
+    files = body.get("files") or [file.index for file in list_operation_files(visit.service, council, id)]
+    erasable = [index for index in (*text_indexes, *files) if index not in council.erased(id)]
     return _Comment(
         format_operation_id(id),
         envelope.operation.kind,
@@ -168,11 +151,11 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
 
 
 def _get_comment_path(visit: Visit, id: bytes) -> str:
-    """Return the path of a comment in its discussion, or that of the app, talk or suggestion with this text."""
+    """Return the path of a comment in its discussion, or that of the app or talk with this text."""
     annotation = visit.council.beside.said.get(id)
-    if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp | Suggest)):
+    if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp)):
         return visit.get_page_path(id)
     return get_comment_path(visit, id)
 
 
-ROUTES = [mute_member, show_comment]
+ROUTES = [mute_member, show_comment, show_paragraph, show_suggestion]

@@ -14,13 +14,14 @@ from node.api.messages.current_text import is_version_erased
 from node.api.messages.objections import list_objections
 from node.api.messages.reader_context import StatusText, remove_final_note
 from node.api.messages.strongly_affected import describe_affected_to_author
-from node.api.queries.alternatives import Wording, carries_data
+from node.api.queries.alternatives import Wording
 from node.api.queries.doubtful_decisions import describe_adoption_doubt
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.proposals import build_proposal_answer
 from node.api.schemas import ProposalAnswer, VersionAnswer
 from node.texts.invisible import reveal_controls
 from node.web.components.assignments import build_assignment_section, build_decision_kind
+from node.web.components.change_messages import add_changes
 from node.web.components.discussion import build_discussion
 from node.web.components.matters import describe_scope
 from node.web.components.own_answer import build_own_answer
@@ -31,13 +32,12 @@ from node.web.components.pending_items import (
     is_recently_decided,
     list_status_notes,
 )
-from node.web.components.proposal_cards import MAX_CARDS, Cards, build_alternative_cards, build_suggestion_cards
+from node.web.components.proposal_cards import MAX_CARDS, Cards, build_alternative_cards
 from node.web.components.proposal_editing import build_editing, build_erasure, get_proposal, get_version
 from node.web.components.proposal_notices import list_notices
 from node.web.components.repetitions import find_proposal_repetition
 from node.web.components.strongly_affected import build_affected_section
 from node.web.components.text_comparisons import Comparison, build_differences
-from node.web.components.unread_comments import list_new
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
@@ -92,12 +92,10 @@ async def show_proposal(
         **_describe_decision(visit, statuses, record, answer, view),
         **_describe_reactions(visit, statuses, record, answer, view, words),
     }
-    alternatives = suggestions = Cards()
+    alternatives = Cards()
     if view.role == "text":
         alternatives = await build_alternative_cards(visit, statuses, record, most)
-        if not carries_data(visit.service, visit.council, current.id):
-            is_editor = record.author == visit.me and answer.state == "open"
-            suggestions = await build_suggestion_cards(visit, record, current, most, unfold=is_editor)
+    await add_changes(visit, values["discussion"], record, current)
     own = (
         await build_own_answer(visit, statuses, record, view.version, view.wording)
         if view.wording and view.is_open
@@ -113,10 +111,10 @@ async def show_proposal(
         own=own,
         after=find_next_item(visit, answer.proposal) if values["decided"] or (own and own.state != "asked") else None,
         alternatives=alternatives,
-        suggestions=suggestions,
         more_cards=most + MAX_CARDS,
-        new={format_operation_id(id) for id in list_new(visit, record.id)} if suggestions.open else (),
-        notes=build_paragraph_notes(visit, record, shown.text, suggestions.open) if view.role == "text" else None,
+        notes=build_paragraph_notes(visit, record, shown.text, values["discussion"].messages.values())
+        if view.role == "text"
+        else None,
         editing=build_editing(visit, record),
         **values,
     )
@@ -240,13 +238,11 @@ def _describe_reactions(
     discussion = build_discussion(
         visit, proposal.id, view.version.id, words=words, supporters=supporters, affected=view.is_open
     )
-    on_page = {thread.said.comment for thread in discussion.threads}
+    on_page = {message.id for message in discussion.messages.values()}
     objections = list_objections(visit.service, visit.council, [view.version.id] if wording is None else wording.ids)
     return {
         "discussion": discussion,
-        "replies": discussion.replies,
         "is_secret": discussion.is_secret,
-        "unread": discussion.muted,
         "names": sorted(visit.names.person(parse_operation_id(member)).name for member in supporters),
         "noes": [
             (visit.names.person(member).name, f"#{id}" if id in on_page else f"{visit.path}/w/{id}")

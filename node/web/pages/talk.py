@@ -4,10 +4,11 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node.api.messages.attachments import proposal_title
-from node.api.queries.hidden_comments import build_hiding_answer
+from node.api.messages.reader_context import join_names
+from node.api.queries.discussions import get_writer
 from node.api.queries.talks import list_talk_proposals
-from node.web.components.discussion import build_discussion
-from node.web.components.talks import build_talk_heading, get_talk, read_talk
+from node.web.components.discussion import build_discussion, list_message_ids
+from node.web.components.talks import build_talk_heading, get_talk
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.discussion.talks import Talk
@@ -22,22 +23,22 @@ def show_talk_form(visit: VisitDependency) -> Response[str]:
 @get("/c/{council:str}/t/{talk:str}", sync_to_thread=False)
 def show_talk(visit: VisitDependency, talk: FromPath[str]) -> Response[str]:
     """Show a talk with its discussion."""
-    council, record = visit.council, get_talk(visit, talk)
+    record = get_talk(visit, talk)
     return render_page(
         visit,
         "talk.html",
         "proposals",
         heading=build_talk_heading(visit, record),
-        text=read_talk(visit, record),
-        author=visit.names.person(record.author),
-        time=record.time,
-        has_text=record.body.text is not None,
-        is_text_erased=record.body.text in council.erased(record.id),
-        whole=f"{visit.path}/operations/{talk}/contents/{record.body.text}",
-        folding=build_hiding_answer(visit.service, council, visit.names, record.id),
+        speakers=_name_speakers(visit, record),
         made=_list_proposal_links(visit, record),
         discussion=build_discussion(visit, record.id, record.id),
     )
+
+
+def _name_speakers(visit: Visit, talk: Talk) -> str:
+    """Name the members who have written in a talk."""
+    members = dict.fromkeys(get_writer(visit.council, id) for id in list_message_ids(visit.council, talk.id))
+    return join_names([visit.names.person(member).name for member in members], visit.names.language)
 
 
 def _list_proposal_links(visit: Visit, talk: Talk) -> list[tuple[str, str | None, str]]:

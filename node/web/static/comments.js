@@ -1,20 +1,9 @@
 // Annotations of decisions, such as whom they strongly affect. form_actions.js passes these functions on to the pages.
 import { cast, ready } from "./cast_vote.js";
-import { write } from "./drafts.js";
 import { keep, kept } from "./browser_storage.js";
 import { labelOf } from "./form_submit.js";
 import { parseOperation } from "./ids.js";
 import { call } from "./submit_operation.js";
-
-// Not all browsers open the folded comments that a link leads to.
-function unfoldTarget() {
-  const target = location.hash && document.getElementById(location.hash.slice(1));
-  if (!target?.closest?.("#talk details:not([open])")) return;
-  for (let fold = target.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-  target.scrollIntoView();
-}
-addEventListener("hashchange", unfoldTarget);
-unfoldTarget();
 
 // Mark the member as strongly affected. The text, on how they are affected and what would help, is optional and can be
 // added later.
@@ -70,16 +59,6 @@ export async function edit({ say }, { on, at }, formData, form) {
 export async function erase({ say }, { operation, attachments, edits }) {
   for (const id of edits?.split(" ").filter(Boolean) ?? []) await say("talk.erase", { operation: parseOperation(id), attachments: [0] }, { needs: [id] });
   await say("talk.erase", { operation: parseOperation(operation), attachments: attachments.split(" ").map(Number) }, { needs: [operation] });
-}
-
-// Erase a text and put it back into the field where its author wrote it, so that it can be corrected.
-// at: the address of that page.
-// spot: the field, or the item that the text answered.
-export async function anew(context, { text, at, there, spot, ...target }) {
-  const { pathname } = new URL(at, location.href);
-  await write(context.device, { path: pathname, act: there, spot, texts: [["text", text]] });
-  await erase(context, target);
-  return { go: at };
 }
 
 export const unread = ({ path }, { member, muted }) => call(`${path}/unread`, { member, muted: muted !== undefined });

@@ -3,7 +3,7 @@
 // if another page follows. The exports of the scripts in node/features/ are added when this file is served
 // (node/web/static_files.py).
 import { disagree } from "./agreement.js";
-import { touch } from "./comments.js";
+import { writeComment } from "./messages.js";
 import { cast, ready } from "./cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "./ballot_choice.js";
 import { createInvitation } from "./invitations.js";
@@ -24,14 +24,12 @@ export * from "./new_pledge_round.js";
 export * from "./new_ballot_or_proposal.js";
 export * from "./proposal_changes.js";
 export * from "./comments.js";
+export * from "./messages.js";
+export * from "./paragraphs.js";
 export * from "./join_parent_council.js";
 export * from "./notifications.js";
 export * from "./group_chat.js";
 export * from "./guest_settings.js";
-
-const writeComment = ({ say }, on, text) => say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], texts: [text] });
-// With the box "Strongly affects me", the text is a statement that the others read before they answer.
-export const comment = (context, { on }, formData) => (formData.has("affected") ? touch(context, { on }, formData) : writeComment(context, on, formData.get("text")));
 
 export const markTextRead = ({ path }, { version }) => call(`${path}/read/${version}`, {});
 

@@ -39,7 +39,7 @@ export function busy(form, button) {
   form.setAttribute("aria-busy", "true");
   const ignored = new Set([button, ...form.querySelectorAll("button:not([type])")]);
   for (const one of ignored) one.setAttribute("aria-disabled", "true");
-  if (!["chat", "print", "markItem"].includes(form.dataset.act)) button.textContent = sending;
+  if (!button.querySelector("svg") && !["chat", "print", "markItem"].includes(form.dataset.act)) button.textContent = sending;
   return () => {
     if (button.textContent === sending) button.textContent = label;
     labels.delete(button);

@@ -1,4 +1,4 @@
-import { begun, exchange, isPressed, reload } from "./page_update.js";
+import { begun, exchange, exchangeRows, isPressed, reload } from "./page_update.js";
 import { kept } from "./browser_storage.js";
 import { change, still } from "./moved_buttons.js";
 import { Away, signIn } from "./submit_operation.js";
@@ -22,7 +22,7 @@ export const load = (address) =>
     if (reads) request.setRequestHeader("reads", reads);
     // This keeps the line "New for you" in its place. Comments that the page will not show yet stay unread.
     const discussion = document.querySelector("[data-reading]");
-    if (discussion) request.setRequestHeader("reading", discussion.dataset.reading + (document.hidden || begun(document.getElementById("talk")) ? ",paused" : ""));
+    if (discussion) request.setRequestHeader("reading", discussion.dataset.reading + (document.hidden ? ",paused" : ""));
     request.send();
   });
 
@@ -89,11 +89,13 @@ async function updatePage() {
   if (stageOf(latest) && stageOf(document) && stageOf(latest) !== stageOf(document)) return reload();
   ready(latest);
   const [main, nextMain] = [document, latest].map((page) => page.getElementById("main"));
+  document.dispatchEvent(new Event("renewing"));
   change(() => {
     if (needsFullUpdate(main, nextMain)) return exchange(main, nextMain);
     for (const part of document.querySelectorAll("[data-live]")) {
       const next = latest.getElementById(part.id);
-      if (next && !begun(part)) exchange(part, next);
+      if (next && "rows" in part.dataset) exchangeRows(part, next);
+      else if (next && !begun(part)) exchange(part, next);
     }
   });
   for (const name of ["night", "out", "restored"]) document.body.dataset[name] = latest.body.dataset[name];

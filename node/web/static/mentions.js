@@ -1,13 +1,30 @@
 // Offer members' names while someone types `@` in a comment (node/api/messages/mentions.py reads them).
 const MAX_OFFERED = 6, TYPED = /(?:^|[^A-Za-z0-9_/@])[@＠]([^\n@＠]{0,60})$/;
-const fold = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
+const FIELDS = ":is([data-act=comment], [data-act=refuse], [data-act=touch]) textarea, [data-mentions]";
+const MENTION = /(?:^|[^a-z0-9_/@])@(?=([^\s@].{0,99}))/g, UNSPACED = /[\u0e00-\u0eff\u1000-\u11ff\u1780-\u17ff\u2e80-\ud7ff]/;
+const fold = (text) => text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase().replace(/[ßς’]/g, (char) => ({ ß: "ss", ς: "σ" })[char] ?? "'");
 const close = () => document.querySelector(".mentions")?.remove();
+const insert = (field, box) => (field.closest(".field") ?? field.form.querySelector(".over") ?? field).after(box);
+const endsWord = (last, next = " ") => !/[\p{L}\p{M}\p{N}]/u.test(next) || (!/\p{M}/u.test(next) && UNSPACED.test(last + next));
 
-function offerNames(field) {
+// Say whom the text in a field mentions. The longest spelling counts, and quotations mention no one.
+function showMentioned(field, { content }) {
+  const spellings = [...content.querySelectorAll("data")].sort((a, b) => b.value.length - a.value.length);
+  const found = [...fold(field.value.replace(/^>.*/gm, "")).matchAll(MENTION)]
+    .map(([, rest]) => spellings.find(({ value }) => rest.startsWith(value) && endsWord(value.at(-1), rest[value.length]))?.textContent);
+  const names = [...new Set(found)].filter(Boolean).join(document.body.dataset.comma);
+  const line = field.form.querySelector(".mentioned") ?? content.querySelector(".mentioned").cloneNode();
+  if (!found.length || (!names && document.querySelector(".mentions"))) return line.remove();
+  if (!line.isConnected) insert(field, line);
+  const words = names ? line.dataset.some.replace("{names}", () => names) : line.dataset.none;
+  if (line.textContent !== words) line.textContent = words;
+}
+
+function offerNames(field, names) {
   close();
-  const names = document.getElementById("mentions"), caret = field.selectionStart;
+  const caret = field.selectionStart;
   const typed = TYPED.exec(field.value.slice(0, caret))?.[1];
-  if (!names || typed === undefined || typed.startsWith(" ")) return;
+  if (typed === undefined || typed.startsWith(" ")) return;
   const box = names.content.firstElementChild.cloneNode(true);
   const fitting = [...box.children].filter(({ textContent }) => ` ${fold(textContent)}`.includes(` ${fold(typed)}`));
   if (!fitting.length) return;
@@ -22,9 +39,19 @@ function offerNames(field) {
   }
   box.onmousedown = (event) => event.preventDefault();  // a phone's keyboard stays open
   box.addEventListener("keydown", ({ key }) => key === "Escape" && field.focus());
-  (field.closest(".field") ?? field.form.querySelector(".over") ?? field).after(box);
+  insert(field, box);
 }
 
-addEventListener("input", ({ target }) => target === document.activeElement && target.matches("[data-act=comment] textarea, [data-mentions]") && offerNames(target));
-addEventListener("keydown", ({ key }) => key === "Escape" && close());
+addEventListener("input", ({ target }) => {
+  const names = target.matches(FIELDS) && document.getElementById("mentions");
+  if (!names) return;
+  if (target === document.activeElement) offerNames(target, names);
+  if (target.form.dataset.act !== "edit") showMentioned(target, names);  // an edit alerts no one
+});
+document.addEventListener("keydown", (event) => {
+  if (event.key !== "Escape" || !document.querySelector(".mentions")) return;
+  event.preventDefault();
+  close();
+});
 addEventListener("submit", close);
+addEventListener("reset", ({ target }) => target.querySelector(".mentioned")?.remove());

@@ -5,7 +5,8 @@ import { labelOf } from "./form_submit.js";
 const PAUSE_MS = 1000, IDLE_MS = 1500;  // ms
 const heldSince = new Map();  // element -> time at which it began to ignore presses
 const questions = new Set();
-const controls = () => [...document.querySelectorAll("#main form[data-act] :is(button:not([type]), fieldset)")];
+// Those of the composer only send what was typed there, and those of a message are hidden until it is pressed.
+const controls = () => [...document.querySelectorAll("#main form[data-act] :is(button:not([type]), fieldset)")].filter((control) => !control.closest(".msg:not(.pressed), .writing"));
 const isBusy = ({ tagName, form }) => tagName === "BUTTON" && form?.getAttribute("aria-busy") === "true";
 
 function hold(control, since) {

@@ -2,10 +2,10 @@
 // and new operations are queued here until it is back.
 import { write, written } from "./drafts.js";
 import { forget, keep, kept, names } from "./browser_storage.js";
-import { hex, operationText } from "./ids.js";
+import { hex, operationText, parseOperation } from "./ids.js";
 import * as rules from "./offline_rules.js";
 import { note } from "./repeated_operations.js";
-import { Away, call, place, prepared, sendLater } from "./submit_operation.js";
+import { Away, call, place, prepared, say, sendLater } from "./submit_operation.js";
 
 // Register the service worker. There is none over http, in some private windows, or inside other apps. The hall's
 // content security policy allows only this address.
@@ -33,7 +33,7 @@ export async function wait(council, owner, { unsaid, also }, form) {
   if (!unsaid || !RULES.has(unsaid.kind) || owner.until) return false;
   const text = written(form), { several, words } = form.dataset;
   const shown = unsaid.shown ?? words ?? (text?.texts[0][1] || unsaid.texts[0]);
-  const item = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, paragraph: form.elements.index?.value, at: Date.now() };
+  const item = { ...unsaid, council, whose: hex(owner.publicKey), text, shown, at: Date.now() };
   const { answers, replaces, isToggle } = ruleOf(item);
   if (answers || replaces) await replaceQueued(item, answers && (several !== undefined || answers.merges));
   if (isToggle && (await replaceQueued(item))) return true;  // pressed twice, so nothing has changed
@@ -73,12 +73,6 @@ const isFormOfText = (dataset, on, { text, body }) => dataset.act === text?.act 
 const formOf = (item) =>
   [...document.querySelectorAll("#main form[data-act]")].find(({ dataset }) => (ruleOf(item).isForm ?? isFormOfText)(dataset, item.needs[0], item));
 
-// What is written in the dialog of a paragraph is shown below that paragraph.
-function paragraphOf({ needs: [on], paragraph }) {
-  const text = document.querySelector(`#text[data-on="${on}"]`);
-  return text && (text.querySelector(`.at[data-paragraph="${paragraph}"]`)?.parentElement ?? text.querySelector(".said"));
-}
-
 // Show queued texts where they were written, with a button to withdraw them. Those that need confirmation are shown on
 // every page.
 export async function show(device, onChange) {
@@ -86,7 +80,7 @@ export async function show(device, onChange) {
   for (const old of document.querySelectorAll("#main .unsent")) old.remove();
   let ticked = null;
   for (const [name, item] of queued) {
-    const form = formOf(item) ?? paragraphOf(item), { showTick, showAnswers } = ruleOf(item);
+    const form = formOf(item), { showTick, showAnswers } = ruleOf(item);
     if (!form && !needsConfirmation(item)) continue;
     const list = form && showTick?.(form, item.body);
     if (list) {
@@ -94,14 +88,14 @@ export async function show(device, onChange) {
       continue;
     }
     const box = copyBox();
-    box.querySelector(".said").textContent = item.shown;
+    box.querySelector(".said").textContent = [item.shown, ...(item.names ?? [])].join("\n");
     box.querySelector(needsConfirmation(item) ? "[data-young]" : "[data-old]").remove();
     const [withdrawButton, confirmButton] = ["back", "sure"].map((action) => box.querySelector(`[data-${action}]`));
     withdrawButton.onclick = () => forget(name).then(() => onChange(form));
     if (needsConfirmation(item)) confirmButton.onclick = () => keep(name, { ...item, sure: true }).then(() => onChange(form));
     else confirmButton.remove();
     if (showAnswers) showAnswers(form, item.body).after(box);
-    else if (form) form[form.tagName === "FORM" ? "before" : "after"](box);
+    else if (form) (form.closest(".dock, .tools") ?? form).before(box);
     else document.getElementById("main").prepend(box);
   }
   if (!ticked) return;
@@ -186,7 +180,7 @@ async function send(device) {
         continue;
       }
       if (!item.bytes) {
-        const { bytes, later } = await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts });
+        const { bytes, later } = await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts, files: item.files });
         Object.assign(item, { bytes, later });
         await keep(name, item);
       }
@@ -194,6 +188,7 @@ async function send(device) {
       if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message);
       await note(item.council, [item.bytes]).catch(() => {});
       await sendLater(item.council, outcome.id, item.later ?? []);
+      if (item.names?.length) await say(device, item.council, "talk.names", { on: parseOperation(outcome.id), names: 0 }, { needs: [outcome.id], texts: [item.names.join("\n")] });
     } catch (error) {
       if (error instanceof Away || error.status >= 500) break;
       if (item.text) await write(device, item.text);  // a refused text goes back into its field, and is not lost

@@ -17,8 +17,10 @@
 // isForm(dataset, on, item): whether a form is the one in which it was made; not needed for texts.
 // showAnswers(form, body): shows it as if it had been sent, and returns the element after which to say that it waits.
 // showTick(form, body): the same for one of many ticks. It returns their list, which gets one note for all.
-export const comment = { kind: "comment.write", isText: true };
-export const suggestion = { kind: "proposal.suggest", isText: true };
+const isComposer = (dataset, on) => dataset.act === "comment" && (dataset.on === on || document.getElementById(on));
+const isFormOfComment = (dataset, on, { text }) => (text?.act === "refuse" ? dataset.act === "refuse" && dataset.on === on : isComposer(dataset, on));
+export const comment = { kind: "comment.write", isText: true, isForm: isFormOfComment };
+export const suggestion = { kind: "proposal.suggest", isText: true, isForm: (dataset, on, { text }) => (text && dataset.act === text.act && dataset.on === on) || isComposer(dataset, on) };
 export const edit = { kind: "talk.edit", isText: true };
 export const like = { kind: "talk.like", isToggle: true, isForm: (dataset, on) => dataset.act === "like" && dataset.on === on };
 

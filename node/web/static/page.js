@@ -71,6 +71,7 @@ document.addEventListener("submit", async (event) => {
   if (result.kept) {
     form.reset();
     await showWaiting();
+    form.closest(".discussion > .dock")?.previousElementSibling.scrollIntoView({ block: "nearest" });
     return deliver().then(() => renew()).catch(() => {});  // the connection may only have been interrupted for a moment
   }
   if (result.go) {

@@ -123,3 +123,16 @@ export function exchange(part, next) {
   target?.focus({ preventScroll: true });
   if (bottom > 0 && top < innerHeight) target?.scrollIntoView({ block: "nearest" });  // do not move people who are reading elsewhere
 }
+
+// Update a list row by row, so that screen readers only announce what has changed, and pictures are not loaded again.
+// Every row has an id, and rows keep their order.
+export function exchangeRows(list, next) {
+  const rows = [...next.children], old = new Map([...list.children].map((row) => [row.id, row]));
+  for (const [id, row] of old) if (!next.ownerDocument.getElementById(id)) row.remove();
+  for (const [index, row] of rows.entries()) {
+    const same = old.get(row.id);
+    if (same?.matches(".pressed")) row.classList.add("pressed");
+    if (!same) list.insertBefore(row, list.children[index] ?? null);
+    else if (!begun(same)) exchange(same, row);
+  }
+}

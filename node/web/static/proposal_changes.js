@@ -3,10 +3,9 @@ import { agree } from "./agreement.js";
 import { attached, chosen, publishFileNames } from "./files.js";
 import { hex, parseOperation } from "./ids.js";
 import { hash } from "./operation.js";
-import { readParagraph } from "./paragraph_dialog.js";
 import { call } from "./submit_operation.js";
 
-const MAX_TITLE = 200, MAX_QUOTE = 200, MAX_ADDRESS = 12000;  // characters
+const MAX_TITLE = 200, MAX_ADDRESS = 12000;  // characters
 const toOneLine = (text) => text.trim().replace(/\s+/g, " ");
 
 // Return the title for a text. If the text served as the title, the title changes with it.
@@ -66,36 +65,6 @@ export async function amend(context, data, formData, form, button) {
   if (!title && data.merged === undefined && text.trim() === defaultValue.trim()) throw new Error("idle");
   const suggestion = await publishSuggestion(context, data.on, { ...draft, title }, draft.note || text);
   return { go: `${context.path}/p/${data.proposal}/s/${suggestion}` };
-}
-
-// Return the whole text with one paragraph in the member's wording.
-function rewrite(formData) {
-  const { paragraph, replace } = readParagraph(formData.get("index")), wording = formData.get("wording").trimEnd();
-  if (wording === paragraph.trimEnd()) throw new Error("idle");
-  const text = replace(wording);
-  if (!text.trim()) throw new Error("empty");
-  return { text, note: formData.get("note").trim() };
-}
-
-export async function suggestForParagraph(context, data, formData) {
-  const draft = rewrite(formData);
-  await publishSuggestion(context, data.on, { ...draft, title: data.titled === undefined ? "" : chooseTitle(data, draft.text) }, formData.get("wording").trim() || draft.note || "…");
-}
-
-export function changeParagraph(context, data, formData, form) {
-  const draft = rewrite(formData);
-  return publishVersion(context, data, { ...draft, title: chooseTitle(data, draft.text) }, form);
-}
-
-// The comment begins by quoting the paragraph, as `quote_paragraph` in node/texts/paragraphs.py does.
-export async function commentOnParagraph({ say }, { on }, formData) {
-  const quote = [...toOneLine(readParagraph(formData.get("index")).paragraph)].slice(0, MAX_QUOTE).join("").trimEnd();
-  await say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], texts: [`> ${quote}\n\n${formData.get("text").trim()}`] });
-}
-
-// Open the text into which the chosen suggestions are merged. Nothing is signed yet.
-export async function takeIn(_, { address }, formData) {
-  return { go: `${address}?${new URLSearchParams(formData.getAll("take").map((id) => ["take", id]))}` };
 }
 
 // Merge again with the wordings that the member chose or wrote.

@@ -100,9 +100,10 @@ export async function sendLater(council, id, later) {
 // broke, so the next press sends the same signed bytes again, and nothing is posted twice. Call `done` after everything
 // was sent, to discard those bytes.
 // shown: what the page shows while an operation without a text is queued.
+// names: those of its files, which can only be queued with them.
 export function voice(device, council) {
   let signed = [];
-  async function publish(kind, body, { needs = [], shown, ...contents } = {}) {
+  async function publish(kind, body, { needs = [], shown, names, ...contents } = {}) {
     const { texts = [], files = [] } = contents;
     const bodyAt = (at) => (typeof body === "function" ? body(at) : body);
     const checksum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all(files.map(hash))])));
@@ -117,7 +118,7 @@ export function voice(device, council) {
     }
     // Without a connection, the page may queue the operation (offline.js). It needs both the contents and the signed
     // bytes, since those may have arrived.
-    const unsaid = typeof body === "function" || files.length ? null : { kind, body, needs, texts, shown };
+    const unsaid = typeof body === "function" || (files.length && !names) ? null : { kind, body, needs, texts, files, names, shown };
     const rethrow = (error) => {
       throw Object.assign(error, error instanceof Away && { unsaid });
     };

@@ -88,7 +88,7 @@ def read_files(home: Path) -> dict[Path, bytes]:
 
 def list_new(page: str) -> list[str]:
     """List the texts of the comments that a page marks as new."""
-    return re.findall(r'class="fresh">.*?class="said" dir="auto"><p>(.*?)</p>', page, re.DOTALL)
+    return re.findall(r' data-new>.*?class="said" dir="auto"><p>(.*?)</p>', page, re.DOTALL)
 
 
 async def test_comment_that_arrives_three_days_late_is_new_and_reading_stores_nothing(tmp_path: Path) -> None:
@@ -109,11 +109,11 @@ async def test_comment_that_arrives_three_days_late_is_new_and_reading_stores_no
         await ben.open(path, **{"sec-fetch-mode": "cors"})  # A fetch in the background is not reading.
         page = await ben.open(path)
         assert list_new(page) == ["From the hills."]
-        order = ["Show earlier ones", "49 earlier comments", "Point 58.", "Point 59.", "New for you", "From the hills."]
+        order = ["11 earlier comments", "Show earlier ones", "Point 58.", "Point 59.", "New for you", "From the hills."]
         assert sorted(order, key=page.index) == order
         assert "Point 0." not in page
         assert "New for you" not in await ben.open(path)
-        (more,) = re.findall(r'href="(\?[^"#]+)#heard"', page)
+        (more,) = re.findall(r'href="(\?[^"#]+)#\w+">Show earlier', page)
         assert "Point 0." in await ben.open(path + more)
         first = world.council.talk.thread[ballot][0]
         (back,) = re.findall(r'href="/c/\w+([^"#]+)#\w+">Back to', await ben.open(f"/w/{text_id(first)}"))
@@ -133,9 +133,9 @@ async def test_line_stays_while_the_page_is_open(tmp_path: Path) -> None:
         world.comment(BEN, ballot, "Mine.")
         world.comment(CLEO, old, "Reply.")
         updated = await ben.update(path, page)
-        order = ["Old.", "Reply.", "New for you", "First.", "Mine."]
+        order = ["Old.", "New for you", "First.", "Mine.", "Reply."]
         assert sorted(order, key=updated.index) == order
-        assert list_new(updated) == ["Reply.", "First."]
+        assert list_new(updated) == ["First.", "Reply."]
         world.comment(CLEO, ballot, "While Ben types.")
         await ben.update(path, page, ",paused")
         assert list_new(await ben.open(path)) == ["While Ben types."]
@@ -177,9 +177,9 @@ async def test_vote_shares_its_proposals_discussion_without_likes_or_labels_if_i
             page = await ben.open(path)
             assert 'Too dear for <span class="mention">@Ben</span> &amp; &lt;me&gt;.' in page
             assert "From a terminal." in page
-            assert ">Ben thinks this is a good point" in page
+            assert "Good point: </span><bdi>Ben<" in page
             assert f'data-on="{text_id(comment)}" data-likes="false"' in page
-            assert f'class="near say" data-act="comment" data-on="{text_id(proposal)}"' in page
+            assert f'id="composer" data-act="comment" data-on="{text_id(proposal)}"' in page
             assert "disagreed" in page
             assert "Your name is shown" not in page
         hidden = world.vote(effect=effect, hidden=True)
@@ -187,7 +187,7 @@ async def test_vote_shares_its_proposals_discussion_without_likes_or_labels_if_i
             discussion = (await ben.open(path)).partition("data-reading")[2]
             assert "Your name is shown with your comment." in discussion
             assert "Too dear" in discussion
-            assert not re.search("ood point|stance", discussion)
+            assert not re.search("ood point|disagreed", discussion)
 
 
 async def test_each_member_is_told_what_concerns_them(tmp_path: Path) -> None:
@@ -283,7 +283,7 @@ async def test_talks_and_suggestions_can_be_hidden_and_erased_on_their_own_page(
             assert words in page
             assert f'data-act="hide" data-on="{text_id(id)}"' in page
             assert f'data-act="erase" data-operation="{text_id(id)}"' in await ben.open(f"/w/{text_id(id)}")
-        assert f'/s/{text_id(suggestion)}#word"' in await ben.open(f"/w/{text_id(reply)}")
+        assert f'/p/{text_id(proposal)}#{text_id(reply)}"' in await ben.open(f"/w/{text_id(reply)}")
         world.erase(ADA, proposal, 1)
         for phone in (ben, cleo):
             page = await phone.open(f"/w/{text_id(suggestion)}")
@@ -308,3 +308,60 @@ async def test_work_for_a_discussion_does_not_grow_with_the_rest_of_the_log(tmp_
             for _ in range(150):
                 world.comment(ADA, other, "Elsewhere.")
         assert steps[1] < steps[0] + 500
+
+
+def read_message(page: str, id: bytes) -> str:
+    return page.split(f' id="{text_id(id)}"')[1].partition('<div class="tools')[0]
+
+
+async def test_edit_changes_only_the_words_of_a_message_with_files(tmp_path: Path) -> None:
+    world = Street()
+    talk, photo = world.talk(ADA, "A bike?"), "RIFF0000WEBP"
+    texts = ("For sale.", photo, "<script>", *["more"] * 15)
+    message = world.say(BEN, "comment.write", {"on": talk, "text": 0}, (talk,), texts=texts)
+    world.say(BEN, "talk.names", {"on": message, "names": 0}, (message,), texts=("bike\nfalse.jpg",))
+    world.say(BEN, "talk.edit", {"on": message, "text": 0}, (message,), texts=("Sold.", f"{photo} swapped"))
+    async with open_pages(tmp_path, world) as house:
+        ben, path = Phone(house, BEN), f"/t/{text_id(talk)}"
+        shown = read_message(await ben.open(path), message)
+        assert re.findall(r'<img src="[^"]+/operations/([^"]+)', shown) == [f"{text_id(message)}/contents/1"]
+        assert ("Sold." in shown, shown.count('class="file"')) == (True, 15)
+        world.erase(BEN, message, 1)
+        shown = read_message(await ben.open(path), message)
+        assert [words in shown for words in ("<img", "Sold.", "false.jpg")] == [False, True, True]
+        assert 'data-attachments="0 2 3 ' in await ben.open(f"/w/{text_id(message)}")
+
+
+async def test_reply_leads_to_an_old_message_and_never_quotes_a_hidden_one(tmp_path: Path) -> None:
+    world = Street()
+    talk = world.talk(ADA, "Slugs")
+    old, *_ = (world.comment(CLEO, talk, f"Point {number}.") for number in range(110))
+    reply = world.comment(ADA, old, "Quite.")
+    async with open_pages(tmp_path, world) as house:
+        ben, path = Phone(house, BEN), f"/t/{text_id(talk)}"
+        page = await ben.open(path)
+        assert page.count('<li class="msg') == 51
+        (query,) = re.findall(r'class="cited" href="([^#]+)#.*Point 0', read_message(page, reply))
+        page = await ben.open(path + query)
+        assert "Point 0." in read_message(page, old)
+        assert "Point 55." not in page
+        world.hide(BEN, old)
+        assert "Point 0." not in await ben.open(path)
+
+
+async def test_chatter_does_not_bury_a_suggestion_or_its_old_address(tmp_path: Path) -> None:
+    world = Street()
+    proposal = world.proposal(ADA, "Rules", RULES)
+    suggestion = world.suggest(BEN, proposal, RULES.replace("30", "20"))
+    for number in range(55):
+        world.comment(CLEO, proposal, f"Point {number}.")
+    async with open_pages(tmp_path, world) as house:
+        ada, path, id = Phone(house, ADA), f"/p/{text_id(proposal)}", text_id(suggestion)
+        assert re.search(rf"(?s)30</del>.*20</ins>.*Why not.*take={id}", read_message(await ada.open(path), suggestion))
+        for old, new in ((f"/s/{id}", f"?around={id}#{id}"), ("/at/3", "#text")):
+            await house.asks(ADA, path + old)
+            assert house.headers["location"].endswith(path + new)
+        version = world.amend(proposal, proposal, RULES.replace("30", "20"))
+        page = await ada.open(path)
+        assert "In the text now" in read_message(page, suggestion)
+        assert "20</ins>" in read_message(page, version)

@@ -43,7 +43,7 @@ async def test_members_read_a_talk_and_guests_do_not(tmp_path: Path, world: Worl
     id = format_operation_id(talk)
     async with open_pages(tmp_path, world) as hall:
         page = await hall.page(ADA, f"/t/{id}")
-        for words in ("Ben wants to talk", "Slugs</h1>", "They eat &lt;b&gt;all", "count.txt", "Get ducks."):
+        for words in ("Ben and Ada", "Slugs</h1>", "They eat &lt;b&gt;all", "count.txt", "Get ducks."):
             assert words in page
         assert "lamp" not in page
         assert await read_rows(hall, ADA) == [("Slugs", "", "Talk")]

@@ -1,0 +1,90 @@
+// The messages of a discussion and their composer. form_actions.js passes the actions on to the pages.
+import { touch } from "./comments.js";
+import { chosen, publishFileNames } from "./files.js";
+import { parseOperation } from "./ids.js";
+
+const MAX_FILES = 16, NEAR_END = 120;  // px
+const byId = (id) => document.getElementById(id);
+
+export async function writeComment(context, on, text, files = []) {
+  const contents = { needs: [on], texts: [text], files: files.map(({ data }) => data), names: files.map(({ name }) => name) };
+  await publishFileNames(context, await context.say("comment.write", { on: parseOperation(on), text: 0 }, contents), files);
+}
+
+// With the box "Strongly affects me", the text is a statement that the others read before they answer.
+export async function comment(context, { on, large }, formData, form) {
+  if (formData.has("affected")) return touch(context, { on }, formData);
+  if (formData.getAll("photos").length > MAX_FILES) throw new Error(large);
+  const files = await chosen(form, large), text = formData.get("text");
+  const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/messages.py
+  return writeComment(context, formData.get("reply") || on, text.trim() ? text : sign, files);
+}
+
+export function showQuotation(box, source, words) {
+  box.hidden = !source && !words;
+  box.querySelector("b").textContent = source;
+  box.querySelector("bdi").textContent = words;
+}
+
+// Show what the composer sends besides its text.
+function showExtras() {
+  const { reply, photos, text, affected } = byId("composer").elements, message = byId(reply.value), files = [...photos.files];
+  if (!message) reply.value = "";
+  showQuotation(byId("replying"), message?.querySelector("b").textContent, message?.querySelector(".bubble > .said")?.innerText);
+  showQuotation(byId("attaching"), "", files.map(({ name }) => name).join(document.body.dataset.comma));
+  text.required = !files.length;
+  if (affected) affected.disabled = Boolean(message || files.length);
+}
+
+function setExtra(name, value) {
+  byId("paragraph")?.close();
+  byId("composer").elements[name].value = value;
+  byId("word").focus();
+  byId("word").dispatchEvent(new Event("input", { bubbles: true }));
+}
+
+// Show the buttons of this message, and of no other.
+function press(message) {
+  document.querySelector(".msg.pressed")?.classList.remove("pressed");
+  message?.classList.add("pressed");
+}
+const pressTarget = () => press(byId(location.hash.slice(1))?.closest(".msg"));
+
+addEventListener("click", (event) => {
+  const { target } = event, message = target.closest(".bubble")?.parentElement, reply = target.closest("[data-reply]");
+  if (reply) {
+    press(null);
+    setExtra("reply", reply.dataset.reply);
+  } else if (target.closest("#composer [data-unquote]")) setExtra(target.closest("#replying") ? "reply" : "photos", "");
+  else if (message && (target.closest(".time") || (!target.closest("a, label, summary") && getSelection().isCollapsed))) {
+    event.preventDefault();
+    press(message.matches(".pressed") ? null : message);
+    message.querySelector(".tools").scrollIntoView({ block: "nearest" });
+  }
+});
+addEventListener("hashchange", pressTarget);
+addEventListener("input", ({ target }) => target.closest("#composer") && showExtras());
+
+// Whoever has just written, or is reading the last message of a list that fills the screen, sees the next one.
+let [isFollowing, hasWritten] = [false, false];
+addEventListener("reset", ({ target }) => {
+  hasWritten ||= Boolean(target.closest(".writing"));
+  if (target.id === "composer") setTimeout(showExtras);
+});
+document.addEventListener("renewing", () => {
+  const list = byId("talk"), end = list?.lastElementChild?.getBoundingClientRect().bottom;
+  isFollowing = Boolean(list?.closest(".talking, .desk aside")) && Math.abs(end - byId("composer").getBoundingClientRect().top) < NEAR_END && (list.closest(".talking") || list.scrollTop > 0);
+});
+document.addEventListener("renewed", () => {
+  if (isFollowing || hasWritten) byId("talk").lastElementChild.scrollIntoView({ block: "nearest", behavior: "instant" });
+  hasWritten = false;
+});
+
+// A talk opens at what is new, or else at its end. So does a list that scrolls beside a text.
+function showStart(list) {
+  const start = byId("new") ?? list.lastElementChild;
+  if (list.closest(".talking")) start.scrollIntoView({ block: "center", behavior: "instant" });
+  else list.scrollTop = start.offsetTop;
+}
+if (byId("composer") && !byId(location.hash.slice(1))) showStart(byId("talk"));
+pressTarget();
