@@ -7,39 +7,42 @@ from typing import Final
 
 from node.api.messages.assembly_rules import describe_newcomer_shares
 from node.api.messages.attachments import list_ballot_files
-from node.api.messages.objections import list_objections
 from node.api.messages.opener_choices import describe_counting_choices
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots, councils
-from node.api.queries.councils import count_voters
-from node.api.queries.proposal_status import find_proposed_matter
-from node.api.queries.proposals import build_proposal_answer
+from node.api.queries.alternatives import Wording
+from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.seats import is_common_council
 from node.hooks import AnswerForm
 from node.texts.invisible import reveal_controls
-from node.web.components.pending_items import describe_silent_members
+from node.web.components.change import build_quick_change
+from node.web.components.own_answer import build_own_answer, describe_amendment, find_shown_text, get_shown_text
+from node.web.components.pending_items import describe_silent_members, list_status_notes
+from node.web.components.proposal_editing import get_version
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import parse_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 _MAX_TEXT: Final = 300
 """The longest text that the home page shows in full, in characters."""
 _PLAIN_ANSWERS: Final = {"yes", "no", "abstain"}
 
 
-def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
+def build_answer_form(visit: Visit, id: str, page: str | None = None) -> AnswerForm | None:
     """Return the form with which a vote, a proposal or a request to join is answered on the home page.
 
     None if the item has to be answered on its own page, and for all other items.
+
+    page: the page that the item asks about. None if the reader has just answered it.
     """
     item_id = parse_operation_id(id)
     if (ballot := visit.council.box.ballots.get(item_id)) is not None:
         return _build_ballot_form(visit, ballot)
     if (proposal := visit.council.talk.proposals.get(item_id)) is not None:
-        return _build_proposal_form(visit, proposal)
+        return _build_proposal_form(visit, proposal, page)
     # In a common council, only the request's own page explains what it means to admit a person.
     if is_common_council(visit.council):
         return None
@@ -84,32 +87,30 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     return AnswerForm("answer_ballot.html", context, details.title, details.deadline)
 
 
-def _build_proposal_form(visit: Visit, proposal: Proposal) -> AnswerForm | None:
-    """Return the form for agreeing to a proposal on the home page.
+def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> AnswerForm | None:
+    """Return the card of the version that the reader is asked about, or has just answered.
 
-    None unless the proposal has a single short version, and no one has objected or suggested a change. So the text
-    cannot change under the reader's thumb.
+    It has buttons only if it shows every change. It loses them if an open page would get another version.
     """
-    if len(proposal.versions) > 1 or proposal.id in visit.council.beside.suggested:
+    statuses, read = ProposalStatuses(visit.service, visit.council, visit.names), find_shown_text(visit, proposal)
+    wanted = page.partition("?text=")[2] if page else read.version if read else None
+    version = get_version(proposal, wanted) or statuses.find_asked(proposal).version
+    wording = statuses.arrange(proposal).find(version.id) or Wording(version)
+    own = build_own_answer(visit, statuses, proposal, version, wording)
+    changed = build_quick_change(visit, version.id, also=wording.ids)
+    fresh, id, title = get_shown_text(visit, proposal, version), format_operation_id(proposal.id), changed.title
+    is_answered = own.state != "asked" or own.holds == own.version
+    if is_answered != (page is None) or not title or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None
-    if list_objections(visit.service, visit.council, [proposal.id]):
-        return None
-    # Only the proposal's own page says to which communes a matter applies.
-    if find_proposed_matter(visit.council, proposal, proposal.id):
-        return None
-    details = build_proposal_answer(visit.service, visit.council, proposal, brief=True)
-    version = details.get_text()
-    if details.touched or version.files or version.text is None or len(version.text) > _MAX_TEXT:
-        return None
-    title, standing = details.title, details.standing
-    if standing is None or title is None or len(title) > _MAX_TEXT or reveal_controls(title) != title:
-        return None
-    is_decisive = not (standing.forming or standing.lacking_classes) and len(standing.agree) + 1 >= standing.needed
+    # Only the proposal's own page says to which communes a matter applies, warns for features, and opens apps.
+    has_more = own.matter or changed.text.files or list_status_notes(visit, id)
     context = {
-        "it": details,
-        "text": version,
-        "voter_count": count_voters(visit.council),
-        "decides": is_decisive,
-        "unheard": describe_silent_members(visit, details.proposal),
+        "proposal": id,
+        "address": f"{visit.path}/{page}",
+        "reads": read or fresh,
+        "own": own,
+        "changed": changed,
+        "has_buttons": changed.fits_now and read in (None, fresh) and not has_more,
+        "headline": describe_amendment(visit, changed.author.name, changed.total) if own.holds else None,
     }
-    return AnswerForm("answer_proposal.html", context, title)
+    return AnswerForm("proposal_turn.html", context, title)

@@ -41,7 +41,7 @@ _READ_KINDS: Final = (
 
 Cards of other kinds ask members to do something, such as to take a shift.
 """
-_FORM_KINDS: Final = ("vote", "vote-again", "proposal", "join")
+_FORM_KINDS: Final = ("vote", "vote-again", "proposal", "changed", "alternative", "join")
 """The kinds of cards on the home page for which `answer_forms` can build the buttons.
 
 Cards of other kinds can be about the same ballots and proposals, for example if a decision has to be carried out.
@@ -138,7 +138,9 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
             else reader.language.gettext("For %(council)s, in %(above)s.", council=own_name, above=item.council_name)
         )
         text = f"{prefix} {text}"
-    form = _build_form(visit, item.id, item.kind) if has_form and item_visit is visit else None
+    form = _build_form(visit, item.id, item) if has_form and item_visit is visit else None
+    if form is not None:
+        text = form.what.get("headline") or text
     return HomeCard(
         item=item.id,
         key=get_item_key(item),
@@ -165,16 +167,17 @@ def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None
     return state if state.name == "extended" else None
 
 
-def _build_form(visit: Visit, id: str, kind: str | None = None) -> AnswerForm | None:
+def _build_form(visit: Visit, id: str, item: TurnAnswer | None = None) -> AnswerForm | None:
     """Return the buttons (a form) with which the reader answers a vote, question or task right on the home page.
 
     None if it has to be answered on its own page.
 
-    kind: the kind of request; None if the reader has just answered the item.
+    item: None if the reader has just answered it.
     """
     if _find_operation(visit, id) is None:
         return None
-    form = answer_forms.build_answer_form(visit, id) if kind is None or kind in _FORM_KINDS else None
+    is_asked = item is None or item.kind in _FORM_KINDS
+    form = answer_forms.build_answer_form(visit, id, item.page if item else None) if is_asked else None
     return form or hooks.build_answer_form.find(visit.service.faults, visit, id)
 
 

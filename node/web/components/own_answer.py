@@ -1,15 +1,27 @@
-"""Where the reader stands on the version that a proposal's page shows, and what their buttons would sign."""
+"""Where the reader stands on the version that a page shows, and what their buttons would sign."""
 
 from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 from node.api.messages.objections import list_objections
 from node.api.queries.alternatives import Wording, list_bases
-from node.api.queries.proposal_status import ProposalStatuses
-from node.web.components.text_comparisons import Compared, Differences, build_differences, compare_in_full
+from node.api.queries.proposal_status import ProposalStatuses, find_proposed_matter
+from node.api.schemas import StandingAnswer
+from node.web.components.pending_items import describe_silent_members
+from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal, Version
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+class ShownText(NamedTuple):
+    """The ids of a version on a page, and of the one that was adopted then. The page sends them in the header `reads`."""
+
+    version: str
+    holds: str
+
+    def __str__(self) -> str:
+        return f"{self.version}:{self.holds}"
 
 
 class OwnAnswer(NamedTuple):
@@ -18,20 +30,26 @@ class OwnAnswer(NamedTuple):
     signs: the ids of the versions to which the reader would agree, which all have this wording, separated by spaces.
     given: the ids of those of them to which the reader agrees.
     instead: the ids of the earlier texts to which the reader agrees. Agreeing withdraws that.
-    since: how the reader reacted to the earlier text with which `differences` compares this one.
-    earlier: the address of that text.
+    holds: the id of the adopted version, empty if there is none.
+    is_again: whether the reader agreed to what this version replaces.
+    decides: whether one more agreement is enough.
+    warnings: what the reader has to know before agreeing.
     """
 
     state: Literal["asked", "agrees", "objects"]
+    version: str
     signs: str
     given: str
     instead: str
-    since: Literal["agreed", "commented"] | None
-    earlier: str
-    differences: Differences | None
+    holds: str
+    matter: str | None
+    standing: StandingAnswer
+    is_again: bool
+    decides: bool
+    warnings: list[str]
 
 
-async def build_own_answer(
+def build_own_answer(
     visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version, wording: Wording
 ) -> OwnAnswer:
     """Return the reader's answer to `wording`, of which the page shows the version `shown`."""
@@ -49,23 +67,28 @@ async def build_own_answer(
     ):  # An agreement replaces the one to another version, so only one can be signed.
         signs = [max(supported, key=lambda id: len(support[id].yes), default=shown.id)]
     replaced = list_replaced(visit, statuses, proposal, shown, wording)
-    before, since = (
-        (None, None)
-        if given or state != "asked"
-        else _find_earlier_reaction(visit, statuses, proposal, shown, replaced)
-    )
-    differences = None
-    if before is not None:
-        comparison = await compare_in_full(visit, Compared(before.id, before.id, shown.id))
-        differences = build_differences(visit, proposal, before, shown, comparison) if comparison.is_known else None
+    standing, language, warnings = statuses.build_standing(proposal, wording), get_reader(visit).language, list[str]()
+    decides = not (standing.forming or standing.lacking_classes) and len(standing.agree) + 1 >= standing.needed
+    if given and not standing.idle:
+        warnings.append(
+            language.gettext("Someone proposed the same text. Agree again, so that your yes counts for both.")
+        )
+    is_first = wording is statuses.find_asked(proposal)
+    unheard = describe_silent_members(visit, format_operation_id(proposal.id)) if is_first else None
+    if unheard or decides:
+        warnings.append(unheard or language.gettext("If you agree, it is decided."))
     return OwnAnswer(
         state,
+        format_operation_id(shown.id),
         format_ids(signs),
         format_ids(given),
         format_ids(version.id for version in replaced),
-        since if differences is not None else None,
-        "" if before is None else visit.get_version_path(before.id),
-        differences,
+        get_shown_text(visit, proposal, shown).holds,
+        find_proposed_matter(council, proposal, shown.id) if council.head.seats else None,
+        standing,
+        bool(replaced) and not given,
+        decides,
+        warnings,
     )
 
 
@@ -85,21 +108,33 @@ def list_replaced(
     return sorted((one for one in agreed.values() if one.id not in keeps), key=lambda version: -version.depth)
 
 
-def _find_earlier_reaction(
-    visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version, replaced: list[Version]
-) -> tuple[Version | None, Literal["agreed", "commented"] | None]:
-    """Return the earlier text to which the reader agreed, or else on which they last commented."""
-    talk, versions = visit.council.talk, statuses.arrange(proposal)
-    if replaced:
-        return replaced[0], "agreed"
-    if shown is not versions.current.version or shown.author == visit.me:
-        return None, None
-    for version in (shown, *list_bases(proposal, shown)):
-        if version.id in versions.support and visit.me in versions.support[version.id].yes:
-            return (None, None) if version is shown else (version, "agreed")
-        if any(talk.remarks[id].author == visit.me for id in talk.thread.get(version.id, ())):
-            return (None, None) if version is shown else (version, "commented")
-    return None, None
+def get_shown_text(visit: Visit, proposal: Proposal, version: Version) -> ShownText:
+    """Return what a page shows that is opened now at `version`."""
+    adopted = visit.council.head.adopted.get(proposal.id)
+    return ShownText(format_operation_id(version.id), "" if adopted is None else format_operation_id(adopted.version))
+
+
+def find_shown_text(visit: Visit, proposal: Proposal) -> ShownText | None:
+    """Return what an open page that updates itself has shown of a proposal so far. None for any other request."""
+    for entry in visit.browser.headers.get("reads", "").split():
+        id, has_holds, holds = entry.partition(":")
+        if (version := proposal.versions.get(parse_operation_id(id))) is not None:
+            return ShownText(id, holds) if has_holds else get_shown_text(visit, proposal, version)
+    return None
+
+
+def describe_amendment(visit: Visit, name: str, changes: int) -> str:
+    """Say who proposes how many changes. changes: 0 if that is not known."""
+    language = get_reader(visit).language
+    if not changes:
+        return language.gettext("%(name)s proposes a change", name=name)
+    return language.ngettext(
+        "%(name)s proposes %(number)s change",
+        "%(name)s proposes %(number)s changes",
+        changes,
+        name=name,
+        number=language.number(changes),
+    )
 
 
 def format_ids(ids: Iterable[bytes]) -> str:

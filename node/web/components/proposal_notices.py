@@ -1,9 +1,10 @@
-"""The lines above the text of a proposal: votes, agendas and deleted texts. None of them changes which text is shown."""
+"""The lines around the text of a proposal: votes, agendas and other versions. None changes which text is shown."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
+from node.api.queries.alternatives import Wording
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.talks import list_talk_proposals
@@ -13,6 +14,8 @@ from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
+
+_MAX_RIVALS: Final = 6
 
 
 class Notice(NamedTuple):
@@ -57,6 +60,39 @@ def list_notices(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, s
                 )
             )
     return notices
+
+
+def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> list[Notice]:
+    """List the best-supported other versions. Authors take turns, so that no one can bury another's."""
+    language, versions = get_reader(visit).language, statuses.arrange(proposal)
+    adopted, turns = visit.council.head.adopted.get(proposal.id), Counter[bytes]()
+
+    def get_rank(wording: Wording) -> tuple[bool, int]:
+        turns[wording.version.author] += 1
+        return adopted is None or adopted.version not in wording.ids, turns[wording.version.author]
+
+    def describe(wording: Wording) -> str:
+        name, number = visit.names.person(wording.version.author).name, len(wording.yes)
+        if wording in versions.earlier:
+            return language.ngettext(
+                "%(number)s of us still agrees to an earlier text.",
+                "%(number)s of us still agree to an earlier text.",
+                number,
+                number=number,
+            )
+        if adopted is not None and adopted.version in wording.ids:
+            return language.gettext("A text by %(name)s that we decided. It is not in force.", name=name)
+        words = language.gettext("%(name)s proposes a different text.", name=name)
+        if adopted is not None:
+            words = language.gettext("%(name)s proposes a change to what we decided.", name=name)
+        return f"{words} {language.ngettext('%(number)s agrees.', '%(number)s agree.', wording.agree, number=wording.agree)}"
+
+    rivals = [*versions.earlier[:_MAX_RIVALS], *sorted(versions.alternatives, key=get_rank)[:_MAX_RIVALS]]
+    return [
+        Notice(describe(one), language.gettext("Read it"), visit.get_version_path(one.version.id))
+        for one in rivals
+        if shown.id not in one.ids and not visit.council.withdrawn(proposal.id)
+    ]
 
 
 def _list_votes(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> Iterator[Notice]:

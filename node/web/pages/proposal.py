@@ -1,4 +1,4 @@
-"""The page of a proposal: its text or another version, the reader's answer, the cards beside the text, the discussion."""
+"""The page of a proposal: its text or another version, the reader's answer, its history and the discussion."""
 
 from typing import Any, Final, Literal, NamedTuple
 
@@ -11,33 +11,29 @@ from node.api.messages import status
 from node.api.messages.attachments import load_title, proposal_title
 from node.api.messages.consequences import list_withdrawal_consequences
 from node.api.messages.current_text import is_version_erased
-from node.api.messages.objections import list_objections
 from node.api.messages.reader_context import StatusText, remove_final_note
-from node.api.messages.strongly_affected import describe_affected_to_author
 from node.api.queries.alternatives import Wording
 from node.api.queries.doubtful_decisions import describe_adoption_doubt
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved
+from node.api.queries.drafts import is_draft
 from node.api.queries.proposals import build_proposal_answer
+from node.api.queries.text_changes import compare_in_thread
 from node.api.schemas import ProposalAnswer, VersionAnswer
+from node.texts.changes import Differences
 from node.texts.invisible import reveal_controls
 from node.web.components.assignments import build_assignment_section, build_decision_kind
+from node.web.components.change import build_change, mark_opened
 from node.web.components.change_messages import add_changes
 from node.web.components.discussion import build_discussion
 from node.web.components.matters import describe_scope
-from node.web.components.own_answer import build_own_answer
+from node.web.components.own_answer import build_own_answer, describe_amendment, find_shown_text, get_shown_text
 from node.web.components.paragraph_notes import build_paragraph_notes
-from node.web.components.pending_items import (
-    describe_silent_members,
-    find_next_item,
-    is_recently_decided,
-    list_status_notes,
-)
-from node.web.components.proposal_cards import MAX_CARDS, Cards, build_alternative_cards
+from node.web.components.pending_items import find_next_item, is_recently_decided, list_status_notes
 from node.web.components.proposal_editing import build_editing, build_erasure, get_proposal, get_version
-from node.web.components.proposal_notices import list_notices
+from node.web.components.proposal_notices import list_notices, list_rivals
 from node.web.components.repetitions import find_proposal_repetition
 from node.web.components.strongly_affected import build_affected_section
-from node.web.components.text_comparisons import Comparison, build_differences
+from node.web.components.text_history import Period, list_periods
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
@@ -45,8 +41,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 
 Role = Literal["text", "alternative", "earlier", "adopted", "history"]
 """What a version is to its proposal. `adopted`: it is decided, but an earlier one is still in force."""
-_MAX_RIVALS: Final = 3
-"""The most other versions that are named after an agreement."""
+_MAX_VERSIONS: Final = 60
+"""The number of versions that the history has at first."""
 
 
 class _View(NamedTuple):
@@ -68,7 +64,8 @@ async def show_proposal(
     proposal: FromPath[str],
     text: FromQuery[str | None] = None,
     words: FromQuery[int] = 0,
-    cards: FromQuery[int] = MAX_CARDS,
+    cards: FromQuery[int] = _MAX_VERSIONS,
+    history: FromQuery[bool] = False,
 ) -> Response[str]:
     """Render a proposal's page.
 
@@ -77,47 +74,74 @@ async def show_proposal(
 
     text: the id of the version to show, by default the proposal's text.
     words: how many of the latest comments to show, if more than usual.
-    cards: how many alternatives and suggestions to show, if more than usual.
+    cards: how many versions the history shows, if more than usual.
+    history: whether to show the history in place of the text.
     """
-    record, most = get_proposal(visit, proposal), max(cards, MAX_CARDS)
-    statuses = ProposalStatuses(visit.service, visit.council, visit.names)
-    view = _choose_view(visit, statuses, record, text or visit.browser.headers.get("reads"))
+    record, most = get_proposal(visit, proposal), max(cards, _MAX_VERSIONS)
+    statuses, read = ProposalStatuses(visit.service, visit.council, visit.names), find_shown_text(visit, record)
+    view = _choose_view(visit, statuses, record, None if history else text or (read.version if read else None))
     current = statuses.arrange(record).current.version
     answer = build_proposal_answer(
         visit.service, visit.council, record, statuses=statuses, brief=True, texts={current.id, view.version.id}
     )
     shown = answer.get_version(format_operation_id(view.version.id))
+    periods, fresh = list_periods(visit, record), get_shown_text(visit, record, view.version)
+    own = (
+        build_own_answer(visit, statuses, record, view.version, view.wording) if view.wording and view.is_open else None
+    )
+    supporters = _list_adopters(visit, statuses, record, view)
+    supporters |= set(map(format_operation_id, view.wording.yes if view.wording else ()))
     values = {
         **_describe_version(visit, statuses, record, answer, view),
         **_describe_decision(visit, statuses, record, answer, view),
-        **_describe_reactions(visit, statuses, record, answer, view, words),
+        "editing": build_editing(visit, record),
     }
-    alternatives = Cards()
-    if view.role == "text":
-        alternatives = await build_alternative_cards(visit, statuses, record, most)
-    await add_changes(visit, values["discussion"], record, current)
-    own = (
-        await build_own_answer(visit, statuses, record, view.version, view.wording)
-        if view.wording and view.is_open
-        else None
-    )
+    changed = discussion = notes = None
+    if own or view.role in ("alternative", "adopted"):
+        changed = await build_change(visit, view.version.id, also=view.wording.ids if view.wording else ())
+    if not history:
+        mark_opened(visit, view.version.id)
+        discussion = build_discussion(
+            visit, record.id, view.version.id, words=words, supporters=supporters, affected=view.is_open
+        )
+        await add_changes(visit, discussion, record, current)
+        notes = (
+            build_paragraph_notes(visit, record, shown.text, discussion.messages.values())
+            if view.role == "text"
+            else None
+        )
     return render_page(
         visit,
         "proposal.html",
         "proposals",
         it=answer,
         text=shown,
+        reads=read or fresh,
         was_changed=text is None and view.role != "text",
+        is_overtaken=read is not None and read.holds != fresh.holds,
+        is_draft=is_draft(visit.council, record.id),
         own=own,
+        changed=changed,
+        proposes=describe_amendment(visit, shown.author.name, changed.total if changed else 0),
         after=find_next_item(visit, answer.proposal) if values["decided"] or (own and own.state != "asked") else None,
-        alternatives=alternatives,
-        more_cards=most + MAX_CARDS,
-        notes=build_paragraph_notes(visit, record, shown.text, values["discussion"].messages.values())
-        if view.role == "text"
-        else None,
-        editing=build_editing(visit, record),
+        periods=[period for period in periods if period.version is view.version],
+        history=[await _describe_period(visit, answer, period) for period in periods[:most]] if history else None,
+        most=most,
+        names=sorted(visit.names.person(parse_operation_id(member)).name for member in supporters),
+        heard=build_affected_section(answer.touched, shown.version if view.is_open else None, get_reader(visit)),
+        discussion=discussion,
+        notes=notes,
         **values,
     )
+
+
+async def _describe_period(
+    visit: Visit, answer: ProposalAnswer, period: Period
+) -> tuple[Period, VersionAnswer, Differences | None]:
+    """Return a period with its version, and with what that changed."""
+    old, new = period.before, period.version
+    differences = None if old is None else await compare_in_thread(visit.service, visit.council, old.id, new.id)
+    return period, answer.get_version(format_operation_id(new.id)), differences
 
 
 def _choose_view(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, wanted: str | None) -> _View:
@@ -137,26 +161,18 @@ def _choose_view(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, w
 def _describe_version(
     visit: Visit, statuses: ProposalStatuses, proposal: Proposal, answer: ProposalAnswer, view: _View
 ) -> dict[str, Any]:
-    """Return the template's values about the version itself, and how it differs from the text."""
+    """Return the template's values about the version itself."""
     service, council, version = visit.service, visit.council, view.version
-    versions, shown = statuses.arrange(proposal), answer.get_version(format_operation_id(version.id))
+    shown = answer.get_version(format_operation_id(version.id))
     titled = proposal.titled(version.id) or version
     is_title_late = load_title(service, council, titled.id, titled.body.title) is None and not council.erased(titled.id)
     standing = answer.standing if view.wording is None else statuses.build_standing(proposal, view.wording)
-    is_compared = view.role in ("alternative", "adopted", "earlier")
     title = None if is_title_late else proposal_title(service, council, proposal, version)
     if title is None and shown.text is not None and not is_title_late:
         title = get_reader(visit).language.gettext("A proposal")
-    earlier = {one.version.id for one in versions.earlier}
-    rivals = [
-        one
-        for one in (statuses.list_open(proposal) if council.charter.behaviour.decisions_in_sequence else ())
-        if one is not view.wording and visit.me not in one.yes and one.version.id not in earlier
-    ]
     return {
         "role": view.role,
         "title": title and reveal_controls(title),
-        "is_here": shown.text is not None and not is_title_late,
         "is_erased": is_version_erased(council, version.id)
         and view.role != "adopted"
         and not (view.role == "text" and answer.adopted),
@@ -164,19 +180,11 @@ def _describe_version(
         "standing": standing,
         "state": _describe_state(visit, replace(answer, standing=standing), shown, view),
         "current": answer.get_text(),
-        "differences": build_differences(visit, proposal, versions.current.version, version, Comparison())
-        if is_compared
-        else None,
         "scope": describe_scope(visit, shown.matter or ""),
-        "has_matters": bool(council.head.seats),
         "opens": _find_file_pages(visit, shown),
-        "whole": f"{visit.path}/operations/{shown.version}/contents/{version.body.text}",
         "notices": list_notices(visit, statuses, proposal, version),
         "warnings": list_status_notes(visit, answer.proposal),
-        "earlier": [
-            (format_operation_id(one.version.id), len(one.yes), visit.me in one.yes) for one in versions.earlier
-        ],
-        "rivals": [answer.get_version(format_operation_id(one.version.id)) for one in rivals[:_MAX_RIVALS]],
+        "rivals": list_rivals(visit, statuses, proposal, version),
         "is_reserved": is_reserved(council, proposal.id),
         "erasure": build_erasure(visit, statuses, proposal, version),
     }
@@ -222,35 +230,6 @@ def _describe_decision(
         "repeat": find_proposal_repetition(visit, answer, is_rule=bool(kind.rule)),
         "undone": [consequence.words for consequence in consequences],
         "stopped": sorted(visit.names.person(member).name for member in stopped),
-        "unheard": describe_silent_members(visit, answer.proposal)
-        if view.wording is statuses.find_asked(proposal)
-        else None,
-    }
-
-
-def _describe_reactions(
-    visit: Visit, statuses: ProposalStatuses, proposal: Proposal, answer: ProposalAnswer, view: _View, words: int
-) -> dict[str, Any]:
-    """Return the template's values about who agrees to the shown version, who objects, and the discussion."""
-    reader, wording, shown = get_reader(visit), view.wording, format_operation_id(view.version.id)
-    agree = [] if wording is None else list(map(format_operation_id, wording.yes))
-    supporters = {*agree, *_list_adopters(visit, statuses, proposal, view)}  # A later agreement cancels an objection.
-    discussion = build_discussion(
-        visit, proposal.id, view.version.id, words=words, supporters=supporters, affected=view.is_open
-    )
-    on_page = {message.id for message in discussion.messages.values()}
-    objections = list_objections(visit.service, visit.council, [view.version.id] if wording is None else wording.ids)
-    return {
-        "discussion": discussion,
-        "is_secret": discussion.is_secret,
-        "names": sorted(visit.names.person(parse_operation_id(member)).name for member in supporters),
-        "noes": [
-            (visit.names.person(member).name, f"#{id}" if id in on_page else f"{visit.path}/w/{id}")
-            for member, id in ((member, format_operation_id(id)) for member, id in objections.items())
-            if format_operation_id(member) not in supporters
-        ],
-        "heard": build_affected_section(answer.touched, shown if view.is_open else None, reader),
-        "wrote": describe_affected_to_author(answer, reader),
     }
 
 

@@ -17,8 +17,8 @@ export const load = (address) =>
     request.onerror = reject;
     request.open("GET", address);
     if (answered.size) request.setRequestHeader("answered", [...answered].join(" "));
-    // The page of a proposal keeps the version that it shows, so that no one agrees to a text that slipped in.
-    const reads = address === location.href && document.querySelector("[data-reads]")?.dataset.reads;
+    // A page names the versions that it shows, so that no one agrees to a text that slipped in.
+    const reads = address === location.href && [...document.querySelectorAll("[data-reads]")].map(({ dataset }) => dataset.reads).join(" ");
     if (reads) request.setRequestHeader("reads", reads);
     // This keeps the line "New for you" in its place. Comments that the page will not show yet stay unread.
     const discussion = document.querySelector("[data-reading]");

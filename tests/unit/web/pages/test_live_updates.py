@@ -17,16 +17,16 @@ async def test_page_does_not_claim_a_change_that_arrived_while_it_was_built(
 ) -> None:
     world = build_street()
     fee = world.proposal(ADA, "The fee", "40 euros.")
-    address, build_cards = f"/p/{format_operation_id(fee)}", proposal.build_alternative_cards
+    address, add_changes = f"/p/{format_operation_id(fee)}", proposal.add_changes
     async with open_pages(tmp_path, world) as hall:
 
         async def build_while_a_comment_arrives(*arguments):
             world.say(BEN, "comment.write", {"on": fee, "text": 0}, (fee,), texts=("Too much.",))
             await hall.hears()
-            return await build_cards(*arguments)
+            return await add_changes(*arguments)
 
         with monkeypatch.context() as slow:
-            slow.setattr(proposal, "build_alternative_cards", build_while_a_comment_arrives)
+            slow.setattr(proposal, "add_changes", build_while_a_comment_arrives)
             page = await hall.page(ADA, address)
         latest = f'data-moment="{hall.node.service.state_id}"'
         assert "Too much." not in page

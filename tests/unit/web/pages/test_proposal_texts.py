@@ -109,10 +109,10 @@ async def test_a_rewrite_is_a_card_and_the_text_keeps_its_supporters(garden: Gar
     garden.agree(garden.first, CLEO, ANA, BEN, DAN)
     rival = garden.amend(HUGO, FIRST.replace("30", "400"), title="Better rules")
     motion = garden.agree(rival, HUGO)
-    assert "Cleo proposes Rules 4 of 9 agree." in await garden.read(EVA, "head")
+    assert "Cleo proposes Rules 4 of us agree." in await garden.read(EVA, "head")
     assert "400" not in await garden.read(EVA, "text") + await garden.html(None)
-    card = await garden.read(EVA, "rivals")
-    assert "Hugo proposes a different text Title:RulesBetter rulesThe fee is 30400 euros." in card
+    assert await garden.read(EVA, "rivals") == "Hugo proposes a different text. 1 agrees. Read it"
+    assert "The fee is 30400 euros." in await garden.read(EVA, "answer", of(rival))
     assert await garden.signs(EVA) == [format_operation_id(garden.first)]
     assert await garden.signs(EVA, of(rival)) == [format_operation_id(rival)]
     assert await garden.asked(ANA) == [("new-alternative", "news")]
@@ -137,7 +137,7 @@ async def test_a_decided_text_stays_and_a_defeated_alternative_goes(garden: Gard
     assert "We decided this" not in await garden.read(JO, "head", of(change))
     garden.agree(change, HUGO, ANA, BEN, DAN, EVA, replaces=garden.first)
     assert "cousin" in await garden.html(None)
-    assert "This is not the text that we decided." in await garden.read(JO, "head", of(garden.first))
+    assert "In force from" in await garden.read(JO, "head", of(garden.first))
     assert await garden.signs(JO, of(garden.first)) == []
 
 
@@ -145,7 +145,7 @@ async def test_the_proposer_cannot_hide_a_supported_alternative(garden: Garden) 
     rival = garden.amend(HUGO, "The fee is 60 euros.")
     garden.agree(rival, HUGO, ANA, BEN, DAN)
     garden.amend(CLEO, FIRST, base=rival)
-    assert "4 of us agree. It is decided once 5 agree." in await garden.read(JO, "rivals")
+    assert "Hugo proposes a different text. 4 agree." in await garden.read(JO, "rivals")
 
 
 async def test_a_vote_on_another_version_is_only_a_line_above_the_text(garden: Garden) -> None:
@@ -200,7 +200,7 @@ async def test_an_agreement_stays_with_its_version_and_every_change_is_listed(ga
     assert await garden.asked(ANA) == [("changed", "waiting")]
     garden.amend(CLEO, "From the laptop.", deps=(garden.first,))
     assert (await garden.answer()).current.version == format_operation_id(second)
-    assert "You also wrote this on another device" in await garden.read(CLEO, "rivals")
+    assert "Cleo proposes a different text" in await garden.read(CLEO, "rivals")
 
 
 async def test_an_open_page_keeps_the_version_that_it_shows(garden: Garden) -> None:
