@@ -3,6 +3,7 @@
 Only the browser stores them, so that the web server has no list of who reads what.
 """
 
+import re
 from collections.abc import Mapping
 from hashlib import sha256
 from typing import Final
@@ -11,6 +12,8 @@ _MINUTE_MS: Final = 60_000
 _MAX_PAGES: Final = 60
 """The maximum number of pages in the cookie. It has the latest ones."""
 _KEY_LENGTH: Final = 7
+_ENTRY: Final = re.compile(rf"([0-9a-f]{{{_KEY_LENGTH}}})(?:-([0-9a-f]{{1,12}})|([0-9a-z]{{1,6}}))")
+"""A key with a time in ms or, in older cookies, in minutes."""
 
 
 def get_page_key(path: str) -> str:
@@ -26,15 +29,13 @@ def parse_opened_pages(cookie: str) -> dict[str, int]:
 
     Return a dict that maps the hash of each page's path (`get_page_key`) to when it was last opened (ms).
     """
-    opened = dict[str, int]()
-    for entry in cookie.split("."):
-        key, minute = entry[:_KEY_LENGTH], entry[_KEY_LENGTH:]
-        if minute.isascii() and minute.isalnum():
-            try:
-                opened[key] = int(minute, 36) * _MINUTE_MS
-            except ValueError:
-                continue
-    return opened
+    entries = filter(None, map(_ENTRY.fullmatch, cookie.split(".")))
+    return {entry[1]: int(entry[2], 16) if entry[2] else int(entry[3], 36) * _MINUTE_MS for entry in entries}
+
+
+def get_forgotten_time(opened: Mapping[str, int]) -> int:
+    """Return the time (ms) up to which a full cookie may have dropped pages. 0 if it is not full."""
+    return min(opened.values()) if len(opened) >= _MAX_PAGES else 0
 
 
 def format_opened_pages(opened: Mapping[str, int]) -> str:
@@ -45,12 +46,4 @@ def format_opened_pages(opened: Mapping[str, int]) -> str:
     opened: the hash of each page's path (`get_page_key`) -> when it was last opened (ms).
     """
     latest = sorted(opened.items(), key=lambda entry: entry[1])[-_MAX_PAGES:]
-    return ".".join(f"{key}{_to_base_36(time // _MINUTE_MS)}" for key, time in latest)
-
-
-def _to_base_36(number: int) -> str:
-    digits = ""
-    while number:
-        number, rest = divmod(number, 36)
-        digits = "0123456789abcdefghijklmnopqrstuvwxyz"[rest] + digits
-    return digits or "0"
+    return ".".join(f"{key}-{time:x}" for key, time in latest)

@@ -29,7 +29,7 @@ class ReadMarks(NamedTuple):
     """The contents of the cookie.
 
     top: the latest operation when the cookie was written, at `time` (ms).
-    floor: the row up to which all discussions count as read: that of the first visit, or of the last dropped entry.
+    floor: the row up to which all discussions count as read: where the browser started, or the last dropped entry.
     rows: the key of a discussion (`get_discussion_key`) -> the row up to which it was shown, the oldest entry first.
     """
 
@@ -38,9 +38,9 @@ class ReadMarks(NamedTuple):
     floor: int
     rows: Mapping[str, int]
 
-    def get_row(self, key: str) -> int:
-        """Return the row after which the comments of a discussion are new."""
-        return max(self.rows.get(key, 0), self.floor)
+    def get_row(self, *keys: str) -> int:
+        """Return the row after which comments are new: the highest that any of these keys has."""
+        return max(self.floor, *(self.rows.get(key, 0) for key in keys))
 
     def mark_read(self, key: str, top: Position, now: int) -> "ReadMarks":
         """Return the marks with one discussion read up to `top`. If there are too many, the oldest is dropped."""
@@ -54,8 +54,8 @@ def build_position(row: int, operation: bytes) -> Position:
     return Position(row, operation[:6].hex())
 
 
-def get_discussion_key(member: bytes, subject: bytes) -> str:
-    """Return a short hash that stands for a discussion. It depends on the reader, since people share computers."""
+def get_discussion_key(member: bytes, subject: bytes = b"") -> str:
+    """Return a short hash for a discussion, or for all. It depends on the reader, since people share computers."""
     return sha256(member + subject).hexdigest()[:_KEY_LENGTH]
 
 

@@ -101,7 +101,7 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     expect(cleo.locator("#talk .mention")).to_have_text("@Ben")
 
     ben.goto(hall.path)
-    expect(ben.locator("summary").filter(has_text="A pond by the gate?")).to_contain_text("Cleo has mentioned you.")
+    expect(ben.locator("#news")).to_contain_text("Cleo has mentioned you in “A pond by the gate?”.")
     ben.goto(address)
     like = press_message(ben, "Frogs").get_by_role("button", name="Good point")
     like.click()

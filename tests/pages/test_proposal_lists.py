@@ -33,7 +33,6 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
 def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
     open_tab(phone, "Topics")
-    phone.get_by_text("without news for a month").click()
     phone.get_by_role("link", name="Paint the gate").click()
     phone.get_by_role("link", name="Put it to a vote").click()
     expect(phone.get_by_label("What do you want to know?")).to_have_value("Should we do this: Paint the gate?")
@@ -46,7 +45,6 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     expect(phone.get_by_role("heading", name="You have voted")).to_be_visible()
     open_tab(phone, "Topics")
     expect(phone.get_by_role("link", name="Should we do this: Paint the gate?")).to_be_visible()
-    phone.get_by_text("without news for a month").click()
     expect(phone.get_by_text("We are voting on this text")).to_be_visible()
 
 

@@ -37,11 +37,7 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     expect(ada.get_by_role("heading", name="What about the slugs?")).to_be_visible()
 
     open_tab(ben, "Topics")
-    talk, more = ben.get_by_role("link", name="What about the slugs?"), ben.get_by_role("link", name="Show more")
-    expect(talk.or_(more).first).to_be_visible()
-    while not talk.count():  # talks come after everything that other tests have left open
-        ben.goto(more.evaluate("(link) => link.href"))
-    talk.click()
+    ben.get_by_role("link", name="What about the slugs?").click()
     ben.locator("#bar").get_by_label("More").click()
     ben.get_by_role("link", name="Make it a proposal").click()
     expect(ben.get_by_label("Why, and how?")).to_have_value("They ate all my lettuce.")

@@ -94,6 +94,7 @@ def list_discussion_events(
     after: int | None = None,
     also: Iterable[bytes] = (),
     followed: Collection[bytes] = (),
+    keep_known: bool = False,
 ) -> list[DiscussionEvent]:
     """List what others wrote after `since` (ms) that concerns the member `me`.
 
@@ -103,6 +104,7 @@ def list_discussion_events(
     after: a position in the log. What arrived later is listed instead, whatever time it claims.
     also: earlier operations to consider too.
     followed: the topics whose messages concern the member, even if they did not write there.
+    keep_known: keep what precedes their last comment, which a phone may have sent without showing anything.
     """
     suggestions, blocks = _list_suggestions(council), _find_blocks(council, since)
     if after is None:
@@ -139,7 +141,7 @@ def list_discussion_events(
     events = [
         event
         for subject, found in by_subject.items()
-        for event in _select_unknown(council, me, subject, found, followed)
+        for event in _select_unknown(council, me, subject, found, followed, keep_known)
     ]
     own = [entry for entry in suggestions if entry[0].author == me][:_MAX_MERGED]
     for annotation, body in own:
@@ -213,14 +215,19 @@ def _list_suggestions(council: Council) -> list[tuple[Annotation, Suggest]]:
 
 
 def _select_unknown(
-    council: Council, me: bytes, subject: bytes, events: Iterable[DiscussionEvent], followed: Collection[bytes]
+    council: Council,
+    me: bytes,
+    subject: bytes,
+    events: Iterable[DiscussionEvent],
+    followed: Collection[bytes],
+    keep_known: bool,
 ) -> Iterator[DiscussionEvent]:
     """Yield the events of one discussion that `me` does not know. Other comments only concern its followers."""
     if is_withdrawn_question(council, subject):
         return
     topic, written = find_topic(council, subject), list_written(council, me, subject)
     follows = written or topic in followed or (topic != subject and list_written(council, me, topic))
-    own = [id for id in written if id in council.talk.remarks]
+    own = [id for id in written if id in council.talk.remarks and not keep_known]
     known = find_known(council, list_contributions(council, subject), own)
     for event in events:
         if event.id not in known and not (own and event.id == subject) and (follows or event.kind != "commented"):

@@ -4,14 +4,9 @@ import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
-from node.api.messages.reader_context import join_names
-from node.api.queries.discussions import (
-    find_discussion,
-    find_known,
-    get_writer,
-    list_contributions,
-    read_announced_text,
-)
+from node.api.queries.discussions import find_discussion, get_writer, list_contributions, read_announced_text
+from node.api.queries.drafts import is_draft
+from node.api.queries.hidden_comments import is_hidden
 from node.web.read_marks import get_discussion_key
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit
 from protocol.ids import format_operation_id
@@ -44,7 +39,9 @@ def get_reading(visit: Visit, subject: bytes) -> Reading:
     for sent in _OPEN_PAGE.finditer(header):
         if sent[1] == key:
             return Reading(key, int(sent[2]), int(sent[3]), not header.endswith(",paused"))
-    return Reading(key, visit.read_marks.get_row(key), visit.position.row, visit.is_navigation)
+    return Reading(
+        key, visit.read_marks.get_row(key, get_discussion_key(visit.me)), visit.position.row, visit.is_navigation
+    )
 
 
 def list_new(visit: Visit, subject: bytes) -> set[bytes]:
@@ -55,30 +52,6 @@ def list_new(visit: Visit, subject: bytes) -> set[bytes]:
     return set(read_new(visit, find_discussion(visit.council, subject)))
 
 
-def describe_unread(visit: Visit, subject: bytes) -> str:
-    """Say what is new in a discussion, such as `2 new comments` or `Ana mentions you`. Empty if nothing is."""
-    council, language = visit.council, visit.names.language
-    new = read_new(visit, find_discussion(council, subject))
-    mentions = [id for id, text in new.items() if text and visit.mentions.is_mentioned(visit.me, text)]
-    if mentions:
-        names = [
-            visit.names.person(author).name for author in dict.fromkeys(get_writer(council, id) for id in mentions)
-        ]
-        people = join_names(names, language)
-        return language.ngettext("%(people)s mentions you", "%(people)s mention you", len(names), people=people)
-    comments = sum(id in council.talk.remarks for id in new)
-    suggestions = len(new) - comments
-    parts = [
-        language.ngettext(
-            "%(number)s new comment", "%(number)s new comments", comments, number=language.number(comments)
-        ),
-        language.ngettext(
-            "%(number)s new suggestion", "%(number)s new suggestions", suggestions, number=language.number(suggestions)
-        ),
-    ]
-    return language.join_parts([part for part, number in zip(parts, (comments, suggestions), strict=True) if number])
-
-
 def find_muted(visit: Visit, members: Iterable[bytes | None]) -> set[bytes]:
     """Return those of these memberships that the reader has muted."""
     muted = visit.hall.list_muted_suffixes(visit.browser)
@@ -86,24 +59,27 @@ def find_muted(visit: Visit, members: Iterable[bytes | None]) -> set[bytes]:
     return {member for member in candidates if member and format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] in muted}
 
 
-def read_new(visit: Visit, subject: bytes) -> dict[bytes, str]:
-    """Return what is new in a discussion, each with the words in which to look for mentions."""
-    council, reading = visit.council, get_reading(visit, subject)
-    first = visit.service.count_until_row(council.id, reading.read)
+def read_visible(visit: Visit, id: bytes) -> str | None:
+    """Return the words of a message in which to look for mentions. None if it is hidden, muted or erased."""
+    council = visit.council
+    if find_muted(visit, [get_writer(council, id)]):
+        return None
+    if id in council.talk.remarks or id in council.talks.said or council.beside.suggestion(id):
+        return read_announced_text(visit.service, council, id)
+    return None if is_hidden(council, id) else ""
+
+
+def read_new(visit: Visit, subject: bytes, *, with_first: bool = False) -> dict[bytes, str]:
+    """Return what is new in a discussion, each with the words in which to look for mentions.
+
+    with_first: whether the beginning of a talk or a draft counts too.
+    """
+    council = visit.council
+    first = visit.service.count_until_row(council.id, get_reading(visit, subject).read)
     if visit.is_for_download or first == len(council.dag.ids):
         return {}
-    contributions, rows = list_contributions(council, subject), council.dag.rows
-    authors = {id: get_writer(council, id) for id in contributions if rows[id] >= first}
-    # A comment that the reader writes on the open page does not take the line "New for you" away.
-    opened = visit.service.count_until_row(council.id, reading.opened)
-    own = [
-        id for id, author in authors.items() if author == visit.me and rows[id] < opened and id in council.talk.remarks
-    ]
-    known, ignored = find_known(council, contributions, own), {visit.me, *find_muted(visit, authors.values())}
-    return {
-        id: text
-        for id, author in authors.items()
-        if author not in ignored
-        and id not in known
-        and (text := read_announced_text(visit.service, council, id)) is not None
-    }
+    ids = list_contributions(council, subject)
+    if with_first and (subject in council.talks.said or is_draft(council, subject)):
+        ids = [subject, *ids]
+    new = (id for id in ids if council.dag.rows[id] >= first and get_writer(council, id) != visit.me)
+    return {id: text for id in new if (text := read_visible(visit, id)) is not None}

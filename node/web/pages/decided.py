@@ -13,10 +13,7 @@ from litestar.params import FromQuery
 
 from node import hooks
 from node.api.messages import status
-from node.api.messages.assignments import describe_assignment
 from node.api.messages.attachments import attachment_text, load_title, proposal_title, signed_at
-from node.api.messages.ballot_status import describe_lot
-from node.api.messages.elections import describe_candidates
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
@@ -29,18 +26,17 @@ from node.api.queries.rules_and_tasks import list_open_tasks, list_rules
 from node.api.schemas.annotations import UndertakingAnswer
 from node.api.schemas.news import DecidedAnswer
 from node.hooks import QuestionFilter
+from node.web.components.decision_rows import DecisionRow, add_changes, build_decision_row, find_adopted
 from node.web.rendering import get_reader, render_page
 from node.web.search_text import normalize_for_search, parse_query
 from node.web.visits import Visit, VisitDependency
-from protocol.council.discussion.proposals import Proposal, Version
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 
 _PAGE_ROWS: Final = 50
 """The number of rows on one page of the list with all decisions."""
 _MAX_RULES: Final = 7
 _MAX_TASKS: Final = 5
 _MAX_LATEST: Final = 3
-_MAX_EXCERPT: Final = 160
 _FIRST_SPAN_MS: Final = 30 * 86_400_000
 """How far back a list first looks for answered questions, in ms."""
 
@@ -74,31 +70,6 @@ class _Task(NamedTuple):
     is_mine: bool
 
 
-class _Row(NamedTuple):
-    """A row in the chronological list of decisions.
-
-    words: the text shown with the title, such as the outcome.
-    address: the path of the decision's page.
-    deed: a sentence about who carries out the decision, or None.
-    text: the text that was adopted, if the page shows it.
-    """
-
-    time: int
-    title: str
-    words: str
-    address: str
-    deed: str | None = None
-    text: str | None = None
-
-    @property
-    def shown_length(self) -> int:
-        """How many characters of the text to show. A long one is cut between words, so that no figure is cut short."""
-        text = self.text or ""
-        if len(text) <= _MAX_EXCERPT:
-            return len(text)
-        return max(text.rfind(" ", 0, _MAX_EXCERPT), text.rfind("\n", 0, _MAX_EXCERPT), 0)
-
-
 @get("/c/{council:str}/decided", sync_to_thread=False)
 def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
     """Show the page "Decided": the council's latest decisions, rules in force, open tasks and office holders.
@@ -127,7 +98,7 @@ def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuer
     )
 
 
-def _list_latest(visit: Visit) -> list[_Row]:
+def _list_latest(visit: Visit) -> list[DecisionRow]:
     """List the latest decisions that still hold, each with the text that it adopted."""
     limit = _MAX_LATEST
     while True:
@@ -140,7 +111,9 @@ def _list_latest(visit: Visit) -> list[_Row]:
         "features",
         "a line under Decided",
         valid,
-        lambda decision: _build_row(visit, decision)._replace(text=_read_adopted_text(visit, decision)),
+        lambda decision: add_changes(visit, build_decision_row(visit, decision))._replace(
+            text=_read_adopted_text(visit, decision)
+        ),
     )
 
 
@@ -156,44 +129,11 @@ def _is_valid(decision: DecidedAnswer) -> bool:
     return decision.ended is None
 
 
-def _find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Version] | None:
-    """Return the version that a decision of this council adopted, with its proposal. None if it adopted no text."""
-    if decision.on is None or decision.above is not None or (decision.brief and not decision.brief.is_decision):
-        return None
-    talk, on = visit.council.talk, parse_operation_id(decision.on)
-    ballot = visit.council.box.ballots.get(on)
-    version = on if ballot is None else ballot.adopts
-    if version is None or version not in talk.proposal_of:
-        return None
-    proposal = talk.proposals[talk.proposal_of[version]]
-    return proposal, proposal.versions[version]
-
-
 def _read_adopted_text(visit: Visit, decision: DecidedAnswer) -> str | None:
-    if (adopted := _find_adopted(visit, decision)) is None:
+    if (adopted := find_adopted(visit, decision)) is None:
         return None
     _, version = adopted
     return attachment_text(visit.service, visit.council, version.id, version.body.text)
-
-
-def _build_row(visit: Visit, decision: DecidedAnswer) -> _Row:
-    """Build the row of a decision. An adopted text has its own title, whatever the vote on it was called."""
-    reader, title = get_reader(visit), decision.title
-    if (adopted := _find_adopted(visit, decision)) is not None:
-        proposal, version = adopted
-        title = proposal_title(visit.service, visit.council, proposal, version) or title
-    words = status.describe_decision(decision, reader).words
-    if decision.brief and decision.brief.is_decision and decision.ended is None:
-        words = " ".join([words, *describe_lot(decision.brief, reader.language)])
-    if decision.brief and decision.brief.candidates:
-        words = f"{words} {describe_candidates(decision.brief.candidates, reader.language)}."
-    return _Row(
-        decision.time,
-        title or f"{status.format_decision_title(decision)}.",
-        words,
-        f"{visit.path}/{decision.page}",
-        None if decision.deed is None else describe_assignment(decision.deed, reader),
-    )
 
 
 def _split_rows(rows: Sequence[Any], limit: int) -> tuple[Sequence[Any], Sequence[Any]]:
@@ -297,12 +237,12 @@ def show_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: Fr
     return _render_list(visit, q, after)
 
 
-def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = None) -> list[_Row]:
+def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = None) -> list[DecisionRow]:
     """List decisions, minutes and answered questions, the newest first. limit: how many; None for all."""
     faults, reader = visit.service.faults, get_reader(visit)
     decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
-    rows = faults.build_each("features", "a line under Decided", decisions, lambda one: _build_row(visit, one))
-    rows += [_Row(*event) for event in hooks.list_past_events.collect_first(faults, limit, visit)]
+    rows = faults.build_each("features", "a line under Decided", decisions, lambda one: build_decision_row(visit, one))
+    rows += [DecisionRow(*event) for event in hooks.list_past_events.collect_first(faults, limit, visit)]
     # Features select questions by time, so look further back until the list is full.
     span = reader.now if limit is None else _FIRST_SPAN_MS
     while True:
@@ -313,7 +253,7 @@ def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = No
             break
         span *= 3
     rows += [
-        _Row(time, title, reader.language.gettext("Not binding. %(result)s", result=words), address)
+        DecisionRow(time, title, reader.language.gettext("Not binding. %(result)s", result=words), address)
         for time, title, words, address in results
     ]
     return sorted(rows, key=lambda row: -row.time)[:limit]
@@ -339,7 +279,7 @@ def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
         visit,
         "decisions_by_date.html",
         "decided",
-        rows=rows[start : start + _PAGE_ROWS],
+        rows=[(add_changes(visit, row), month) for row, month in rows[start : start + _PAGE_ROWS]],
         q=q,
         month=reader.language.format_month_of_time(reader.now),
         next=start + _PAGE_ROWS if len(rows) > start + _PAGE_ROWS else None,

@@ -62,6 +62,7 @@ export async function voteHere({ council, device }, { ballot, choice, words: des
 
 // Dismiss a pending item that the owner of this browser cannot act on.
 export const putAway = ({ path }, { item }) => call(`${path}/put-away`, { item }).then(() => ({}));
+export const markRead = ({ path }, { row, time }) => call(`${path}/news/read`, { row: Number(row), time: Number(time) }).then(() => ({}));
 
 export const askNoMore = ({ say }, { ballot }) => say("ballot.withdraw", { ballot: parseOperation(ballot) }, { needs: [ballot] }).then(() => ({}));
 

@@ -1,85 +1,17 @@
 """Tests of discussions on the pages: what is new for a reader, likes, mentions, and who is told of what."""
 
 import re
-from html import unescape
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from node.api.queries.news import list_news
 from protocol.ids import format_operation_id as text_id
-from tests.page_client import PageClient, open_pages
-from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
+from tests.page_client import open_pages
 from tests.step_counter import count_instructions
 
 pytestmark = pytest.mark.trio
-ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
-DAY = 86_400_000
-RULES = "Dogs stay outside.\n\nThe fee is 30 euros."
-
-
-class Street(World):
-    """A council of Ada, Ben and Cleo, who joined more than a week ago."""
-
-    def __post_init__(self) -> None:
-        self.named = True
-        super().__post_init__()
-        admit_member(self, BEN, [ADA])
-        admit_member(self, CLEO, [ADA, BEN])
-        self.clock += 8 * DAY
-
-    def comment(self, who: Person, on: bytes, text: str, **more: Any) -> bytes:
-        return self.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(text,), **more)
-
-    def suggest(self, who: Person, on: bytes, text: str, note: str = "Why not?") -> bytes:
-        return self.say(who, "proposal.suggest", {"on": on, "text": 0, "note": 1}, (on,), texts=(text, note))
-
-    def amend(self, proposal: bytes, replaces: bytes, text: str) -> bytes:
-        body = {"proposal": proposal, "replaces": replaces, "text": 0}
-        return self.say(ADA, "proposal.amend", body, (proposal, replaces), texts=(text,))
-
-    def talk(self, who: Person, title: str) -> bytes:
-        return self.say(who, "talk.open", {"title": 0}, texts=(title,))
-
-    def vote(self, **fields: Any) -> bytes:
-        question = {"rule": "majority-simple/1"}
-        body = {"epoch": self.council.head.digest, "question": question, "title": 0, "deadline": self.clock + 5 * DAY}
-        needs = (fields["effect"]["version"],) if "effect" in fields else ()
-        return self.say(ADA, "ballot.open", {**body, **fields}, needs, texts=("A pond?",))
-
-    def hide(self, who: Person, on: bytes) -> None:
-        self.say(who, "talk.hide", {"on": on, "hidden": True, "reason": 0}, (on,), texts=("Rude.",))
-
-    def erase(self, who: Person, operation: bytes, index: int = 0) -> None:
-        self.say(who, "talk.erase", {"operation": operation, "attachments": [index]}, (operation,))
-
-    def member(self, who: Person) -> bytes:
-        return next(id for id, member in self.council.head.members.items() if member.person == who.key)
-
-
-class Phone:
-    """A member's browser, which keeps its cookies."""
-
-    def __init__(self, house: PageClient, who: Person) -> None:
-        self.house, self.who, self.cookies = house, who, dict[str, str]()
-
-    async def open(self, path: str = "", **headers: str) -> str:
-        await self.house.hears()
-        self.house.adds = headers
-        page = await self.house.page(self.who, path, **self.cookies)
-        self.cookies |= self.house.given
-        return page
-
-    async def update(self, path: str, page: str, suffix: str = "") -> str:
-        """Fetch a page again, as the script of the open `page` does."""
-        (reading,) = re.findall(r'data-reading="([^"]+)"', page)
-        return await self.open(path, reading=reading + suffix, **{"sec-fetch-mode": "cors"})
-
-    async def news(self) -> list[str]:
-        section = (await self.open()).partition('<section id="news"')[2].partition("</section>")[0]
-        return [unescape(line) for line in re.findall(r'<li><a href="[^"]+" dir="auto">([^<]+)', section)]
 
 
 def read_files(home: Path) -> dict[Path, bytes]:
@@ -101,7 +33,7 @@ async def test_comment_that_arrives_three_days_late_is_new_and_reading_stores_no
     async with open_pages(tmp_path, world) as house:
         ben = Phone(house, BEN)
         files = read_files(tmp_path)
-        assert "New for you" not in await ben.open(path), "nothing is new on a first visit"
+        assert "New for you" in await ben.open(path), "a new phone starts from its owner's last operation"
         assert files == read_files(tmp_path)
         now, world.clock = world.clock, written_at
         world.comment(CLEO, ballot, "From the hills.", deps=(ballot,))
@@ -126,8 +58,8 @@ async def test_line_stays_while_the_page_is_open(tmp_path: Path) -> None:
     path, old = f"/b/{text_id(ballot)}", world.comment(ADA, ballot, "Old.")
     async with open_pages(tmp_path, world) as house:
         ben, other_phone = Phone(house, BEN), Phone(house, BEN)
-        await ben.open()
-        await other_phone.open()
+        await ben.open(path)
+        await other_phone.open(path)
         world.comment(CLEO, ballot, "First.")
         page = await ben.open(path)
         world.comment(BEN, ballot, "Mine.")
@@ -139,7 +71,7 @@ async def test_line_stays_while_the_page_is_open(tmp_path: Path) -> None:
         world.comment(CLEO, ballot, "While Ben types.")
         await ben.update(path, page, ",paused")
         assert list_new(await ben.open(path)) == ["While Ben types."]
-        assert list_new(await other_phone.open(path)) == ["Reply.", "While Ben types."], "Ben knew the first one"
+        assert list_new(await other_phone.open(path)) == ["First.", "Reply.", "While Ben types."]
 
 
 async def test_later_comments_are_new_after_a_restore(tmp_path: Path) -> None:
@@ -230,26 +162,31 @@ async def test_many_comments_mentions_or_talks_cause_one_line(tmp_path: Path) ->
         world.comment(CLEO, ballot, "What does @Ben say?")
         for number in range(200):
             world.comment(CLEO, ballot, f"Point {number}.")
-        assert await ben.news() == ["Cleo has mentioned you in “A pond?”."]
+        (line,) = await ben.news()
+        assert line.startswith("Cleo has mentioned you in “A pond?”.")
         assert '<span class="mention">@Ben' in await ben.open(f"/b/{text_id(ballot)}"), "however many came after it"
         assert await ben.news() == []
         for number in range(30):
             world.comment(CLEO, world.talk(CLEO, f"Talk {number}"), "@Ben!")
-        assert await ben.news() == ["Cleo has mentioned you in “Talk 29”. Cleo also wrote in 29 other discussions."]
+        said, *talks = await ben.news()
+        assert said.startswith("Cleo has mentioned you in “Talk 29”. Cleo also wrote in 29 other discussions.")
+        assert len(talks) == 5
         muted = house.hall.build_muted_cookie([text_id(world.member(CLEO))[-16:]])
         ben.cookies[muted.key] = muted.value or ""
         assert await ben.news() == []
 
 
-async def test_discussion_with_a_pending_item_has_one_row(tmp_path: Path) -> None:
+async def test_discussion_with_a_card_is_news_only_if_it_addresses_the_reader(tmp_path: Path) -> None:
     world = Street()
     proposal = world.proposal(ADA)
     world.move(ADA, {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}, (proposal,))
     world.comment(CLEO, world.suggest(CLEO, proposal, "Buy two stoves."), "Or three, @Ben?")
     async with open_pages(tmp_path, world) as house:
         ben = Phone(house, BEN)
-        assert await ben.news() == []
-        assert re.search(r"Heat the hall</h2><small>[^<]*Cleo has mentioned you\. “Or three", await ben.open())
+        assert re.match(r"Cleo has mentioned you in “Heat the hall”.* Or three", (await ben.news())[0])
+        await ben.open(f"/p/{text_id(proposal)}")
+        world.comment(CLEO, proposal, "Or four.")
+        assert not any("Or four." in line for line in await ben.news())
 
 
 async def test_author_hears_once_that_a_suggestion_is_in_the_text(tmp_path: Path) -> None:
@@ -303,7 +240,7 @@ async def test_work_for_a_discussion_does_not_grow_with_the_rest_of_the_log(tmp_
         for _ in range(2):
             await ben.open(path)
             with count_instructions() as count:
-                assert len(list_new(await house.page(BEN, path, **first_visit))) == 1
+                assert len(list_new(await house.page(BEN, path, **first_visit))) == 2
             steps.append(count.steps)
             for _ in range(150):
                 world.comment(ADA, other, "Elsewhere.")

@@ -1,4 +1,4 @@
-"""Tests of the list of open items: they are sorted by deadline, and each member is shown as a dot."""
+"""Tests of the list of open items: they are sorted by their last message, and each member is shown as a dot."""
 
 import re
 from pathlib import Path
@@ -23,7 +23,7 @@ _DOTS = {' class="on"': "●", ' class="you"': "?", "": "○", ' class="spare"':
 async def read_rows(hall: PageClient, who: Person) -> list[tuple[str, str, str]]:
     """Return the title, the dots and the status text of each row in the list of open items."""
     page = await hall.page(who, "/proposals")
-    rows = re.findall(r'<li><a [^>]*>([^<]+)</a><p>(.*?)<span dir="auto">([^<]*)</span></p>', page, re.DOTALL)
+    rows = re.findall(r'<strong dir="auto">([^<]+)(.*?)(?:<span dir="auto">([^<]*)|</li>)', page, re.DOTALL)
     return [
         (title, "".join(_DOTS[one] for one in re.findall("<i([^>]*)>", dots)), status) for title, dots, status in rows
     ]
@@ -35,7 +35,7 @@ def build_street() -> World:
     return world
 
 
-async def test_open_items_are_sorted_by_deadline_and_then_by_age(tmp_path: Path) -> None:
+async def test_open_items_have_a_dot_for_each_member_and_the_latest_comes_first(tmp_path: Path) -> None:
     world = build_street()
     teller, votes = TellerTasks(world.council, world.teller.seed, PunctualWitness()), []
     for number in (3, 1):
@@ -51,33 +51,25 @@ async def test_open_items_are_sorted_by_deadline_and_then_by_age(tmp_path: Path)
     world.say(ADA, "proposal.amend", {"proposal": bench, "replaces": bench, "text": 0}, (bench,), texts=("Of oak",))
     async with open_pages(tmp_path, world) as hall:
         assert [row[:2] for row in await read_rows(hall, BEN)] == [
-            ("Vote 1", "?○"),
-            ("Pizza?", "?○"),
-            ("Vote 3", "●○"),
             ("A bench", "?○"),
             ("A lamp", "●○"),
+            ("Pizza?", "?○"),
+            ("Vote 1", "?○"),
+            ("Vote 3", "●○"),
         ]
         page = await hall.page(BEN, "/proposals")
         assert "1 of 2 have answered." in page, "dots are read out"
-        assert page.count("Your turn:") == 3
-        assert (await read_rows(hall, ADA))[4] == ("A lamp", "●?", "Proposal, 1 more needed")
+        assert page.count("Your turn") == 3
+        assert (await read_rows(hall, ADA))[1] == ("A lamp", "●?", "1 more needed")
 
 
-async def test_items_inactive_for_a_month_are_collapsed_at_the_end(tmp_path: Path) -> None:
+async def test_empty_list_offers_to_talk(tmp_path: Path) -> None:
     world = build_street()
-    old, discussed, agreed = (world.proposal(ADA, name) for name in ("Old", "Discussed", "Agreed"))
+    old = world.proposal(ADA, "Old")
     world.clock += 31 * DAY
-    comment = world.say(BEN, "comment.write", {"on": discussed, "text": 0}, (discussed,), texts=("Why?",))
-    world.say(ADA, "comment.write", {"on": comment, "text": 0}, (comment,), texts=("So.",))
-    world.move(BEN, {"kind": "adopt", "proposal": agreed, "version": agreed}, (agreed,))
     async with open_pages(tmp_path, world) as hall:
-        shown, _, folded = (await hall.page(BEN, "/proposals")).partition("1 without news for a month")
-        assert [name in folded for name in ("Old", "Discussed", "Agreed")] == [True, False, False]
-        assert "A" in shown
-        assert "Talk about something" not in shown, "what to begin is under New"
+        assert "Talk about something" not in await hall.page(BEN, "/proposals"), "what to begin is under New"
         world.say(ADA, "proposal.withdraw", {"proposal": old}, (old,))
-        for text in (discussed, agreed):
-            world.say(ADA, "proposal.withdraw", {"proposal": text}, (text,))
         await hall.hears()
         assert "Talk about something" in await hall.page(BEN, "/proposals"), "unless nothing is open"
 
@@ -101,7 +93,7 @@ async def test_decided_rule_is_listed_while_someone_wants_to_change_it(tmp_path:
     world.move(BEN, {"kind": "adopt", "proposal": fee, "version": change, "replaces": fee}, (change,))
     suggestion = world.say(BEN, "proposal.suggest", {"on": dogs, "text": 0}, (dogs,), texts=("On a lead",))
     async with open_pages(tmp_path, world) as hall:
-        assert await read_rows(hall, ADA) == [("The fee", "●?", "Change to a rule"), ("Dogs", "", "Change to a rule")]
+        assert await read_rows(hall, ADA) == [("Dogs", "", "We decided this"), ("The fee", "●?", "Change to a rule")]
         assert (await hall.page(ADA, "/proposals")).count("1 suggestion") == 1
         form = await hall.page(ADA, f"/new?about={format_operation_id(fee)}&text={format_operation_id(change)}")
         assert f'data-holds="{format_operation_id(fee)}"' in form

@@ -46,7 +46,7 @@ async def test_members_read_a_talk_and_guests_do_not(tmp_path: Path, world: Worl
         for words in ("Ben and Ada", "Slugs</h1>", "They eat &lt;b&gt;all", "count.txt", "Get ducks."):
             assert words in page
         assert "lamp" not in page
-        assert await read_rows(hall, ADA) == [("Slugs", "", "Talk")]
+        assert await read_rows(hall, ADA) == [("Slugs", "", "")]
         await hall.page(ADA, f"/operations/{id}/contents/2")
         assert hall.headers["content-disposition"].endswith("count.txt")
         for path in (f"/t/{id}", f"/p/{id}", f"/w/{id}", f"/operations/{id}/contents/1", f"/new?talk={id}", "/t/new"):
@@ -95,7 +95,7 @@ async def test_talk_links_only_to_proposals_that_their_authors_made_from_it(tmp_
         assert "made a proposal from this" not in await hall.page(BEN, path)
 
 
-async def test_talks_with_recent_comments_follow_what_can_be_decided(tmp_path: Path, world: World) -> None:
+async def test_topic_with_the_last_message_comes_first(tmp_path: Path, world: World) -> None:
     revived, *_ = (open_talk(world, title) for title in ("Revived", "Oldest", "Old"))
     world.clock += 31 * DAY
     open_talk(world, "Fresh")
@@ -105,6 +105,6 @@ async def test_talks_with_recent_comments_follow_what_can_be_decided(tmp_path: P
         cookies = hall.given
         comment(world, BEN, comment(world, BEN, revived, "They are back."), "Many of them.")
         await hall.hears()
-        assert [row[0] for row in await read_rows(hall, ADA)] == ["A bench", "Revived", "Fresh", "Old", "Oldest"]
+        assert [row[0] for row in await read_rows(hall, ADA)] == ["Revived", "A bench", "Fresh", "Old", "Oldest"]
         text = plain_page_text(await hall.page(ADA, "/proposals", **cookies))
-        assert "Revived Talk 2 new comments Fresh Talk 2 without news for a month Old" in text
+        assert "Ben: Many of them. 3 3 new messages" in text

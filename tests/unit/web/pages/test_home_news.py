@@ -1,0 +1,149 @@
+"""Tests of "Since you were last here", and of the messages in the rows of "Topics"."""
+
+import re
+
+import pytest
+
+from node.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
+from node.web.pages import home_news
+from protocol.ids import format_operation_id as text_id
+from tests.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street, list_lines
+from tests.page_client import open_pages
+
+pytestmark = pytest.mark.trio
+
+
+async def test_returning_member_learns_what_changed_until_it_is_opened(tmp_path):
+    world = Street()
+    rules = world.proposal(ADA, "Rules", RULES)
+    world.adopt(rules)
+    talk = world.talk(CLEO, "Work day")
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        assert await cleo.news() == []
+        world.adopt(world.propose_change(BEN, rules, RULES.replace("30", "20")))
+        world.comment(BEN, talk, "@Cleo do you have the key?")
+        world.comment(BEN, world.talk(ADA, "Slugs"), "Ducks.")
+        world.clock += 400 * DAY
+        decided, said, talked = await cleo.news()
+        assert re.match(r"Rules .*The fee is 30 20 euros\. A change by Ben\. Decided on", decided)
+        assert re.match(r"Ben has mentioned you in “Work day”\..* @Cleo do you have the key\?", said)
+        assert re.fullmatch(r"Slugs .* Ben: Ducks\. 2 new messages", talked)
+        assert "400 days ago." in await cleo.open()
+        assert await Phone(house, CLEO).news() == [decided, said, talked], "a new phone starts from her talk"
+        for path in ("/decided", "/decided/all"):
+            assert decided in list_lines(await cleo.open(path))
+        await cleo.open(f"/p/{text_id(rules)}")
+        await cleo.open(f"/t/{text_id(talk)}")
+        assert await cleo.news() == [talked]
+
+
+async def test_adding_a_phone_does_not_count_as_having_been_here(tmp_path):
+    world = Street()
+    world.talk(ADA, "Slugs")
+    keys = {name: key for name, key in CLEO.enrolment(world.member(CLEO), 1).items() if name != "person"}
+    world.say(CLEO, "device.enrol", {"membership": world.member(CLEO), **keys})
+    async with open_pages(tmp_path, world) as house:
+        assert "Slugs" in await house.page(CLEO)
+
+
+async def test_only_opening_marks_a_message_as_read(tmp_path):
+    world = Street()
+    talk = world.talk(ADA, "Bike shed")
+    async with open_pages(tmp_path, world) as house:
+        ben, path = Phone(house, BEN), f"/t/{text_id(talk)}"
+        await ben.open(path)
+        world.comment(CLEO, talk, "@Ben it would cover your window.")
+        world.comment(BEN, talk, "Written offline, and signed when it was sent.")
+        assert "1 new message. You are mentioned." in (await ben.topics())[0]
+        assert (await ben.news())[0].startswith("Cleo has mentioned you")
+        assert "New for you" in await ben.open(path)
+        assert "new message" not in (await ben.topics())[0]
+
+
+async def test_marking_all_as_read_spares_what_arrived_after_the_page(tmp_path):
+    world = Street()
+    world.adopt(world.proposal(ADA, "A bench"))
+    first, *_ = (world.talk(ADA, f"Talk {number}") for number in range(7))
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        page = await cleo.open()
+        assert len(await cleo.news()) == 1 + 5
+        (more,) = re.findall(r'(\?lines=\d+)#news-talks">Show all', page)
+        assert len(await cleo.news(more)) == 1 + 7
+        now, world.clock = world.clock, world.clock - 3 * DAY
+        world.comment(BEN, first, "From the hills.", deps=(first,))
+        world.clock = now
+        await house.hears()
+        ((row, time),) = re.findall(r'data-row="(\d+)" data-time="(\d+)"', page)
+        await house.press(CLEO, "/news/read", {"row": int(row), "time": int(time)})
+        cleo.cookies |= house.given
+        (late,) = await cleo.news()
+        assert late.endswith("Ben: From the hills. 1 new message")
+        assert (await cleo.topics())[0] == late
+
+
+async def test_rows_have_no_hidden_muted_or_erased_words(tmp_path):
+    world = Street()
+    talk, rude = world.talk(ADA, "Slugs"), world.talk(ADA, "Secret title")
+    world.comment(ADA, talk, "Ducks <b>eat</b> them.")
+    world.comment(ADA, rude, "Look, @Cleo.")
+    world.hide(BEN, rude)
+    world.hide(BEN, world.comment(ADA, talk, "Secret hidden, @Cleo."))
+    world.erase(ADA, world.comment(ADA, talk, "Secret erased, @Cleo."))
+    world.comment(BEN, talk, "Secret muted, @Cleo.")
+    world.say(BEN, "talk.open", {"title": 0, "text": 0}, texts=("Secret talk, @Cleo",))
+    async with open_pages(tmp_path, world) as house:
+        cleo, muted = Phone(house, CLEO), house.hall.build_muted_cookie([text_id(world.member(BEN))[-16:]])
+        cleo.cookies[muted.key] = muted.value
+        for lines in (await cleo.news(), await cleo.topics()):
+            assert "Secret" not in "".join(lines)
+            assert "A talk by Ada" in lines[-2]
+            assert lines[-1].endswith("Ada: Ducks <b>eat</b> them. 2 new messages")
+
+
+async def test_each_amendment_has_a_row_and_a_draft_asks_no_one(tmp_path):
+    world, text = Street(), "# Quiet\n\nFrom ten.\n\n# Money\n\nThe fee is 30 euros."
+    rules = world.proposal(ADA, "Rules", text)
+    world.adopt(rules)
+    later = world.propose_change(BEN, rules, text.replace("ten", "eleven"))
+    cheaper = world.propose_change(ADA, rules, text.replace("30", "20"))
+    draft = world.proposal(ADA, "Guest room")
+    world.say(ADA, "talk.draft", {"on": draft, "draft": True}, (draft,))
+    world.comment(CLEO, later, "✗ Too late.")
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        rows = await cleo.topics()
+        assert ["Your turn" in row for row in rows] == [False, False, True]
+        assert re.match(r"Rules: Quiet .* You: Too late\. 1 of 3 agree", rows[0])
+        assert re.fullmatch(r"Guest room .* Draft", rows[1])
+        assert rows[2].startswith("Rules: Money")
+        world.adopt(cheaper)
+        (row,) = (row for row in await Phone(house, BEN).topics() if row.startswith("Rules"))
+        assert re.match(r"Rules: Quiet .* 0 of 3 agree\. Your turn", row)
+
+
+async def test_mention_before_a_flood_is_one_press_away(tmp_path, monkeypatch):
+    monkeypatch.setattr(home_news, "RECENT_OPERATIONS", 3)
+    world = Street()
+    talk = world.talk(ADA, "Slugs")
+    for text in ("@Cleo?", "One.", "Two.", "Three."):
+        world.comment(ADA, talk, text)
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        (more,) = re.findall(r'(\?lines=\d+)#news">Show all', await cleo.open())
+        assert (await cleo.news(more))[0].startswith("Ada has mentioned you")
+
+
+async def test_opened_decision_does_not_return_when_the_cookie_drops_its_page(tmp_path):
+    world = Street()
+    world.adopt(world.proposal(ADA, "A bench"))
+    async with open_pages(tmp_path, world) as house:
+        cleo = Phone(house, CLEO)
+        for pages, lines in ((59, 1), (60, 0)):
+            cleo.cookies["seen-pages1"] = format_opened_pages({get_page_key(str(n)): world.clock for n in range(pages)})
+            assert len(await cleo.news()) == lines
+
+
+async def test_cookie_of_opened_pages_may_have_minutes_or_damage():
+    assert parse_opened_pages("0123abc10.0123abd-ff.0123abe-.x") == {"0123abc": 36 * 60_000, "0123abd": 255}
