@@ -13,6 +13,7 @@ from functools import partial
 from hashlib import sha256
 from itertools import chain
 from pathlib import Path
+from random import Random
 from tempfile import TemporaryDirectory
 from time import process_time
 from types import SimpleNamespace
@@ -77,6 +78,7 @@ one year.
 The factor is only applied above the last value, in seconds, since shorter times vary too much between measurements.
 """
 _OK_STATUSES: Final = (200, 302, 303)
+_MESSAGES, _MESSAGES_PER_PHOTO, _PHOTO_BYTES = 1_000, 20, 200_000
 _REPEATS: Final = 3
 _SLOWEST_SHOWN: Final = 5
 
@@ -96,13 +98,14 @@ def run(quick: bool) -> dict[str, Any]:
 def _create_and_measure(home: Path, years: int, part: float) -> dict[str, Any]:
     store_commune(home, Commune(years, part))
     gc.collect()
-    return trio.run(_measure, home)
+    return trio.run(_measure, home, part)
 
 
-async def _measure(home: Path) -> dict[str, Any]:
+async def _measure(home: Path, part: float) -> dict[str, Any]:
     """Measure the node of a commune, in CPU seconds.
 
     home: its data folder.
+    part: the share of the long talk to create; see `_time_talk`.
 
     `first_start`, `start`: the time to read all operations, at the first start and at later ones; `raw`: that for only
     reading and hashing the same rows. `megabytes`: the memory for them. `pages`: `[first, next]` for each page and each
@@ -145,6 +148,7 @@ async def _measure(home: Path) -> dict[str, Any]:
                 revised = await _time_revised(service, council, people, time_page, submit)
         mail = _time_daily_mail(hall, council, [devices[derive_public_key(device_seed(n))] for n in people])
         vote = await _vote(service, council, people, time_page, submit)
+        talk = await _time_talk(hall, people, submit, part)
     return {
         "operations": operations,
         "first_start": first_start,
@@ -156,6 +160,7 @@ async def _measure(home: Path) -> dict[str, Any]:
         "pages": pages,
         "whole": whole,
         "revised": revised,
+        "talk": talk,
         "mail": mail,
         "people": len(people),
         "vote": vote,
@@ -234,11 +239,11 @@ async def _say(
     kind: str,
     body: dict[str, Any],
     needs: tuple[bytes, ...],
-    *texts: str,
+    *texts: str | bytes,
 ) -> bytes:
     heads = council.draft(needs)
     assert not isinstance(heads, Refusal), heads
-    contents = tuple(Content(bytes(16), text.encode()) for text in texts)
+    contents = tuple(Content(bytes(16), text.encode() if isinstance(text, str) else text) for text in texts)
     author, now = derive_public_key(device_seed(n)), service.clock()
     draft = Draft(council.id, author, heads.depth, heads.deps, now, kind, body, contents)
     signed = draft.signed(device_seed(n))
@@ -291,6 +296,27 @@ async def _time_revised(
     return times
 
 
+async def _time_talk(
+    hall: PageClient, people: list[int], submit: Callable[..., Awaitable[bytes]], part: float
+) -> dict[str, Any]:
+    """Write a long talk, and return its size and the CPU seconds of pages for a member to whom all of it is new.
+
+    The photos are random bytes after a JPEG signature, since the hall does not decode them.
+    """
+    (reader, *writers), messages, photos = people, round(_MESSAGES * part), 0
+    last = talk = await submit(reader, "talk.open", {"title": 0}, (), "A cargo bike?")
+    view = partial(_time_page, hall, reader, f"/t/{format_operation_id(talk)}")
+    for n in range(messages):
+        on = last if n % 4 == 3 else talk
+        files = [] if n % _MESSAGES_PER_PHOTO else [b"\xff\xd8\xff\xe0" + Random(n).randbytes(_PHOTO_BYTES)]
+        words, photos = f"Would offer {n} fit in the shed?", photos + len(files)
+        last = await submit(writers[n % len(writers)], "comment.write", {"on": on, "text": 0}, (on,), words, *files)
+    times = dict(zip(("the first view", "later views"), await _time_first_and_next(view), strict=True))
+    for name, path in (("Now", ""), ("Topics", "/proposals")):
+        times[f"{name}, while it is unread"] = await _time_page(hall, reader, path)
+    return {"messages": messages, "photos": photos, "times": times}
+
+
 async def _vote(
     service: CouncilService,
     council: Council,
@@ -341,6 +367,9 @@ def _lines(one: dict[str, Any], ten: dict[str, Any]) -> Iterator[str]:
     yield "house rules with 40 paragraphs, 20 versions, 50 suggestions and 200 comments:"
     for name, seconds in ten["revised"].items():
         yield f"  {name:42s} {1000 * one['revised'][name]:13.0f} ms {1000 * seconds:13.0f} ms"
+    yield f"a talk with {ten['talk']['messages']:,d} messages and {ten['talk']['photos']} photos:"
+    for name, seconds in ten["talk"]["times"].items():
+        yield f"  {name:42s} {1000 * one['talk']['times'][name]:13.0f} ms {1000 * seconds:13.0f} ms"
     others = ten["pages"].keys() - set(ten["whole"])
     yield f"of {len(others)} pages and answers these take more than {1000 * _SLOW_SECONDS:.0f} ms, or {_SLOW_FACTOR} times what they took after one year:"
     for page in sorted(others):
