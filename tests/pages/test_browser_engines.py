@@ -8,6 +8,7 @@ from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
 from tests.pages.secret_councils import UMA
 from tests.pages.test_keyboard import tab_to
 from tests.pages.test_voting import send_vote
+from tests.pages.topics import find_topic
 
 pytestmark = pytest.mark.engines
 
@@ -44,8 +45,7 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     send_vote(cleo, "Yes")
 
     for phone in (ada, cleo):
-        phone.get_by_role("link", name="Topics").click()
-        phone.get_by_role("link", name="Heat the hall").click()
+        find_topic(phone, "Heat the hall").click()
     ada.get_by_label("Your comment").fill("Half a sent")
     cleo.get_by_label("Your comment").fill("Ash.")
     cleo.get_by_role("button", name="Send").last.click()

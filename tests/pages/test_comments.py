@@ -6,13 +6,13 @@ import pytest
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers, wait_until_interactive
 from tests.pages.messages import find_message, press_message, send_message, suggest
+from tests.pages.topics import find_topic
 
 
 @pytest.mark.long
 def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(BEN)
-    phone.get_by_role("link", name="Topics").click()
-    phone.get_by_role("link", name="Heat the hall").click()
+    find_topic(phone, "Heat the hall").click()
     phone.get_by_role("button", name="Yes, I agree").click()
     expect(phone.get_by_text("You agree. It is decided once")).to_be_visible()
     phone.get_by_role("button", name="Withdraw my agreement").click()

@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.topics import find_topic
 
 
 def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hall: RunningHall) -> None:
@@ -21,8 +22,7 @@ def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hal
 def test_member_finds_the_open_proposals(phones: Phones) -> None:
     phone = phones.of(BEN)
     assert find_barriers(phone) == []
-    phone.get_by_role("link", name="Topics").click()
-    phone.get_by_role("link", name="Heat the hall").click()
+    find_topic(phone, "Heat the hall").click()
     expect(phone.get_by_role("heading", name="Heat the hall")).to_be_visible()
     expect(phone.get_by_text("Buy a stove.")).to_be_visible()
     assert find_barriers(phone) == []

@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from tests.pages.halls import ADA, BEN, Phones, find_barriers, wait_until_interactive
 from tests.pages.other_councils import EVE
 from tests.pages.test_main_pages import open_tab
+from tests.pages.topics import find_topic
 
 
 @pytest.mark.long
@@ -32,8 +33,7 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
 @pytest.mark.long
 def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
-    open_tab(phone, "Topics")
-    phone.get_by_role("link", name="Paint the gate").click()
+    find_topic(phone, "Paint the gate").click()
     phone.get_by_role("link", name="Put it to a vote").click()
     expect(phone.get_by_label("What do you want to know?")).to_have_value("Should we do this: Paint the gate?")
     assert find_barriers(phone) == []

@@ -33,7 +33,9 @@ def write_history(world):
         text = text.replace(old, new)
         Street.adopt(world, Street.propose_change(world, who, rules, text))
     Street.comment(world, BEN, talk, "@Cleo do you still have the key to the shed?")
-    Street.comment(world, BEN, Street.talk(world, ADA, "The washing machine"), "Fixed. It was a sock, a red woollen one.")
+    Street.comment(
+        world, BEN, Street.talk(world, ADA, "The washing machine"), "Fixed. It was a sock, a red woollen one."
+    )
 
 
 @pytest.mark.long

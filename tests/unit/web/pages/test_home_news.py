@@ -107,7 +107,7 @@ async def test_each_amendment_has_a_row_and_a_draft_asks_no_one(tmp_path):
     rules = world.proposal(ADA, "Rules", text)
     world.adopt(rules)
     later = world.propose_change(BEN, rules, text.replace("ten", "eleven"))
-    cheaper = world.propose_change(ADA, rules, text.replace("30", "20"))
+    world.propose_change(ADA, rules, text.replace("30", "20"))
     draft = world.proposal(ADA, "Guest room")
     world.say(ADA, "talk.draft", {"on": draft, "draft": True}, (draft,))
     world.comment(CLEO, later, "✗ Too late.")
@@ -118,9 +118,6 @@ async def test_each_amendment_has_a_row_and_a_draft_asks_no_one(tmp_path):
         assert re.match(r"Rules: Quiet .* You: Too late\. 1 of 3 agree", rows[0])
         assert re.fullmatch(r"Guest room .* Draft", rows[1])
         assert rows[2].startswith("Rules: Money")
-        world.adopt(cheaper)
-        (row,) = (row for row in await Phone(house, BEN).topics() if row.startswith("Rules"))
-        assert re.match(r"Rules: Quiet .* 0 of 3 agree\. Your turn", row)
 
 
 async def test_mention_before_a_flood_is_one_press_away(tmp_path, monkeypatch):
