@@ -38,13 +38,24 @@ __all__ = [
 _EMPHASIS: Final = re.compile(r"(?<![\w*])(\*\*?)(?=[^\s*])[^*\n]*[^\s*]\1(?![\w*])")
 """Words between asterisks, which many people use for emphasis."""
 _TAGS: Final = {"*": "em", "**": "strong"}
-_ADDRESS: Final = re.compile(r"(?<![\w+.-])https?://[^\s<>\"“”«»]+", re.IGNORECASE)
+_QUOTATION_MARKS: Final = tuple("\"'“”„‘‚«»‹›「『")
+_UNSPACED: Final = "\u0e00-\u0eff\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af"
+"""Scripts that put no space around an address: Thai, Lao, Japanese, Chinese and Korean."""
+_LETTER: Final = rf"[^\W{_UNSPACED}]"
+_LABEL: Final = rf"(?:{_LETTER}|-)++"
+_REST: Final = rf"(?:(?!(?<=[a-z0-9,)])[{_UNSPACED}])[^\s<>\"“”«»…،؛\u3001-\u3003\u3008-\u301f\uff01-\uff0f\uff1a-\uff20\uff3b-\uff40\uff5b-\uff65])"
+"""A character of an address, which ends at full-width punctuation, or where such a script follows a Latin letter."""
+_ADDRESS: Final = re.compile(rf"(?<!{_LETTER}|[+.-])https?://{_REST}+", re.IGNORECASE)
 _ADDRESS_WITHOUT_SCHEME: Final = re.compile(
-    r"(?<![\w@/.+=&?-])(?:www(?:\.[\w-]+){2,}(?:[/?#:][^\s<>\"“”«»]*)?|[\w.+-]+@[\w-]+(?:\.[\w-]+)+)", re.IGNORECASE
+    rf"(?<!{_LETTER}|[@/.+=&?-])(?:www(?:\.{_LABEL}){{2,}}(?:[/?#:]{_REST}*)?|(?:{_LETTER}|[.+-])++@{_LABEL}(?:\.{_LABEL})+)",
+    re.IGNORECASE,
 )
 """Addresses as people write them: without `https://`, or for email."""
 _TRAILING_PUNCTUATION: Final = re.compile(r"[.,;:!?'’*_~،؛؟。，、]$")
 _UNDIRECTED: Final = re.compile(r"[@＠]\S+(?: [A-ZÀ-Þ]\S*)*|(?:https?://|www\.)\S+|\[U\+\w+\]")
+_RIGHT_TO_LEFT: Final = re.compile(
+    "[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\U00010800-\U00010fff\U0001e800-\U0001efff]"
+)
 _MAX_SWAP: Final = 20
 """The most characters of an old and a new wording that stay together on one line."""
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
@@ -68,8 +79,8 @@ class _Mark(NamedTuple):
 def render_member_text(text: str | None, *own_origins: str) -> Markup:
     """Render up to `MAX_TEXT_LENGTH` characters of a member's text as HTML, without scripts, pictures and forms.
 
-    Formatting only adds style, since people agree to the text as it was signed: the signs of headings, lists and
-    quotations stay as they were typed. Characters that would vanish or reorder digits are shown as `[U+202E]`.
+    People agree to the text as it was signed, so a sign is hidden only where it can mean nothing but formatting.
+    List signs stay as typed. Characters that would vanish or reorder digits are shown as `[U+202E]`.
 
     own_origins: the web origins of the council's own pages, to which no link may lead.
     """
@@ -77,9 +88,16 @@ def render_member_text(text: str | None, *own_origins: str) -> Markup:
 
 
 def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False) -> list[Markup]:
-    """Render a text like `render_member_text`, with one element for each entry of `list_paragraphs`."""
+    """Render a text like `render_member_text`, with one element for each entry of `list_paragraphs`.
+
+    anchors: whether its headings are headings of the page, with the id `s` and their index.
+    """
     normalized = normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH])
-    return [_render_paragraph(normalized, one, [], own_origins) for one in list_paragraphs(normalized)]
+    blocks = [_render_paragraph(normalized, one, [], own_origins) for one in list_paragraphs(normalized)]
+    for index, block in enumerate(blocks if anchors else ()):
+        if block.startswith('<p class="heading'):
+            blocks[index] = Markup(f'<p id="s{index}" role="heading" aria-level="2"') + block[2:]
+    return blocks
 
 
 def list_headings(text: str | None) -> list[tuple[int, str]]:
@@ -93,7 +111,7 @@ def list_headings(text: str | None) -> list[tuple[int, str]]:
 
 def find_direction(text: str) -> Literal["ltr", "rtl", "auto"]:
     """Return the direction in which most words of a paragraph are written, apart from signs, mentions and addresses."""
-    if text.isascii():
+    if not _RIGHT_TO_LEFT.search(text):
         return "auto"
     words = _UNDIRECTED.sub(" ", text[len(find_style(text)[1]) :][:1000])
     sides = [bidirectional(word[0]) != "L" for word in re.findall(r"[^\W\d_]\S*", words)]
@@ -186,8 +204,10 @@ def _render_removed(text: str, paragraph: Paragraph) -> Markup:
 
 def _render_paragraph(text: str, paragraph: Paragraph, marks: list[_Mark], own_origins: Iterable[str]) -> Markup:
     """Render one paragraph of the normalized `text`. marks: in reading order, with offsets within the paragraph."""
-    sign, writer = find_style(paragraph.text)[1], _Writer(paragraph.text, marks)
-    html = [writer.write_signs(), f'<span class="sign">{writer.write(len(sign))}</span>'] if sign else []
+    (style, sign), writer = find_style(paragraph.text), _Writer(paragraph.text, marks)
+    is_quotation = style == "quote" and paragraph.text[len(sign) :].startswith(_QUOTATION_MARKS)
+    hidden = " hidden" if (style == "heading" or is_quotation) and not marks else ""
+    html = [writer.write_signs(), f'<span class="sign"{hidden}>{writer.write(len(sign))}</span>'] if sign else []
     pieces = _split_links(paragraph.text[len(sign) :], _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
     for piece, target in pieces:
         start = writer.offset
@@ -196,7 +216,11 @@ def _render_paragraph(text: str, paragraph: Paragraph, marks: list[_Mark], own_o
             continue
         for match in _EMPHASIS.finditer(piece):
             tag = _TAGS[match[1]]
-            html += [writer.write(start + match.start()), f"<{tag}>{writer.write(start + match.end())}</{tag}>"]
+            html.append(writer.write(start + match.start()))
+            words = writer.write(start + match.end())
+            if _is_around_words(match) and not marks:
+                words = f"<span hidden>{match[1]}</span>{words.strip('*')}<span hidden>{match[1]}</span>"
+            html.append(f"<{tag}>{words}</{tag}>")
         html.append(writer.write(start + len(piece)))
     content = "".join(html) + writer.write_signs()
     return _wrap_paragraph(
@@ -204,12 +228,22 @@ def _render_paragraph(text: str, paragraph: Paragraph, marks: list[_Mark], own_o
     )
 
 
+def _is_around_words(match: re.Match[str]) -> bool:
+    """Return whether a pair of asterisks cannot be multiplication, as in "2 *3* 4" and "(a+b)*c*(d+e)"."""
+    before, after = match.string[max(match.start() - 3, 0) : match.start()], match.string[match.end() : match.end() + 3]
+    is_formula = re.search(r"(?:[)\]%]|\d\s*)$", before) and re.match(r"\s*[\d(]", after)
+    joins_digits = re.search(r"\d\W{0,2}$", before) and match[0].lstrip("*")[0].isdigit()
+    return any(map(str.isalpha, match[0])) and not is_formula and not joins_digits
+
+
 def _wrap_paragraph(text: str, paragraph: Paragraph, html: str, *classes: str, has_marks: bool) -> Markup:
     """Put a paragraph's HTML into its element. The class `close` means that no blank line precedes it."""
     style, start = find_style(paragraph.text)[0], paragraph.start
     is_close = start > 0 and bool(text[text.rfind("\n", 0, start - 1) + 1 : start].strip())
     names = " ".join([*[style] * (style != "prose"), *["close"] * is_close, *classes])
-    attributes = (f' class="{names}"' if names else "") + (' dir="auto"' if has_marks or style != "prose" else "")
+    names += " minor" if style == "heading" and paragraph.text.startswith("##") else ""
+    attributes, direction = f' class="{names}"' if names else "", find_direction(paragraph.text)
+    attributes += f' dir="{direction}"' if has_marks or style != "prose" or direction != "auto" else ""
     return Markup(f"<p{attributes}>{html}</p>")  # Every character of the text in `html` was escaped.
 
 
@@ -310,7 +344,7 @@ def _sanitize_html(html: str, own_origins: Iterable[str]) -> str:
     return nh3.clean(
         html,
         tags={"a", "br", "em", "strong", "span", "ins", "del"},
-        attributes={"a": {"href"}, "span": {"class"}, "ins": {"class"}},
+        attributes={"a": {"href"}, "span": {"class", "hidden"}, "ins": {"class"}},
         attribute_filter=lambda _, name, value: (
             None if name == "href" and (_get_host(value) in own_hosts or not _is_undisguised_url(value)) else value
         ),

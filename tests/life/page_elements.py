@@ -1,5 +1,6 @@
 """The HTML of a page as a tree, from which the laws read what a member sees."""
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
@@ -41,7 +42,21 @@ class Element:
         if self.tag == "del" or _ADDED_CLASSES.intersection(self.classes):
             return ""
         text = "".join(child if isinstance(child, str) else child._join() for child in self.children)
+        if self.tag == "span" and "hidden" in self.attributes and not self._is_formatting(text):
+            return ""
         return f"\n{text}\n" if self.tag in ("p", "br") else text
+
+    def _is_formatting(self, sign: str) -> bool:
+        """Return whether a hidden sign is one that a member reads from the style, so that it counts as shown."""
+        assert self.parent is not None
+        words = "".join(
+            text for one in (self.parent, *self.parent._walk()) for text in one.children if isinstance(text, str)
+        )
+        if sign in ("*", "**"):
+            return self.parent.tag in ("em", "strong") and any(map(str.isalpha, words))
+        if re.fullmatch(r"#{1,3}\s", sign):
+            return (words[0].isalpha() and not words[0].islower()) or bool(re.match(r"\d+\.[\d.]* [^\W\d]", words))
+        return sign == "> " and words[0] in '"“„«'
 
     def _matches(self, selector: str) -> bool:
         return selector in (self.tag, f"#{self.attributes.get('id')}", *(f".{name}" for name in self.classes))

@@ -26,10 +26,10 @@ def test_the_visible_characters_are_the_signed_ones(text: str) -> None:
     assert not re.search("<b>|\0|\u202e", re.sub(r'href="[^"]*"', "", "".join(blocks)))
 
 
-def test_headings_lists_and_quotations_keep_their_signs() -> None:
+def test_headings_lists_and_quotations_are_styled() -> None:
     assert render_paragraphs("## Plots\n7. *Pay*\n  (a) now\n\n> Yes") == [
-        '<p class="heading" dir="auto"><span class="sign">## </span>Plots</p>',
-        '<p class="item close" dir="auto"><span class="sign">7. </span><em>*Pay*</em></p>',
+        '<p class="heading minor" dir="auto"><span class="sign" hidden>## </span>Plots</p>',
+        '<p class="item close" dir="auto"><span class="sign">7. </span><em><span hidden>*</span>Pay<span hidden>*</span></em></p>',
         '<p class="item close" dir="auto"><span class="sign">  (a) </span>now</p>',
         '<p class="quote" dir="auto"><span class="sign">&gt; </span>Yes</p>',
     ]
@@ -52,12 +52,53 @@ def test_other_signs_have_no_effect(text: str) -> None:
     ],
 )
 def test_characters_that_would_reorder_digits_or_vanish_are_shown(text: str, shown: str) -> None:
-    assert render_member_text(text) == f"<p>{shown}</p>"
+    assert render_member_text(text).striptags() == shown
+
+
+def read_visible(text: str) -> str:
+    return read_text(re.sub(r"<span[^>]* hidden.*?</span>", "", render_member_text(text)))
+
+
+def test_signs_disappear_only_where_they_are_formatting() -> None:
+    assert read_visible("# 3. Yard\n> “No” is **final**: www.a.test") == "3. Yard\n“No” is final: www.a.test"
+    for text in (
+        "# 5",
+        "# of guests",
+        "> half",
+        "> 5 euros",
+        "- 5",
+        "2 *3* 4",
+        "(a+b)*c*(d)",
+        "2 *500 euros*",
+        "* Tea",
+    ):
+        assert read_visible(text) == text
+
+
+@pytest.mark.parametrize(
+    "address", ["https://example.org", "https://example.org/a?b=1", "www.example.org", "ana@example.org"]
+)
+@pytest.mark.parametrize("sentence", ["报价单在 {}，请看完。", "見積書は{}にあります。", "（{}）请看"])
+def test_an_address_needs_no_spaces_around_it(address: str, sentence: str) -> None:
+    html = render_member_text(sentence.format(address))
+    assert re.findall("<a .*?>(.*?)</a>", html) == [address]
+    assert html.striptags() == sentence.format(address)
+
+
+@pytest.mark.parametrize(
+    ("text", "direction"),
+    [("@Ben Oak שילמתי PayPal", "rtl"), ("a) שילמתי", "rtl"), ("PayPal ולא במזומן", "rtl"), ("@דני thanks", "ltr")],
+)
+def test_direction_ignores_mentions_and_list_signs(text: str, direction: str) -> None:
+    assert f'dir="{direction}"' in render_member_text(text)
 
 
 def test_changed_passages_are_escaped_and_marked() -> None:
     [change] = list_changes("Use <b> for\nnames.", "Use <i> for\nnames.")
-    assert render_marked(change.parts) == "Use <del>&lt;b&gt;</del><ins>&lt;i&gt;</ins> for<br>names."
+    assert (
+        re.sub("</?span.*?>", "", render_marked(change.parts))
+        == "Use <del>&lt;b&gt;</del><ins>&lt;i&gt;</ins> for<br>names."
+    )
 
 
 def test_a_comparison_keeps_the_formatting() -> None:

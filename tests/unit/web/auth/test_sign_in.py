@@ -264,7 +264,7 @@ def test_long_texts_are_rendered_in_full_up_to_a_limit() -> None:
     assert render_member_text("A rule. " * 20_000 + "The last rule.").endswith("The last rule.</p>")
     assert len(render_member_text("a" * 300_000)) < 200_010
     signs = "*a* https://a.test/b, <b>\n\n" * 3000
-    assert render_member_text(signs).count('<p><em>*a*</em> <a href="https://a.test/b"') == 3000
+    assert render_member_text(signs).count('</em> <a href="https://a.test/b"') == 3000
     assert "<b>" not in render_member_text(signs)
 
 
@@ -300,7 +300,7 @@ def test_member_text_keeps_its_line_breaks_and_addresses() -> None:
     link = '<a href="https://a.test/x" rel="noopener noreferrer">https://a.test/x</a>'
     assert render_member_text("<https://a.test/x>") == f"<p>&lt;{link}&gt;</p>"
     assert render_member_text("It is *very* **important**, 2*3*4") == (
-        "<p>It is <em>*very*</em> <strong>**important**</strong>, 2*3*4</p>"
+        "<p>It is <em><span hidden>*</span>very<span hidden>*</span></em> <strong><span hidden>**</span>important<span hidden>**</span></strong>, 2*3*4</p>"
     )
 
 
