@@ -97,10 +97,15 @@ def compare_titles(old: str, new: str) -> list[DiffPart]:
     return _reveal(diff_texts(old, new) if len(old + new) <= MAX_SHORT_LENGTH else [("gone", old), ("new", new)])
 
 
-def compare_texts(before: str, after: str, old_title: str = "", new_title: str = "") -> Differences:
-    """Return all differences with their places. A paragraph whose place has changed is listed in full, as moved."""
+def compare_texts(
+    before: str, after: str, old_title: str = "", new_title: str = "", *, longest: int | None = MAX_TEXT_LENGTH
+) -> Differences:
+    """Return all differences with their places. A paragraph whose place has changed is listed in full, as moved.
+
+    longest: the most characters of a text that is compared.
+    """
     title = compare_titles(old_title, new_title)
-    if max(len(before), len(after)) > MAX_TEXT_LENGTH:
+    if longest is not None and max(len(before), len(after)) > longest:
         return Differences(title=title, is_known=False)
     changes = list_changes(before, after)
     return Differences(_Placer(before, after).place(changes) or changes, title)
@@ -182,7 +187,7 @@ class _Placer:
 
 def format_changes(before: str, after: str) -> list[str]:
     """Return all differences as lines for a terminal: `We spend [-20-] {+2000+} euros on paint.`"""
-    return [line for change in list_changes(before, after) for line in _format_parts(change.parts).split("\n")]
+    return [line for change in list_changes(before, after) for line in format_parts(change.parts).split("\n")]
 
 
 def list_differences(before: str, after: str, old: list[Paragraph], new: list[Paragraph]) -> Iterator[Difference]:
@@ -293,7 +298,7 @@ def _reveal(parts: list[DiffPart]) -> list[DiffPart]:
     ]
 
 
-def _format_parts(parts: Sequence[DiffPart]) -> str:
+def format_parts(parts: Sequence[DiffPart]) -> str:
     """Put the marks around each line of a changed passage, so that every line can be read alone."""
     pieces, previous = list[str](), "same"
     for kind, text in parts:

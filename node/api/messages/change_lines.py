@@ -3,20 +3,23 @@
 from collections.abc import Iterator, Sequence
 
 from node.i18n.languages import Language
-from node.texts.changes import Differences
+from node.texts.changes import Differences, format_parts
 from node.texts.places import Place
 from node.texts.text_diff import DiffPart
 
 
-def format_differences(found: Differences, language: Language) -> list[str]:
-    """Return each change under its place, as `Before:` and `After:`. Members' words never begin a line."""
-    lines = [language.gettext("Title:"), *_format_sides(found.title, language)] if found.title else []
+def format_differences(found: Differences, language: Language, *, marked: bool = False) -> list[str]:
+    """Return each change under its place, as `Before:` and `After:`. Members' words never begin a line.
+
+    marked: whether changed words stand out, as `[-20-]` and `{+2000+}`.
+    """
+    lines = [language.gettext("Title:"), *_format_sides(found.title, language, marked)] if found.title else []
     for change in found.changes:
         place = _describe_place(change.place, language)
         if change.origin is not None:
             lines.append(language.gettext("Moved from: %(place)s", place=_describe_place(change.origin, language)))
             place = language.gettext("Moved to: %(place)s", place=place)
-        lines += [place, *_format_sides(change.parts, language)]
+        lines += [place, *_format_sides(change.parts, language, marked)]
     if not found.is_known:
         lines.append(
             language.gettext("The texts cannot be compared here: one is too long, deleted, or has not arrived yet.")
@@ -30,7 +33,7 @@ def format_differences(found: Differences, language: Language) -> list[str]:
         old, new = (matter or language.gettext("No subject: for all communes") for matter in found.matters)
         lines += [
             language.gettext("Which subject is it about?"),
-            *_format_sides([("gone", old), ("new", new)], language),
+            *_format_sides([("gone", old), ("new", new)], language, marked),
         ]
     return lines or [language.gettext("The words are the same.")]
 
@@ -41,7 +44,9 @@ def _describe_place(place: Place, language: Language) -> str:
     return " · ".join(parts) or language.gettext("At the beginning")
 
 
-def _format_sides(parts: Sequence[DiffPart], language: Language) -> Iterator[str]:
+def _format_sides(parts: Sequence[DiffPart], language: Language, marked: bool) -> Iterator[str]:
     for label, other in ((language.gettext("Before:"), "new"), (language.gettext("After:"), "gone")):
-        words = "".join(text for kind, text in parts if kind != other).strip("\n") or language.gettext("(nothing)")
+        side = [part for part in parts if part[0] != other]
+        words = format_parts(side) if marked else "".join(text for _, text in side)
+        words = words.strip("\n") or language.gettext("(nothing)")
         yield from (f"  {label} {line}" for line in words.split("\n"))

@@ -82,12 +82,13 @@ def _suggest_next_step(endorsement: EndorsementAnswer) -> str:
     return f"To ask the member councils{again}: moot endorse ask {short_id(endorsement.subject)}"
 
 
-def show_endorsement(endorsement: EndorsementAnswer) -> None:
+def show_endorsement(endorsement: EndorsementAnswer, changes: list[str]) -> None:
     """Print a text, whether enough member councils have endorsed it, and the tree of all councils that are asked."""
 
     print_lines(
         f"{clean_text(endorsement.title)[:1].upper()}{clean_text(endorsement.title)[1:]}, of {clean_text(endorsement.above or endorsement.council_name)}"
     )
+    print_lines(changes)
     if endorsement.text:
         print_lines(indent(endorsement.text))
     print_lines(f"  It {clean_text(endorsement.words)}.")

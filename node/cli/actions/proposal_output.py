@@ -1,6 +1,6 @@
 """Print a proposal: its text, then other versions and suggestions under the names of their authors."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 from node.api.messages import status
@@ -37,6 +37,7 @@ class ProposalView(NamedTuple):
     label: the name for the proposal in suggested commands.
     requested: the id that was asked for. If it is a later version, that is printed in full.
     everything, details, numbered: the values of `--all`, `--details` and `--lines`.
+    changes: the lines that precede the text.
     """
 
     label: str
@@ -44,12 +45,14 @@ class ProposalView(NamedTuple):
     everything: bool
     details: bool
     numbered: bool
+    changes: Sequence[str] = ()
 
 
 def show_proposal(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
     """Print a proposal: its state, text, alternatives, suggestions, motions and comments."""
     text = answer.get_text()
     _show_state(answer, reader, view.details)
+    print_lines(["", *view.changes] if view.changes else [])
     print_lines(["", _format_byline(answer, text, view.details), *_format_note(text.note)])
     print_lines(format_text(text, numbered=view.numbered))
     if len(answer.versions) > 1 and answer.state == "open" and get_current(answer).why == "proposed":
@@ -139,7 +142,10 @@ def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalV
         )
         print_lines(["", _format_byline(answer, version, view.details, kind), *_format_note(version.note)])
         if view.everything or version.version in in_full or card is None:
-            print_lines(format_title_change(answer.title, get_title(answer, version)))
+            if version.text is not None and (card is not None or version.version in in_full):
+                print_lines([*format_version_changes(answer, text, version), "  The whole text:"])
+            else:
+                print_lines(format_title_change(answer.title, get_title(answer, version)))
             print_lines(format_text(version, numbered=view.numbered))
         else:
             print_lines(format_version_changes(answer, text, version))
@@ -238,7 +244,7 @@ def show_difference(answer: ProposalAnswer, before: VersionAnswer, after: Versio
     print_lines(
         f"Version {before.number} by {clean_text(before.author.name)} -> version {after.number} by {clean_text(after.author.name)}"
     )
-    return print_lines(["  [-gone-] {+new+}", "", *format_version_changes(answer, before, after)])
+    return print_lines(format_version_changes(answer, before, after))
 
 
 def build_difference_answer(answer: ProposalAnswer, item: VersionAnswer | SuggestionAnswer) -> dict[str, object]:

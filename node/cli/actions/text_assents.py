@@ -16,6 +16,7 @@ from node.cli.actions.signing import Signer
 from node.cli.actions.sole_decisions import explain_missing_say
 from node.cli.actions.version_output import (
     describe_author,
+    fetch_changes,
     format_assent_command,
     format_for_signing,
     format_version_changes,
@@ -131,14 +132,13 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
     if not chosen.shows:
         return None
     version, text, me = chosen.version, proposal.get_text(), signer.me.membership
-    lines = format_for_signing(proposal, version)
+    lines = fetch_changes(signer.client, proposal.council, [version.version], me)
     agreed = list_replaced_agreements(proposal, version, me)
     if version is not text:
-        lines += [f"This is not the proposal's text, which is {describe_author(text)}. The differences:"]
-        lines += format_version_changes(proposal, text, version)
-    elif agreed or (version is not proposal.versions[0] and proposal.versions[0].text is not None):
-        lines += ["Changed since you agreed:" if agreed else "Changed since the first version:"]
-        lines += format_version_changes(proposal, agreed[-1] if agreed else proposal.versions[0], version)
+        lines += [f"This is not the proposal's text, which is {describe_author(text)}."]
+        if proposal.adopted is None and text is not proposal.versions[0]:
+            lines += format_version_changes(proposal, text, version)
+    lines += format_for_signing(proposal, version)
     if not (chosen.asks and signs):
         return print_notes(lines)
     if proposal.suggestions:

@@ -1,13 +1,16 @@
 """Format versions of a proposal, and their differences, as lines for a terminal."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
+from node.api.messages.change_lines import format_differences
 from node.api.schemas import FileAnswer, ProposalAnswer, VersionAnswer
 from node.api.schemas.decisions import SuggestionAnswer
 from node.cli.actions.proposals import find_latest_version, get_title
 from node.cli.terminal.formatting import clean_text, format_size, indent, one_line, reveal_text, short_id
-from node.texts.changes import format_changes
+from node.client import Client
+from node.i18n.languages import Language
+from node.texts.changes import compare_texts
 from node.texts.paragraphs import normalize_line_breaks
 
 _FILE_STATE_NOTES: Final = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}
@@ -37,10 +40,17 @@ def format_files(files: Sequence[FileAnswer]) -> Iterator[str]:
 
 
 def format_text_changes(before: str | None, after: str | None) -> list[str]:
-    """Return the changed sentences, indented: `We spend [-20-] {+2000+} euros.`"""
+    """Return the changed sentences under their places, indented."""
     if before is None or after is None:
         return [indent("(One of the two texts has been deleted, or has not arrived here yet.)")]
-    return [indent(line) for line in format_changes(before, after)]
+    found = compare_texts(before, after, longest=None)
+    return [indent(line) for line in format_differences(found, Language(), marked=True)] if found.total else []
+
+
+def fetch_changes(client: Client, council: str, versions: Iterable[str], me: str | None = None) -> list[str]:
+    """Return the lines that the member `me` reads before these versions: what they change, and who objects."""
+    answers = (client.get(f"/v1/councils/{council}/changes/{id}", list[str], member=me) for id in versions)
+    return [reveal_text(line) for lines in answers for line in lines]
 
 
 def format_title_change(before: str | None, after: str | None) -> list[str]:

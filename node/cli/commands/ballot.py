@@ -12,6 +12,7 @@ from node.api.schemas.mandates import StandAnswer
 from node.cli.actions.ballot_subject import filter_supports
 from node.cli.actions.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
 from node.cli.actions.ballots import (
+    fetch_ballot_changes,
     pick_ballot,
     quoted_title,
     show_ballot,
@@ -142,7 +143,13 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
         print_json(answer)
     else:
         off = answer.state == "closed" and is_counting_stopped(client, f"/v1/councils/{line.council}")
-        show_ballot(answer, get_voter_reader(caller, client, answer), details, off=off)
+        show_ballot(
+            answer,
+            get_voter_reader(caller, client, answer),
+            details,
+            off=off,
+            changes=fetch_ballot_changes(client, answer),
+        )
         show_ballot_comments(client, answer)
         if answer.state in ("waiting", "closed") and (
             hint := describe_offline_tellers(client, f"/v1/councils/{line.council}")

@@ -14,6 +14,7 @@ from node.cli.actions.endorsements import (
     pick_text_to_ask,
 )
 from node.cli.actions.signing import connect_to_node
+from node.cli.actions.version_output import fetch_changes
 from node.cli.terminal.common_options import ballot_deadline_options, deciding_options, in_council, is_ballot_requested
 from node.cli.terminal.context import CommandContext, pass_command_context
 from node.cli.terminal.formatting import print_json
@@ -91,8 +92,10 @@ def show(caller: CommandContext, text: str) -> None:
     JSON: the EndorsementAnswer.
     """
 
-    answer = pick_endorsement(connect_to_node(caller), caller.council, text)
-    return print_json(answer) if caller.as_json else show_endorsement(answer)
+    client = connect_to_node(caller)
+    answer = pick_endorsement(client, caller.council, text)
+    changes = fetch_changes(client, answer.council, [answer.subject] if answer.proposal else [])
+    return print_json(answer) if caller.as_json else show_endorsement(answer, changes)
 
 
 @command.command("ask", short_help="Ask the member councils to approve a text of your common council.")

@@ -14,8 +14,8 @@ from node.api.schemas import (
 )
 from node.api.schemas.decisions import SuggestionAnswer
 from node.api.schemas.talks import TalkAnswer, TalkLine
-from node.cli.actions.ballots import show_ballot, show_ballot_comments, wait_for_ballot
 from node.cli.actions.comment_output import show_comment_files, show_comments, show_talk
+from node.cli.actions.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments, wait_for_ballot
 from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
 from node.cli.actions.proposal_output import (
     ProposalView,
@@ -28,6 +28,7 @@ from node.cli.actions.proposal_output import (
 from node.cli.actions.proposals import pick_change
 from node.cli.actions.seen_versions import record_seen_versions
 from node.cli.actions.signing import connect_to_node
+from node.cli.actions.version_output import fetch_changes
 from node.cli.actions.wait_for_effect import wait_for_motion, wait_until
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext, details_option
@@ -147,8 +148,9 @@ def command(
             return show_changes(proposal, picked.id)
         else:
             label = command_argument(client, line.council, proposal.proposal, proposal.title)
-            view = ProposalView(label, picked.id, every, details, numbered)
-            show_proposal(proposal, get_member_reader(caller, client, path), view)
+            reader = get_member_reader(caller, client, path)
+            lines = fetch_changes(client, line.council, [proposal.get_text().version], reader.me)
+            show_proposal(proposal, reader, ProposalView(label, picked.id, every, details, numbered, lines))
         record_seen_versions(caller, proposal)
     elif picked.kind == "proposal.suggest" and not raw:
         proposal, suggestion = _find_suggestion(client, path, picked.id)
@@ -168,7 +170,9 @@ def command(
         if caller.as_json:
             print_json(ballot)
         else:
-            show_ballot(ballot, get_voter_reader(caller, client, ballot), details)
+            show_ballot(
+                ballot, get_voter_reader(caller, client, ballot), details, changes=fetch_ballot_changes(client, ballot)
+            )
             show_ballot_comments(client, ballot)
     elif picked.kind == "motion.move" and not raw:
         should_wait = until == "settled"

@@ -80,7 +80,7 @@ def test_a_script_signs_nothing_that_arrived_after_show(group: Group) -> None:
     for command in (("assent", "Buy paint"), ("assent", first, "--yes"), ("motion", "adopt", "Buy paint")):
         refused = group.run("eve", *command)
         assert (refused.code, refused.out) == (1, "")
-        assert "We spend [-20-] {+2000+} euros on paint." in refused.err
+        assert "Before: We spend [-20-] euros on paint.\n      After: We spend {+2000+} euros on paint." in refused.err
         assert f"{first[:15]} by ana; {second[:15]} by hugo" in refused.err
     assert group.count("Buy paint") == [0, 0]
 
@@ -186,13 +186,27 @@ def test_other_commands_use_the_text_and_not_an_alternative(group: Group) -> Non
     assert group.read("Shed")["comments"][0]["text"] == "> With a flat roof.\n\nIt will leak."
     assert group.run("eve", "comment", "Shed", "--line", "4", "--text", "Where?").code == 1
     assert "     3  flat roof.\n" in group.show("eve", "Shed", "--lines")
-    assert "Of [-wood-] {+oak." in group.show("eve", "Shed", "--changes")
+    assert "After: Of {+oak." in group.show("eve", "Shed", "--changes")
     assert "Title: [-Shed-] {+Hut+}" in group.show("eve", "--diff", alternative.out.split()[-1])
     assert group.sign("eve", "ballot", "open", "Build?", "--proposal", "Shed", "--adopt", "--in", "1h")["pins"] == [
         text
     ]
     assert group.follow("eve", alternative.out, "moot assent").code == 0
     assert group.count("Shed") == [0, 0, 1]
+
+
+def test_a_vote_and_a_lookalike_show_the_change_before_the_text(group: Group) -> None:
+    text = "# Guests\nSubletting is not allowed."
+    first = group.propose("Letting", text)
+    for who in ("ana", "eve"):
+        group.sign(who, "assent", first)
+    group.sign("ida", "assent", first, "--wait")
+    version = group.amend("hugo", first, text.replace("not", "now"))
+    vote = group.sign("hugo", "ballot", "open", "Nothing changes", "--proposal", version, "--adopt", "--in", "1h")
+    for id in (version, vote["ballot"], group.propose("Letting!", text.replace("not", "now"))):
+        shown = group.show("eve", id)
+        assert shown.index("In Guests") < shown.index("After: Subletting is {+now+}") < shown.index("is now allowed")
+    assert "would not replace" in shown
 
 
 def test_suggestions_are_merged_unless_they_conflict(group: Group, tmp_path: Path) -> None:
@@ -203,7 +217,7 @@ def test_suggestions_are_merged_unless_they_conflict(group: Group, tmp_path: Pat
     group.sign("ana", "comment", quiet, "--like")
     group.sign("ana", "comment", fee, "--text", "Did they?")
     shown = group.show("ana", "House rules")
-    assert shown.index("Suggestion by ida") < shown.index("1 of us likes this") < shown.index("[-20-] {+30+}")
+    assert shown.index("Suggestion by ida") < shown.index("1 of us likes this") < shown.index("{+30+}")
     assert "Did they?" in group.show("ana", fee)
     assert group.home.moot("show", "--diff", fee, "--json").json["changes"] == ["The fee is [-20-] {+30+} euros."]
     assert "is a suggestion, not a version" in group.run("ana", "assent", "House rules", "--version", fee).err
@@ -260,7 +274,7 @@ def test_the_editor_holds_the_text_and_keeps_what_was_not_signed(
     group.propose("Fees", RULES)
     group.amend("hugo", "Fees", "No fees.")
     declined = terminal.run(Step("moot --as ana amend Fees", ["Propose this text? [y/N]: n"]), 1)
-    assert "The fee is [-20-] {+25+} euros." in declined
+    assert "After: The fee is {+25+} euros." in declined
     kept = Path(declined.partition("--file ")[2].split()[0])
     assert kept.read_text() == RULES.replace("20", "25")
     kept.unlink()

@@ -1,0 +1,40 @@
+"""What a terminal prints before a version: its changes, their reason, and who objects."""
+
+from typing import Final
+
+from node.api.messages.attachments import attachment_text, format_version_title
+from node.api.messages.change_lines import format_differences
+from node.api.messages.objections import list_objections
+from node.api.messages.people import PeopleNames
+from node.api.queries.text_changes import compare_in_thread, find_basis, find_lookalike, list_assents, locate_version
+from node.councils.visitor_view import CouncilSource
+from node.texts.places import shorten
+from protocol.council.council import Council
+
+_HEADINGS: Final = {
+    "in_force": "Differences from the text in force:",
+    "agreed": "Changed since you agreed:",
+    "answered": "Changed since you answered:",
+    "first": "Changed since the first version:",
+}
+
+
+async def summarize_change(service: CouncilSource, council: Council, id: bytes, me: bytes | None) -> list[str]:
+    """Return the lines that the member `me` reads before the version `id`. There may be none."""
+    (proposal, version), names, lines = locate_version(council, id), PeopleNames(service, council), list[str]()
+    basis = find_basis(service, council, id, me)
+    headings = {basis.id: _HEADINGS[basis.why]} if basis and basis.why in _HEADINGS else {}
+    if rule := find_lookalike(service, council, id):
+        title = format_version_title(service, council, rule)
+        headings[rule] = (
+            f"This resembles “{title}”, which is in force. It would not replace that text. The differences:"
+        )
+    for old, heading in headings.items():
+        found = await compare_in_thread(service, council, old, id)
+        lines += [heading, *(f"    {line}" for line in format_differences(found, names.language, marked=True))]
+    if lines and (note := attachment_text(service, council, id, getattr(version.body, "note", None))):
+        lines.append(f"Reason: {shorten(note)}")
+    agree = {member for member, _, one in list_assents(council, proposal) if one == (id, "agreed")}
+    if against := [names.person(one).name for one in list_objections(service, council, [id]) if one not in agree]:
+        lines.append(f"Not as it stands: {', '.join(against)}. The reasons are in the comments.")
+    return lines
