@@ -12,6 +12,8 @@ _MAX_LABEL: Final = 120
 _MAX_DEPTH: Final = 6
 """The most levels of a list that count. Deeper items belong to the last of them."""
 _COLONS: Final = (":", "：")
+_SECTION_TITLE: Final = re.compile(r"(?:§|Art\w*\.?|Section) ?\d.{0,60}(?<![.!?])")
+"""A heading as statutes have it, without a sign."""
 _SECTION_NUMBER: Final = re.compile(r"^(?:\d+\.)+\d* ")
 
 
@@ -49,7 +51,7 @@ class _Parent(NamedTuple):
 
 def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
     """Return the place of each paragraph of a text."""
-    styles = [find_style(one.text) for one in paragraphs]
+    styles = [("heading", "") if _SECTION_TITLE.fullmatch(one.text) else find_style(one.text) for one in paragraphs]
     words = [one.text[len(sign) :].strip() for one, (_, sign) in zip(paragraphs, styles, strict=True)]
     counts = Counter(_SECTION_NUMBER.sub("", one) for one in words)
     places, headings, intros, after, unique = list[Place](), list[_Parent](), list[_Parent](), "", ""
@@ -58,11 +60,12 @@ def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
         name = _SECTION_NUMBER.sub("", words[index])
         label = shorten(words[index] if style == "heading" else paragraph.text)
         if style == "heading":
+            level = level or "####"
             headings, intros = [one for one in headings if len(one.level) < len(level)], []
         elif style == "item":
             intros = _list_parents(intros, level)
-        else:  # Lines without signs are a list too, if they follow a colon without a blank line between them.
-            is_listed = index and paragraph.start == paragraphs[index - 1].end + 1 and not name.endswith(_COLONS)
+        else:  # Paragraphs without signs are a list too, if they follow a colon.
+            is_listed = not name.endswith(_COLONS) and not any(one.level for one in intros)
             intros = [one for one in intros[:1] if is_listed and one.key.endswith(_COLONS)]
         heading, intro = (" › ".join(one.label for one in parents) for parents in (headings, intros))
         places.append(Place(heading, intro, after, tuple(one.key for one in (*headings, *intros))))

@@ -27,10 +27,16 @@ def test_an_item_that_changes_sides_is_the_only_change(form):
 
 
 @pytest.mark.parametrize(
-    "text", ["# Allowed\n- dogs\n- cats", "Allowed:\nAll dogs.\nAll cats.", "# Allowed\n## Yard\n- dogs\n- cats"]
+    "text",
+    [
+        "# Allowed\n- dogs\n- cats",
+        "Allowed:\n\nAll dogs.\n\nAll cats.",
+        "§ 1 Allowed\n\nDogs.\n\nCats.",
+        "# Allowed\n## Yard\n- dogs\n- cats",
+    ],
 )
 def test_renaming_a_heading_lists_everything_below_it(text):
-    assert list_moves(text, text.replace("Allowed", "Banned"))[0][1] == text.partition("\n")[2]
+    assert list_moves(text, text.replace("Allowed", "Banned"))[0][1] == text.replace("\n\n", "\n").partition("\n")[2]
 
 
 def test_renumbering_sections_moves_nothing_unless_only_numbers_tell_them_apart():
