@@ -18,7 +18,7 @@ _ITEM: Final = re.compile(
     )(?=\s*+\S)""",
     re.VERBOSE,
 )
-_HEADING: Final = re.compile(r"(#{1,3}[ \t])\s*+(?:(?:§ ?\d++\w?\.?|(?:\d++[.)])++\d*+)\s++)?(\S)")
+_HEADING: Final = re.compile(r"(#{1,3}[ \t])\s*+(?:(?:§ ?\d++\w?\.?|(?>(?:\d++[.)])+)\d*+)\s++)?(\S)")
 _QUOTE_SIGN: Final = re.compile(r">[ \t](?=\s*+(\S))")
 _AMOUNT_CATEGORIES: Final = ("Nd", "No", "Sc", "Sm")
 """Digits, fractions, currency signs and mathematical signs."""

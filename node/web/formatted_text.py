@@ -42,12 +42,12 @@ _QUOTATION_MARKS: Final = tuple("\"'“”„‘‚«»‹›「『")
 _UNSPACED: Final = "\u0e00-\u0eff\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af"
 """Scripts that put no space around an address: Thai, Lao, Japanese, Chinese and Korean."""
 _LETTER: Final = rf"[^\W{_UNSPACED}]"
-_LABEL: Final = rf"(?:{_LETTER}|-)++"
+_LABEL: Final = rf"(?>(?:{_LETTER}|-)+)"
 _REST: Final = rf"(?:(?!(?<=[a-z0-9,)])[{_UNSPACED}])[^\s<>\"“”«»…،؛\u3001-\u3003\u3008-\u301f\uff01-\uff0f\uff1a-\uff20\uff3b-\uff40\uff5b-\uff65])"
 """A character of an address, which ends at full-width punctuation, or where such a script follows a Latin letter."""
 _ADDRESS: Final = re.compile(rf"(?<!{_LETTER}|[+.-])https?://{_REST}+", re.IGNORECASE)
 _ADDRESS_WITHOUT_SCHEME: Final = re.compile(
-    rf"(?<!{_LETTER}|[@/.+=&?-])(?:www(?:\.{_LABEL}){{2,}}(?:[/?#:]{_REST}*)?|(?:{_LETTER}|[.+-])++@{_LABEL}(?:\.{_LABEL})+)",
+    rf"(?<!{_LETTER}|[@/.+=&?-])(?:www(?:\.{_LABEL}){{2,}}(?:[/?#:]{_REST}*)?|(?>(?:{_LETTER}|[.+-])+)@{_LABEL}(?:\.{_LABEL})+)",
     re.IGNORECASE,
 )
 """Addresses as people write them: without `https://`, or for email."""
@@ -56,6 +56,8 @@ _UNDIRECTED: Final = re.compile(r"[@＠]\S+(?: [A-ZÀ-Þ]\S*)*|(?:https?://|www\
 _RIGHT_TO_LEFT: Final = re.compile(
     "[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\U00010800-\U00010fff\U0001e800-\U0001efff]"
 )
+_WORD_BULLET: Final = re.compile("[\uf020-\uf0ff]")
+"""A bullet from one of Word's symbol fonts, which browsers draw as an empty box."""
 _MAX_SWAP: Final = 20
 """The most characters of an old and a new wording that stay together on one line."""
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
@@ -207,7 +209,11 @@ def _render_paragraph(text: str, paragraph: Paragraph, marks: list[_Mark], own_o
     (style, sign), writer = find_style(paragraph.text), _Writer(paragraph.text, marks)
     is_quotation = style == "quote" and paragraph.text[len(sign) :].startswith(_QUOTATION_MARKS)
     hidden = " hidden" if (style == "heading" or is_quotation) and not marks else ""
-    html = [writer.write_signs(), f'<span class="sign"{hidden}>{writer.write(len(sign))}</span>'] if sign else []
+    html = (
+        [writer.write_signs(), f'<span class="sign"{hidden}>{_WORD_BULLET.sub("•", writer.write(len(sign)))}</span>']
+        if sign
+        else []
+    )
     pieces = _split_links(paragraph.text[len(sign) :], _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
     for piece, target in pieces:
         start = writer.offset

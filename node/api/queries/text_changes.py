@@ -24,7 +24,7 @@ from protocol.council.operations.kinds import Adopt
 from protocol.ids import Membership
 
 _MAX_QUICK: Final = 30_000
-"""The most characters, in both texts together, that are compared on the event loop."""
+"""The most characters, in both texts together, that are compared on the event loop. A line costs 20 more."""
 _MAX_CACHED: Final = 5_000_000
 """About the most characters of changes that are remembered for each council."""
 _File = tuple[object, str]
@@ -168,7 +168,7 @@ def compare_versions(
     if before is not None and after is not None:
         if (old, new) in cache.compared:
             found = cache.compared[old, new]
-        elif not quick or len(before) + len(after) <= _MAX_QUICK:
+        elif not quick or sum(len(one) + 20 * one.count("\n") for one in (before, after)) <= _MAX_QUICK:
             found = cache.remember(old, new, compare_texts(before, after))
     versions = [locate_version(council, id) for id in (old, new)]
     had, has = (_list_files(service, council, version) for _, version in versions)

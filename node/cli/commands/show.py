@@ -14,8 +14,8 @@ from node.api.schemas import (
 )
 from node.api.schemas.decisions import SuggestionAnswer
 from node.api.schemas.talks import TalkAnswer, TalkLine
-from node.cli.actions.comment_output import show_comment_files, show_comments, show_talk
 from node.cli.actions.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments, wait_for_ballot
+from node.cli.actions.comment_output import show_comment_files, show_comments, show_talk
 from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
 from node.cli.actions.proposal_output import (
     ProposalView,

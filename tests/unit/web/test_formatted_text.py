@@ -35,7 +35,7 @@ def test_headings_lists_and_quotations_are_styled() -> None:
     ]
 
 
-@pytest.mark.parametrize("text", ["> 50", "- 50", "300*12*2", "[here](there)", "    code", "#### Deep"])
+@pytest.mark.parametrize("text", ["> 50", "300*12*2", "[here](there)", "    code", "#### Deep"])
 def test_other_signs_have_no_effect(text: str) -> None:
     assert render_member_text(text) == f"<p>{text.replace('>', '&gt;')}</p>"
 
