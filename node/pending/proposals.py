@@ -12,6 +12,7 @@ from node.api.messages.attachments import proposal_title
 from node.api.messages.comment_texts import comment_text
 from node.api.messages.objections import list_objected_proposals, list_objections, parse_objection
 from node.api.queries.alternatives import Wording, list_bases
+from node.api.queries.amendments import Carried
 from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.api.queries.suggestions import list_unanswered_suggestions
@@ -50,10 +51,54 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         if adopted is not None and len(proposal.versions) == 1:
             continue
-        if wordings := statuses.list_open(proposal):
-            yield _build_item(snapshot, statuses, proposal, wordings)
+        carried = [] if adopted is None or _is_final(council, proposal) else statuses.list_carried(proposal)
+        wordings = statuses.list_open(proposal)
+        item = _build_item(snapshot, statuses, proposal, wordings) if wordings else None
+        if carried:
+            yield _add_carried(snapshot, statuses, proposal, carried, item)
+        elif item is not None:
+            yield item
         elif adopted is None and is_reserved(council, proposal.id):
             yield _build_reserved_item(snapshot, proposal)
+
+
+def _add_carried(
+    snapshot: CouncilSnapshot,
+    statuses: ProposalStatuses,
+    proposal: Proposal,
+    carried: Sequence[Carried],
+    item: PendingItem | None,
+) -> PendingItem:
+    """Ask the supporters of surviving amendments again, or tell them of an overlap. item: that of the open versions."""
+    council, first, last = snapshot.council, list[ActionRequest](), list[ActionRequest]()
+    item = item or PendingItem(
+        format_operation_id(proposal.id),
+        title=proposal_title(snapshot.service, council, proposal),
+        can=dict.fromkeys(("comment.write", "proposal.amend", "talk.deed"), snapshot.members),
+        is_optional=True,
+    )
+    for one in carried:
+        if one.wording is not None and statuses.find_ballot(proposal, one.wording) is not None:
+            continue
+        objections = list_objections(snapshot.service, council, one.ids)
+        awaited = (
+            snapshot.members
+            - objections.keys()
+            - (_list_answered(snapshot, one.wording) if one.wording else NO_MEMBERS)
+        )
+        page = _get_page(proposal, one.wording.version if one.wording else one.origin)
+        told = awaited & {*one.supporters, one.origin.author}
+        request = ActionRequest("overlap", told, one.since, one.origin.author, fresh=True, page=page)
+        if one.text is None:
+            first.append(request)
+            continue
+        first.append(request._replace(kind="carried", members=told & one.supporters & snapshot.voters, fresh=False))
+        if one.wording is None:
+            last.append(
+                request._replace(kind="new-alternative", members=awaited & snapshot.voters, says=_PROPOSES_CHANGE)
+            )
+            item = item._replace(can={**item.can, "motion.assent": snapshot.voters})
+    return item._replace(requests=(*first, *item.requests, *last))
 
 
 def _build_reserved_item(snapshot: CouncilSnapshot, proposal: Proposal) -> PendingItem:
@@ -267,12 +312,11 @@ def _ask_about_alternative(
     if not decides and _is_author_silent(council, statuses, proposal, version):
         awaited -= {version.author}
     says = _PROPOSES_CHANGE if proposal.id in council.head.adopted else None
+    author = statuses.find_origin(proposal, version).author
     if wording.agree < _MIN_SUPPORT and not decides:
-        return ActionRequest("new-alternative", awaited, version.time, version.author, fresh=True, says=says)
+        return ActionRequest("new-alternative", awaited, version.time, author, fresh=True, says=says)
     times = [] if count is None else sorted(map(council.time_of, count.assents))[:_MIN_SUPPORT]
-    return ActionRequest(
-        "alternative", awaited, max([version.time, *times]), version.author, fresh=not decides, says=says
-    )
+    return ActionRequest("alternative", awaited, max([version.time, *times]), author, fresh=not decides, says=says)
 
 
 def _is_final(council: Council, proposal: Proposal) -> bool:
@@ -335,6 +379,8 @@ FEATURE: Final = Feature(
         "proposal": ItemKind(7, gettext_noop("%(name)s proposes this."), ("say", "agree"), "p/{id}", "moot show {id}", section="waiting"),
         "stuck": ItemKind(6, gettext_noop("Everyone has answered, but too few agree. Change it, or withdraw it."), ("see-new",), "", "moot show {id}"),
         "changed": ItemKind(3, gettext_noop("%(name)s changed the text after you agreed. Do you still agree?"), ("see-new", "agree"), "p/{id}", "moot show {id}"),
+        "carried": ItemKind(3, gettext_noop("Another change was decided first. Do you still agree to the change by %(name)s?"), ("look",), "p/{id}", "moot show {id}"),
+        "overlap": ItemKind(3, gettext_noop("The change by %(name)s is not decided: another one changed the same place first. Anyone can choose a new wording."), ("look",), "p/{id}", "moot show {id}", section="waiting"),
         "suggestion": ItemKind(6, gettext_noop("%(name)s suggests a change to your text."), ("look",), "p/{id}", "moot show {id}"),
         "alternative": ItemKind(7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}", section="waiting"),
         "new-alternative": ItemKind(7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}"),

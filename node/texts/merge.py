@@ -10,7 +10,8 @@ from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from node.texts.pairing import MAX_LINES
-from node.texts.paragraphs import normalize_line_breaks
+from node.texts.paragraphs import list_paragraphs, normalize_line_breaks
+from node.texts.places import list_places
 from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.texts.three_way import Conflict, Piece, join_pieces, merge_texts
 
@@ -84,6 +85,18 @@ def is_contained(base: str | None, text: str, changed: str) -> bool:
     """Return whether `text` already has the change from `base` to `changed`: merging it changes and asks nothing."""
     draft = merge_changes(text, [(base, changed)])
     return not draft.questions and draft.text == normalize_line_breaks(text)
+
+
+def merge_amendment(base: str, text: str, changed: str) -> str | None:
+    """Apply the change from `base` to `changed` to `text`. None if the two touch the same paragraph or its place."""
+    draft = merge_changes(text, [(base, changed)])
+    unwritten = _list_placed(draft.text) - _list_placed(text) - _list_placed(changed)
+    return None if draft.questions or unwritten else draft.text
+
+
+def _list_placed(text: str) -> set[tuple[str, tuple[str, ...]]]:
+    paragraphs = list_paragraphs(text[:MAX_TEXT_LENGTH])
+    return {(one.text, place.key) for one, place in zip(paragraphs, list_places(paragraphs), strict=True)}
 
 
 class _Interview:

@@ -2,11 +2,12 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
-from itertools import pairwise
+from itertools import accumulate, pairwise
 from typing import NamedTuple
 
 from node.texts.pairing import MAX_LINES, pair_up
-from node.texts.paragraphs import is_continued, list_paragraphs, list_sentence_spans
+from node.texts.paragraphs import Paragraph, find_style, is_continued, list_paragraphs, list_sentence_spans
+from node.texts.places import list_places
 
 
 class Piece(NamedTuple):
@@ -31,17 +32,29 @@ class _Sentences(NamedTuple):
     parts: list["_Part"]
 
 
-_Part = Piece | Conflict | _Sentences
+class _Addition(NamedTuple):
+    """Pieces that one side brings in. is_adrift: whether the other side removed or moved the piece before them."""
+
+    edit: "_Edit"
+    conflict: Conflict
+    is_adrift: bool
+
+
+_Part = Piece | Conflict | _Sentences | _Addition
 Choose = Callable[[Conflict], Sequence[Piece]]
 
 
 class _Edit(NamedTuple):
-    """One side replaces the pieces `start` to `end` (exclusive) of the base with `new`. Side 0 is ours."""
+    """One side replaces the pieces `start` to `end` (exclusive) of the base with `new`. Side 0 is ours.
+
+    at: the index of `new` on that side. -1 if it only rewords or removes.
+    """
 
     start: int
     end: int
     side: int
     new: tuple[Piece, ...]
+    at: int = -1
 
 
 def merge_texts(base: str, ours: str, theirs: str, choose: Choose) -> str:
@@ -50,12 +63,38 @@ def merge_texts(base: str, ours: str, theirs: str, choose: Choose) -> str:
     choose: returns the wording for a conflict. It is called in reading order.
     """
     starts, pieces, ends = zip(*map(_split_paragraphs, (base, ours, theirs)), strict=True)
-    merged = _resolve(_merge(pieces[0], pieces[1], pieces[2], _merge_sentences), choose)
+    parts = _question_displaced(_merge(pieces[0], pieces[1], pieces[2], _merge_sentences), ours, theirs)
+    return _choose_gap(*starts) + join_pieces(_keep_apart(_resolve(parts, choose))) + _choose_gap(*ends)
+
+
+def _question_displaced(parts: list[_Part], ours: str, theirs: str) -> list[_Part]:
+    """Turn each addition into a conflict that would not stand in the place for which it was written."""
+    if not any(isinstance(part, _Addition) for part in parts):
+        return parts
+    trial = [_resolve([part], lambda conflict: conflict.ours) for part in parts]
+    pieces = _keep_apart([piece for some in trial for piece in some])
+    ends = accumulate(len(piece.gap) + len(piece.words) for piece in pieces)
+    merged = list_places(
+        [Paragraph(end - len(one.words), end, 0, one.words) for one, end in zip(pieces, ends, strict=True)]
+    )
+    written = [list_places(list_paragraphs(side)) for side in (ours, theirs)]
+
+    def check(part: _Part, index: int) -> _Part:
+        if not isinstance(part, _Addition):
+            return part
+        key = written[part.edit.side][part.edit.at].key
+        is_adrift = part.is_adrift and not key and find_style(part.edit.new[0].words)[0] == "prose"
+        return part.conflict if is_adrift or key != merged[index].key else part
+
+    return list(map(check, parts, accumulate(map(len, trial), initial=0)))
+
+
+def _keep_apart(merged: list[Piece]) -> list[Piece]:
     for index, (previous, piece) in enumerate(pairwise(merged), 1):
         # Two paragraphs that no one wrote next to each other must not run together into one sentence.
         if piece.gap == "\n" and is_continued(previous.words.rpartition("\n")[2], piece.words):
             merged[index] = Piece("\n\n", piece.words)
-    return _choose_gap(*starts) + join_pieces(merged) + _choose_gap(*ends)
+    return merged
 
 
 def join_pieces(pieces: Sequence[Piece]) -> str:
@@ -87,6 +126,8 @@ def _resolve(parts: Sequence[_Part], choose: Choose) -> list[Piece]:
             pieces.append(part)
         elif isinstance(part, Conflict):
             pieces += choose(part)
+        elif isinstance(part, _Addition):
+            pieces += part.edit.new
         elif sentences := _resolve(part.parts, choose):
             pieces.append(Piece(part.gap, join_pieces(sentences)))
     return pieces
@@ -136,6 +177,8 @@ def _merge(
             parts += mine
         elif number in contested:
             parts.append(conflict)
+        elif len(group) == 1 and group[0].at >= 0:
+            parts.append(_Addition(group[0], conflict, start > 0 and start - 1 not in pairs[1 - group[0].side]))
         elif len(group) == 1:
             parts += group[0].new
         else:
@@ -147,7 +190,7 @@ def _list_edits(base: list[Piece], changed: list[Piece], pairs: dict[int, int], 
     edits, left, right = list[_Edit](), 0, 0
     for a, b in [*pairs.items(), (len(base), len(changed))]:
         if left != a or right != b:
-            edits.append(_Edit(left, a, side, tuple(changed[right:b])))
+            edits.append(_Edit(left, a, side, tuple(changed[right:b]), right if right < b else -1))
         if a < len(base) and base[a].words != changed[b].words:
             edits.append(_Edit(a, a + 1, side, (Piece(base[a].gap, changed[b].words),)))
         left, right = a + 1, b + 1

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
 from node import hooks
-from node.api.messages.attachments import load_title
+from node.api.messages.attachments import list_attached_files, load_title
 from node.api.messages.current_text import CurrentText, find_current_text, is_version_erased
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -184,7 +184,8 @@ def _group_equal(
     def get_key(version: Version) -> object:
         is_alone = version is current.version and current.why != "proposed"
         digest = None if is_alone else compute_wording_digest(service, council, proposal, version)
-        return version.id if digest is None else (digest, matters.get(version.id, ""))
+        names = tuple(file.name for file in list_attached_files(service, council, version.id, version.body.files or ()))
+        return version.id if digest is None else (digest, names, matters.get(version.id, ""))
 
     ranked = sorted(shown, key=lambda version: -len(motions[version.id].yes) if version.id in motions else 0)
     keys = {version.id: get_key(version) for version in (current.version, *ranked)}

@@ -10,6 +10,7 @@ from node.api.messages.attachments import signed_at
 from node.api.messages.current_text import list_latest_versions
 from node.api.messages.people import PeopleNames
 from node.api.queries.alternatives import ProposalVersions, Wording, arrange_versions
+from node.api.queries.amendments import Amendments, AmendmentTracer, Carried
 from node.api.queries.ballot_results import has_lapsed, is_voted_down
 from node.api.queries.ballot_texts import list_ballot_versions
 from node.api.queries.drafts import is_draft
@@ -19,7 +20,7 @@ from node.councils.visitor_view import CouncilSource
 from node.support.calendar_time import LAST_CALENDAR_TIME
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.council import Council
-from protocol.council.discussion.proposals import Proposal
+from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.door import add_door_to_count
 from protocol.council.epoch.motions import MotionCount, count_assents
 from protocol.council.epoch.record import GoverningOperation, Motion
@@ -124,6 +125,7 @@ class ProposalStatuses:
         """Proposal id -> the running ballots about it."""
         self._texts: dict[bytes, str] = {id: format_operation_id(id) for id in council.head.members}
         self._arranged: dict[bytes, ProposalVersions] = {}
+        self._traced: dict[bytes, Amendments] = {}
 
     @cached_property
     def _open_motions(self) -> Mapping[bytes, list[Motion]]:
@@ -154,7 +156,9 @@ class ProposalStatuses:
         """Return the text of a proposal and the versions beside it, each with its supporters."""
         if proposal.id not in self._arranged:
             adopted = self._council.head.adopted.get(proposal.id)
-            named = {version for _, version in self.ballots.get(proposal.id, ()) if version is not None}
+            named = {
+                id for one, id in self.ballots.get(proposal.id, ()) if id and not _is_overtaken(self._council, one)
+            }
             named |= {version for _, version in self.agendas.get(proposal.id, ())}
             named |= set() if adopted is None else {adopted.version}
             motions = self._open_motions.get(proposal.id, ())
@@ -179,6 +183,41 @@ class ProposalStatuses:
         if council.withdrawn(proposal.id) or is_reserved(council, proposal.id):
             return []
         return [one for one in self.arrange(proposal).alternatives if adopted is None or adopted.version not in one.ids]
+
+    def _trace(self, proposal: Proposal) -> Amendments:
+        if len(proposal.versions) < 3 or proposal.id not in self._council.head.adopted:
+            return Amendments()
+        if proposal.id not in self._traced:
+            motions = {fact.id: get_adoption(fact) for fact in self.adoptions.get(proposal.id, ())}
+            tracer = AmendmentTracer(self._service, self._council, proposal, motions)
+            self._traced[proposal.id] = tracer.trace(self.list_open_alternatives(proposal))
+        return self._traced[proposal.id]
+
+    def list_carried(self, proposal: Proposal) -> list[Carried]:
+        """List the amendments that were open when another was decided, unless a vote has rejected them."""
+        return [
+            one
+            for one in self._trace(proposal).carried
+            if not is_reserved(self._council, proposal.id)
+            and (one.wording or not any(self.find_rejecting_vote(Wording(proposal.versions[id])) for id in one.ids))
+        ]
+
+    def find_carried(self, proposal: Proposal, version: bytes) -> Carried | None:
+        """Return the surviving amendment for which a version stood, or whose merge it equals."""
+        origin = self._trace(proposal).origins.get(version)
+        return next((one for one in self.list_carried(proposal) if version in one.ids or one.origin == origin), None)
+
+    def find_origin(self, proposal: Proposal, version: Version) -> Version:
+        """Return the amendment whose merge a version equals exactly, or else the version itself."""
+        return self._trace(proposal).origins.get(version.id, version)
+
+    def list_endangered_ballots(self, proposal: Proposal, wording: Wording | None) -> list[Ballot]:
+        """List the running ballots on other versions that could no longer take effect once `wording` is decided."""
+        return [
+            ballot
+            for ballot, version in self.ballots.get(proposal.id, ())
+            if ballot.adopts and not (wording and version in wording.ids) and not _is_overtaken(self._council, ballot)
+        ]
 
     def find_asked(self, proposal: Proposal) -> Wording:
         """Return the wording about which members are asked first.
@@ -297,6 +336,13 @@ class ProposalStatuses:
 def is_reserved(council: Council, proposal: bytes) -> bool:
     """Return whether only an assembly can adopt a version of a proposal: one has decided on it, or is about to."""
     return is_text_reserved(council.head, proposal) or bool(list_holding_calls(council.head, proposal))
+
+
+def _is_overtaken(council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot would replace a text that is no longer the adopted one."""
+    effect = ballot.body.effect or {}
+    adopted = council.head.adopted.get(effect["proposal"]) if effect.get("kind") == "adopt" else None
+    return adopted is not None and effect.get("replaces") not in (None, adopted.version)
 
 
 def _is_cancelled(assembly: Assembly) -> bool:

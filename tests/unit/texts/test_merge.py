@@ -9,7 +9,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from node.texts.merge import Draft, Question, is_contained, merge_changes
+from node.texts.merge import Draft, Question, is_contained, merge_amendment, merge_changes
 from node.texts.paragraphs import list_paragraphs, list_sentence_spans, normalize_line_breaks
 from tests.step_counter import count_instructions
 from tests.unit.texts.samples import RULES, draw_odd_versions, write_rules
@@ -218,3 +218,30 @@ def test_a_change_to_the_present_text_is_checked_without_merging() -> None:
     with count_instructions() as counter:
         assert not is_contained(text, text, text + " Really.")
     assert counter.steps < 1_000
+
+
+@pytest.mark.parametrize("sign", ["# {}", "{}:"])
+def test_an_addition_to_a_removed_moved_or_renamed_section_is_a_question(sign):
+    allowed, banned, quiet = (
+        f"{sign.format(name)}\n{items}"
+        for name, items in (("Allowed", "- prams\n- bikes"), ("Banned", "- cars"), ("Quiet", "- at night\n- at noon"))
+    )
+    base = f"{allowed}\n\n{banned}\n\n{quiet}"
+    added = base.replace("- cars", "- cars\n- fireworks")
+    for other in (f"{allowed}\n\n{quiet}", f"{allowed}\n\n{quiet}\n\n{banned}", base.replace("Banned", "Welcome")):
+        assert [one.theirs for one in merge_changes(other, [(base, added)]).questions] == ["- fireworks"]
+        assert [one.ours for one in merge_changes(added, [(base, other)]).questions] == ["- fireworks"]
+    assert merge_amendment(base, base.replace("prams", "toys"), added) == added.replace("prams", "toys")
+
+
+def test_an_addition_after_a_removed_paragraph_is_a_question():
+    base = "Bikes are fine.\n\nFires are banned.\n\nWe meet in May."
+    added = base.replace("banned.", "banned.\n\nSo are fireworks.")
+    assert merge_changes(base.replace("Fires are banned.\n\n", ""), [(base, added)]).questions
+
+
+def test_amendments_overlap_in_one_paragraph_or_under_a_renamed_heading():
+    base = "# Allowed\nDogs may enter. Cats may sleep."
+    for other in (base.replace("Cats", "Hens"), base.replace("Allowed", "Banned")):
+        assert not merge_changes(other, [(base, base.replace("Dogs", "Pigs"))]).questions
+        assert merge_amendment(base, other, base.replace("Dogs", "Pigs")) is None
