@@ -9,6 +9,7 @@ import sys
 
 from playwright.sync_api import expect, sync_playwright
 
+from tests.pages.editor import propose_text
 from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium, open_pending_item
 
 URL = "http://localhost:4749"
@@ -43,9 +44,7 @@ def decide(phones: Phones) -> None:
     ana.goto(URL)
     ana.get_by_role("link", name="New", exact=True).click()
     ana.get_by_role("link", name="Propose a text").last.click()
-    ana.get_by_label("What should happen?").fill("A bench for the street")
-    ana.get_by_label("Why, and how?").fill("Of larch, in front of the mill.")
-    ana.get_by_role("button", name="Propose something to do").click()
+    propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     others[0].goto(URL)
     open_pending_item(others[0])

@@ -133,7 +133,7 @@ def test_page_does_not_send_an_oversized_file(phones: Phones) -> None:
     phone = phones.of(BEN)
     phone.goto(f"{phone.url}/new?what=proposal")
     phone.get_by_label("What should happen?").fill("A film night")
-    phone.get_by_label("Why, and how?").fill("Mine from the river.")
+    phone.get_by_label("The text").fill("Mine from the river.")
     phone.get_by_label("Pictures or other files").evaluate("""(input) => {
       const chosen = new DataTransfer();
       chosen.items.add(new File([new Uint8Array(17 << 20)], "film.mov", { type: "video/quicktime" }));
@@ -141,6 +141,6 @@ def test_page_does_not_send_an_oversized_file(phones: Phones) -> None:
     }""")
     sent: list[Request] = []
     phone.on("request", lambda request: sent.append(request) if request.method != "GET" else None)
-    phone.get_by_role("button", name="Propose something to do").click()
+    phone.get_by_role("button", name="Preview").last.click()
     expect(phone.get_by_text("The limit is 16 MB.")).to_be_visible()
     assert sent == []

@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, Page, Route, expect
 
 from tests.local_browser import Browser as Here
 from tests.local_browser import run_empty_node
+from tests.pages.editor import propose_text
 from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
 from tests.small_councils import Person
 
@@ -131,9 +132,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     ana.goto(f"{evening.url}/")
     ana.get_by_role("link", name="New", exact=True).click()
     ana.get_by_role("link", name="Propose a text").last.click()
-    ana.get_by_label("What should happen?").fill("A bench for the street")
-    ana.get_by_label("Why, and how?").fill("Of larch, in front of the mill.")
-    ana.get_by_role("button", name="Propose something to do").click()
+    propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     ben, _ = phones
     ben.goto(evening.url)

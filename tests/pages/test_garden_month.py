@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.hosts import DOMAIN, HostHome
+from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import Phones, wait_until_idle, wait_until_interactive
 from tests.pages.test_first_evening import ask_to_join, create_phone, share_link, start_group
 from tests.warm_moot import PreloadedMoot
@@ -26,7 +27,7 @@ def rewrite(page: Page, proposal: str, text: str) -> None:
     page.goto(proposal)
     page.get_by_role("link", name="Change the text").click()
     page.get_by_label("The text").fill(text)
-    press(page, "Propose and agree")
+    sign_text(page)
     expect(page.get_by_role("heading", name="You agree.")).to_be_visible()
 
 
@@ -58,9 +59,7 @@ def test_a_rewrite_never_takes_the_place_of_the_text(
                 expect(page.get_by_role("heading", name="3 of us are here.")).to_be_visible()
             home = ana.url
             ana.goto(f"{home}/new?what=proposal")
-            ana.get_by_label("What should happen?").fill("Plot fee")
-            ana.get_by_label("Why, and how?").fill(FIRST)
-            press(ana, "Propose a rule")
+            propose_text(ana, "Plot fee", FIRST, rule=True)
             expect(ana.get_by_role("heading", name="Plot fee")).to_be_visible()
             proposal = ana.url
 

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
 from tests.pages.test_device_changes import add_phone_with_words, open_confirmation
 from tests.small_councils import Person, World
@@ -48,9 +49,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         # They decide while Cleo has not answered. Each sees the group's questions on the first page of Mill Lane, too.
         ben.get_by_role("link", name="New", exact=True).click()
         ben.get_by_role("link", name="Propose a text").last.click()
-        ben.get_by_label("What should happen?").fill("Water the beans")
-        ben.get_by_label("Why, and how?").fill("Every evening.")
-        ben.get_by_role("button", name="Propose something to do").click()
+        propose_text(ben, "Water the beans", "Every evening.")
         ben.wait_for_url("**/p/*")
         ada.goto(hall.path)
         card = ada.locator(".turn", has_text="Water the beans")

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from protocol.ids import format_operation_id
+from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.test_offline import phone_with_worker
 from tests.pages.test_quick_questions import open_item, press_button
@@ -87,7 +88,7 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     question = ada.url
     ada.get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”").click()
     expect(ada.locator("[name=title]")).to_have_value("Felt under all chairs")
-    ada.get_by_role("button", name="Propose something to do").click()
+    propose_text(ada)
     ada.wait_for_url("**/p/*")
     ada.goto(question)
     expect(ada.get_by_role("link", name="Go to the proposal “Felt under all chairs”")).to_be_visible()

@@ -53,12 +53,14 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     tab_to(phone, "Propose a text").press("Enter")
     expect(phone.get_by_label("What should happen?")).to_be_visible()
     wait_until_interactive(phone)
-    tab_to(phone, "What should happen?").type("A swing for all")
-    tab_to(phone, "Why, and how?").type("The walnut has a strong branch.")
     with phone.expect_file_chooser() as chooser:
         tab_to(phone, "Pictures or other files").press("Enter")
     chooser.value.set_files([{"name": "branch.txt", "mimeType": "text/plain", "buffer": b"three metres up"}])
-    tab_to(phone, "Propose something to do").press("Enter")
+    tab_to(phone, "What should happen?").type("A swing for all")
+    tab_to(phone, "The text").type("The walnut has a strong branch.")
+    tab_to(phone, "Preview").press("Enter")
+    expect(phone.locator("#preview")).to_be_focused()
+    tab_to(phone, "Propose and agree").press("Enter")
     expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     expect(phone.locator(".files")).to_contain_text("branch.txt")
 

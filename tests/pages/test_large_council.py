@@ -13,6 +13,7 @@ from playwright.sync_api import Browser, Page, expect
 from node.home.recovery_words import seed_to_words
 from node.i18n.languages import load_language
 from tests.clocks import use_clock
+from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item, wait_until_interactive
 from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
 from tests.pages.messages import open_more
@@ -172,9 +173,7 @@ def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str
     """
     ben, noor = people.ben, people.noor
     open_page(ben, "/new?what=proposal")
-    ben.get_by_label("What should happen?").fill("A bench for the street")
-    ben.get_by_label("Why, and how?").fill("A bench of larch, in front of the mill.")
-    press_button(ben, "Propose something to do")
+    propose_text(ben, "A bench for the street", "A bench of larch, in front of the mill.")
     expect_text(ben, "Withdraw my agreement")
     bench = get_path(ben)
 
@@ -190,7 +189,8 @@ def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str
     expect_text(ben, "أنام خلف هذه النافذة.")
     ben.locator("#touched").get_by_role("link", name="Change the text").click()
     ben.get_by_label("The text").fill("A bench of larch, under the old lime tree.")
-    press_button(ben, "Propose and agree")
+    sign_text(ben)
+    ben.wait_for_url("**/p/*")
     expect_text(ben, "A bench of larch, under the old lime tree.")
     street.alike()
     open_page(noor, bench)

@@ -5,6 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.pages.editor import open_preview, propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away, wait_until_interactive
 from tests.pages.messages import find_message, reply_to
 
@@ -22,9 +23,7 @@ def open_tab(phone: Page, name: str) -> None:
 def propose(phone: Page, title: str, text: str) -> None:
     open_tab(phone, "New")
     phone.get_by_role("link", name="Propose a text").click()
-    phone.get_by_label("What should happen?").fill(title)
-    phone.get_by_label("Why, and how?").fill(text)
-    phone.get_by_role("button", name="Propose something to do").click()
+    propose_text(phone, title, text)
     expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
 
 
@@ -154,8 +153,11 @@ def test_member_text_is_never_rendered_as_markup(phones: Phones) -> None:
     phone.locator("#text").get_by_role("link", name="Change the text").click()
     expect(phone.get_by_label("The text")).to_have_value(re.compile("</textarea>"))
     phone.get_by_label("The text").fill(f"{HOSTILE} more")
-    phone.get_by_label("What has changed").fill(HOSTILE)
-    phone.get_by_role("button", name="Propose and agree").click()
+    phone.get_by_label("Why?").fill(HOSTILE)
+    open_preview(phone)
+    _assert_no_markup(phone)
+    sign_text(phone)
+    phone.wait_for_url("**/p/*")
     reader = phones.of(BEN)
     for page in ("", "/proposals", "/decided?q=%3Cscript%3E%22", "/us"):
         reader.goto(reader.url.partition("/c/")[0] + re.sub(r"/p/.*", page, address[address.index("/c/") :]))
@@ -217,8 +219,10 @@ def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     for words in ("A swing", "The walnut tree has a strong branch."):
         ada.keyboard.type(words)
         ada.keyboard.press("Tab")
-    ada.keyboard.press("Tab")  # skip the file field
     ada.keyboard.press("Enter")
+    expect(ada.locator("#preview")).to_be_focused()
+    for key in ("Tab", "Tab", "Enter"):  # past "Share as draft"
+        ada.keyboard.press(key)
     expect(ada.get_by_role("heading", name="A swing")).to_be_visible()
     expect(ada.get_by_text("proposes a rule")).to_be_visible()
     ben = phones.of(BEN)

@@ -19,6 +19,7 @@ from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
 from node.home.keystore import NodeKeys
 from node.home.recovery_words import seed_to_words
 from tests.clocks import Clock, use_clock
+from tests.pages.editor import propose_text
 from tests.pages.halls import (
     SETTINGS,
     PhonePool,
@@ -238,9 +239,9 @@ def test_three_communes_found_a_federation_and_adopt_a_proposal(
         otto.get_by_role("link", name="New", exact=True).click()
         otto.get_by_role("link", name="Propose a text").last.click()
         otto.get_by_label("What should happen?").fill("A mower for all")
-        otto.get_by_label("Why, and how?").fill("40 a month from each commune.")
+        otto.get_by_label("The text").fill("40 a month from each commune.")
         otto.get_by_label("Which subject is it about?").select_option("meadows")
-        press_button(otto, "Propose something to do")
+        propose_text(otto)
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
         lea = hill.of(LEA)
         open_pending_item(lea, "A mower for all")

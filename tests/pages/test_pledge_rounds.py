@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.votes import SecrecyAnswer
 from tests.clocks import use_clock
+from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, store_keys
 from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
 from tests.secret_ballots import RULES
@@ -107,8 +108,6 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
         expect(roy.get_by_text("Everyone gives the second amount they offered.").first).to_be_visible()
         assert find_barriers(roy) == []
         follow_links(roy, "Propose that we go ahead")
-        expect(roy.get_by_label("Why, and how?")).to_have_value(
-            re.compile("^We need 700. Everyone gives the second amount")
-        )
-        press_button(roy, "Propose something to do")
+        expect(roy.get_by_label("The text")).to_have_value(re.compile("^We need 700. Everyone gives the second amount"))
+        propose_text(roy)
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()

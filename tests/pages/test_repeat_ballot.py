@@ -10,6 +10,7 @@ from node.api.schemas.ballots import BallotAnswer, SettledAnswer
 from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id
+from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 
 
@@ -44,11 +45,11 @@ def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hal
     phone = phones.of(ADA)
     phone.goto(f"{hall.path}/new?what=proposal")
     phone.get_by_label("What should happen?").fill("A summer camp")
-    phone.get_by_label("Why, and how?").fill("By the lake, in July.")
+    phone.get_by_label("The text").fill("By the lake, in July.")
     phone.get_by_label("Pictures or other files").set_input_files(
         {"name": "what to bring.txt", "mimeType": "text/plain", "buffer": b"A tent."}
     )
-    phone.get_by_role("button", name="Propose something to do").click()
+    propose_text(phone)
     phone.wait_for_url("**/p/**")
     before = phone.url
     phone.locator("#rarely > summary").click()
@@ -59,7 +60,7 @@ def test_withdrawn_proposal_is_proposed_again_with_its_files(phones: Phones, hal
     again.click()
     expect(phone.get_by_label("What should happen?")).to_have_value("A summer camp")
     expect(phone.get_by_role("checkbox", name="what to bring.txt")).to_be_checked()
-    phone.get_by_role("button", name="Propose something to do").click()
+    propose_text(phone)
     phone.wait_for_url(lambda url: "/p/" in url and url != before)
     expect(phone.get_by_text("By the lake, in July.")).to_be_visible()
     expect(phone.get_by_text("what to bring.txt")).to_be_visible()

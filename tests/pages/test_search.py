@@ -7,6 +7,7 @@ import zlib
 import pytest
 from playwright.sync_api import expect
 
+from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 from tests.pages.messages import open_more, send_message
 from tests.pages.raw_requests import send_request, sign_in_headers
@@ -54,12 +55,12 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Running
     open_tab(ada, "New")
     ada.get_by_role("link", name="Propose a text").click()
     ada.get_by_label("What should happen?").fill("A pond")
-    ada.get_by_label("Why, and how?").fill("As in the picture.")
+    ada.get_by_label("The text").fill("As in the picture.")
     files = [("the pond.png", "image/png", build_png(3200, 400)), ("../Größe.txt", "text/plain", b"four by two")]
     ada.get_by_label("Pictures or other files").set_input_files(
         [{"name": name, "mimeType": mime_type, "buffer": data} for name, mime_type, data in files]
     )
-    ada.get_by_role("button", name="Propose something to do").click()
+    propose_text(ada)
     image = ada.locator(".files img")
     expect(image).to_be_visible()
     expect(ada.locator(".files")).to_contain_text("the pond.jpg")
@@ -73,14 +74,16 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Running
 
     # A new version of the text keeps its files, unless the author removes some.
     ada.locator("#text").get_by_role("link", name="Change the text").click()
-    ada.get_by_role("button", name="Propose and agree").click()
+    sign_text(ada)
     expect(ada.get_by_text("This would not change anything.")).to_be_visible()
+    ada.get_by_role("button", name="Write").click()
     ada.get_by_label("Größe.txt").uncheck()
     ada.get_by_label("The text").fill("As in the picture, with frogs.")
     assert find_barriers(ada) == []
     # The session expires while she edits.
     ada.evaluate("import(STATIC + '/submit_operation.js').then(({ call }) => call('/done', {}))")
-    ada.get_by_role("button", name="Propose and agree").click()
+    sign_text(ada)
+    ada.wait_for_url("**/p/*")
     expect(ada.get_by_role("heading", name="A pond")).to_be_visible()
     expect(image).to_have_js_property("naturalWidth", 1600)
     expect(ada.locator(".files")).to_contain_text("the pond.jpg")

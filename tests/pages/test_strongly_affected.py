@@ -7,6 +7,7 @@ line below the answers.
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
@@ -36,7 +37,7 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
     assert find_barriers(ada) == find_barriers(cleo) == []
     ada.locator("#touched").get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
-    ada.get_by_role("button", name="Propose and agree").click()
+    sign_text(ada)
     cleo.get_by_role("link", name="Read the new text").click()
     expect(cleo.get_by_text("The text has changed. Does it still strongly affect you?")).to_be_visible()
     cleo.get_by_role("button", name="It no longer does").click()

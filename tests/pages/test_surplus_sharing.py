@@ -8,6 +8,7 @@ from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
+from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
 from tests.pages.test_hours import write_down
 
@@ -53,10 +54,10 @@ def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall
     # The payments follow from the text that people read.
     ada.goto(f"{hall.path}/new?what=proposal")
     ada.get_by_label("What should happen?").fill("The surplus of May")
-    ada.get_by_label("Why, and how?").fill(
+    ada.get_by_label("The text").fill(
         f"By {vote}:\n- {called}: 20.00 EUR (2 hours)\n- Ben: 10.50 EUR (2 hours)\n= 30.50 EUR"
     )
-    ada.get_by_role("button", name="Propose something to do").click()
+    propose_text(ada)
     expect(ada.get_by_role("heading", name="The surplus of May")).to_be_visible()
     cleo.goto(ada.url)
     cleo.get_by_role("button", name="Yes, I agree").click()

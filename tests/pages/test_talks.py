@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id
+from tests.pages.editor import propose_text
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -40,9 +41,9 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     ben.get_by_role("link", name="What about the slugs?").click()
     ben.locator("#bar").get_by_label("More").click()
     ben.get_by_role("link", name="Make it a proposal").click()
-    expect(ben.get_by_label("Why, and how?")).to_have_value("They ate all my lettuce.")
+    expect(ben.get_by_label("The text")).to_have_value("They ate all my lettuce.")
     ben.get_by_label("What should happen?").fill("We keep ducks")
-    ben.get_by_role("button", name="Propose something to do").click()
+    propose_text(ben)
     expect(ben.get_by_role("heading", name="We keep ducks")).to_be_visible()
     expect(ben.get_by_role("link", name="count.txt")).to_be_visible()
 

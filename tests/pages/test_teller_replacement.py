@@ -8,6 +8,7 @@ from playwright.sync_api import Browser, expect
 
 from node.api.schemas import CouncilAnswer, CouncilLine
 from tests.clocks import use_clock
+from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
 from tests.pages.test_new_federation import (
     EVA,
@@ -86,9 +87,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
         expect(otto.get_by_text("was last online")).to_have_count(0)
         otto.get_by_role("link", name="New", exact=True).click()
         otto.get_by_role("link", name="Propose a text").last.click()
-        otto.get_by_label("What should happen?").fill("A mower for all")
-        otto.get_by_label("Why, and how?").fill("40 a month from each commune.")
-        press_button(otto, "Propose something to do")
+        propose_text(otto, "A mower for all", "40 a month from each commune.")
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
         kim = elder.of(KIM)
         open_pending_item(kim, "A mower for all")

@@ -33,7 +33,7 @@ PRESSES: Final = {
     "answer three evenings": 3,
     "vote": 1,
     "agree": 1,
-    "propose something": 4,
+    "propose something": 5,
     "write down who paid, the first time": 6,
     "pay back": 2,
     "see who cooks today": 0,
@@ -144,8 +144,8 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         ben.starts()
         ben.new("Propose a text")
         ben.type("What should happen?", "Quiet from ten")
-        ben.press(ben.button("Propose a rule"))
-        expect(ben.phone.get_by_role("heading", name="Quiet from ten")).to_be_visible()
+        ben.press(ben.button("Preview").last, ben.button("Propose and agree"))
+        ben.phone.wait_for_url("**/p/*")
         presses["propose something"] = ben.presses
         ben.starts()
         # "New" offers money only once the group uses it.

@@ -21,7 +21,7 @@ from node.hooks import FormDefaults
 from node.i18n.languages import gettext_noop
 from node.parsing.durations import EVENING
 from node.pending.ballots import list_allowed_openers
-from node.web.components.matters import build_matter_field, describe_scope
+from node.web.components.matters import describe_scope
 from node.web.components.offices import list_office_choices
 from node.web.components.pledge_rounds import FollowUpDraft, build_follow_up
 from node.web.components.repetitions import RepeatedFiles, find_repeated_files, prefill_again
@@ -29,6 +29,7 @@ from node.web.components.result_reasons import prefill_rest
 from node.web.components.secret_votes import get_secrecy_options
 from node.web.components.talks import TalkText, build_talk_heading, get_talk, read_talk
 from node.web.error_messages import describe_refusal
+from node.web.pages.proposal_editor import render_new_proposal
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.ids import format_operation_id, parse_operation_id
@@ -114,34 +115,29 @@ def show_form(
         defaults = _build_form_defaults(visit, what, after, given, quick, rule, again, rest)
     else:
         defaults, files = _prefill_from_talk(visit, talk)
-    is_new_vote = what == "vote" and voted is None and defaults is None
+    if voted is None and (what != "vote" or obstacle):
+        filled, is_task = defaults or FormDefaults(""), bool(quick or after)
+        return render_new_proposal(visit, filled=filled, text=files, talk=talk, is_task=is_task, instead=obstacle)
+    is_new_vote = voted is None and defaults is None
     return render_page(
         visit,
         "new_ballot_or_proposal.html",
         "proposals",
-        what="vote" if voted is not None else "proposal" if head.forming or not can_open_ballot(visit) else what,
         it=voted,
         text=files,
-        talk=talk,
         scope=describe_scope(visit, "" if voted is None else voted.matter),
         **(_build_election_fields(visit) if is_new_vote else {"candidates": []}),
         is_new_vote=is_new_vote,
-        matters=build_matter_field(visit),
         ripe=discussion_end if discussion_end is not None and discussion_end > reader.now else None,
         ends=deadlines,
         others=hooks.list_vote_ends.collect(visit.service.faults, visit, charter.durations.notice),
         usual=default_deadline,
         quorum=charter.ballots.quorum.needed(count_voters(visit.council)),
-        needed=charter.thresholds["adoption"].needed(count_voters(visit.council)),
         few=[warning.words for warning in list_quorum_warnings(visit.council, visit.names)],
-        forming=head.forming,
         seated=any(member.seat is not None for member in head.members.values()),
         endorsed=charter.endorsement is not None,
-        instead=obstacle,
-        smallest=charter.size.min,
         allowing=get_secrecy_options(visit),
         filled=defaults,
-        follows=what == "proposal" and (quick or talk) is not None and defaults is not None,
     )
 
 

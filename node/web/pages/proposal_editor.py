@@ -1,52 +1,34 @@
-"""The page on which a member writes a version or a suggestion, or takes suggestions in. The result is only a draft."""
+"""The editor, in which members write talks, proposals, versions and suggestions, and take suggestions in."""
 
-from collections.abc import Mapping, Sequence
 from hashlib import sha256
-from typing import Annotated, Final, NamedTuple
+from typing import Annotated, Final
 
 import msgspec
-import trio
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.messages.attachments import load_title, proposal_title
+from node.api.messages.attachments import proposal_title
 from node.api.messages.current_text import find_base_version
-from node.api.queries.alternatives import carries_data, compute_wording_digest, list_bases
+from node.api.queries.alternatives import carries_data, compute_wording_digest
+from node.api.queries.councils import count_voters
+from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses, map_proposed_matters
-from node.api.schemas import PersonAnswer
-from node.texts.merge import Draft, Question, merge_changes
+from node.hooks import FormDefaults
+from node.texts.merge import Draft
 from node.texts.paragraphs import normalize_line_breaks
-from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.components.matters import build_matter_field
 from node.web.components.own_answer import format_ids
-from node.web.components.proposal_cards import MAX_CARDS, Cards, build_suggestion_cards
+from node.web.components.previews import Preview, PreviewRequest, build_preview, list_unused_suggestions
 from node.web.components.proposal_editing import build_editing, get_proposal, get_version
-from node.web.components.text_comparisons import MAX_TITLE_LENGTH, compare_titles, read_text
+from node.web.components.text_comparisons import read_text
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 
 _ANSWER_PREFIX: Final = "q"
 """What precedes a question's key in the name of the address's parameter that answers it."""
-_CHOICES: Final = ("ours", "theirs", "both")
-"""The answers that name a wording. One that the member wrote begins with `=`."""
-
-
-class _Source(NamedTuple):
-    """A suggestion or version that is taken in.
-
-    base: the text from which it was made, None if that was erased.
-    title: the title that it changes, if it does.
-    has_files: whether it has files of its own, which are not taken along.
-    """
-
-    id: str
-    author: PersonAnswer
-    base: str | None
-    text: str
-    title: str | None
-    has_files: bool
+_MAX_PREVIEW_BYTES: Final = 1 << 21
 
 
 class DraftRequest(msgspec.Struct, frozen=True):
@@ -70,12 +52,14 @@ class DraftCheck(msgspec.Struct, frozen=True):
     is_idle: whether it equals the version on which it is based.
     same: the ids of open versions that equal it, separated by spaces. The member only agrees to those.
     instead: the ids of the member's earlier texts that it replaces, and to which they agree.
+    is_draft: whether the proposal is still a draft.
     """
 
     is_outdated: bool
     is_idle: bool
     same: str
     instead: str
+    is_draft: bool
 
 
 @get("/c/{council:str}/p/{proposal:str}/change")
@@ -84,95 +68,99 @@ async def show_proposal_editor(
     proposal: FromPath[str],
     text: FromQuery[str | None] = None,
     take: FromQuery[list[str] | None] = None,
-    again: FromQuery[bool] = False,
 ) -> Response[str]:
-    """Show the form for changing a proposal, or first the questions that taking suggestions in raises.
+    """Show the editor for changing a proposal. If something is taken in, it opens with the preview.
 
     text: the id of a version whose text the member starts from, by default that of the proposal.
     take: the ids of the suggestions and versions to take in.
-    again: whether the proposal's text changed while the member was writing.
     """
     record = get_proposal(visit, proposal)
-    editing, base = build_editing(visit, record), find_base_version(visit.council, record)
-    if editing is None:
-        raise AccessDenied
-    start = get_version(record, text) or base
-    before, wanted = read_text(visit, base.id) or "", list(dict.fromkeys(take or ()))[:MAX_CARDS]
-    sources = _list_sources(visit, record, base, wanted)
-    start_title = proposal_title(visit.service, visit.council, record, start) or ""
-    title = next((source.title for source in reversed(sources) if source.title), start_title)
-    versions = ProposalStatuses(visit.service, visit.council, visit.names).arrange(record)
-    matters = build_matter_field(visit, map_proposed_matters(visit.council, record)[base.id])
+    start = _read_version(visit, record, get_version(record, text) or find_base_version(visit.council, record))
+    if not take:
+        return await _render_editor(visit, record, start, None)
     choices = {name.removeprefix(_ANSWER_PREFIX): value for name, value in visit.browser.query_params.items()}
-    draft = await trio.to_thread.run_sync(_merge, read_text(visit, start.id) or "", sources, choices)
-    others = (
-        await build_suggestion_cards(visit, record, base, MAX_CARDS) if sources and editing.can_suggest else Cards()
-    )
+    base = format_operation_id(find_base_version(visit.council, record).id)
+    return await _render_editor(visit, record, None, PreviewRequest(start.title, start.text, base, take, choices))
+
+
+@post("/c/{council:str}/p/{proposal:str}/preview", status_code=200, request_max_body_size=_MAX_PREVIEW_BYTES)
+async def preview_version(
+    visit: VisitDependency, proposal: FromPath[str], data: JSONBody[PreviewRequest]
+) -> Response[str]:
+    """Show the editor with the preview of a changed text. Nothing is stored."""
+    record = get_proposal(visit, proposal)
+    start = _read_version(visit, record, find_base_version(visit.council, record))
+    return await _render_editor(visit, record, start, data)
+
+
+@post("/c/{council:str}/preview", status_code=200, request_max_body_size=_MAX_PREVIEW_BYTES, sync_to_thread=False)
+def preview_new_text(visit: VisitDependency, data: JSONBody[PreviewRequest]) -> Response[str]:
+    """Show the plainest editor with the preview of a new talk or proposal. Nothing is stored."""
+    preview = Preview(data, data.title, Draft(data.text or data.title, [], renumbered=False))
+    return render_page(visit, "editor.html", act="openTalk", filled=FormDefaults(""), preview=preview)
+
+
+@get("/c/{council:str}/t/new", sync_to_thread=False)
+def show_talk_editor(visit: VisitDependency) -> Response[str]:
+    """Show the editor for a new talk."""
+    return render_page(visit, "editor.html", "proposals", act="openTalk", filled=FormDefaults(""))
+
+
+def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
+    """Render the editor for a new proposal.
+
+    values: `filled` and `text` as editor.html takes them; `talk`, the id of the talk from which it is made; `is_task`;
+        and `instead`, why the member cannot have the vote that they asked for.
+    """
+    charter = visit.council.charter
     return render_page(
         visit,
-        "edit_proposal.html",
+        "editor.html",
         "proposals",
-        editing=editing,
-        text=editing,
-        before=normalize_line_breaks(before),
-        title=title,
-        title_changes=[] if editing.is_titled else compare_titles(editing.title, title),
-        draft=draft,
-        asks=any(question.answer is None for question in draft.questions),
-        choices=choices,
-        sources=sources,
-        lost=len(wanted) - len(sources),
-        others=[card for card in others.open if card.id not in wanted],
-        again=again,
-        supporters=sorted(visit.names.person(member).name for member in versions.text.yes - {visit.me}),
-        matters=matters,
+        act="propose",
+        matters=build_matter_field(visit),
+        needed=charter.thresholds["adoption"].needed(count_voters(visit.council)),
+        forming=visit.council.head.forming,
+        endorsed=charter.endorsement is not None,
+        smallest=charter.size.min,
+        **values,
     )
 
 
-def _list_sources(visit: Visit, proposal: Proposal, base: Version, ids: Sequence[str]) -> list[_Source]:
-    """Return the suggestions and versions with these ids in the order of the log, without those that cannot be read."""
-    service, council, dag = visit.service, visit.council, visit.council.dag
-    known = [id for id in map(parse_operation_id, ids) if id in dag.rows]
-    line = {version.id for version in (base, *list_bases(proposal, base))}
-    sources = list[_Source]()
-    for id in sorted(known, key=lambda id: (dag.depth[dag.rows[id]], id)):
-        suggestion, version = council.beside.suggestion(id), proposal.versions.get(id)
-        if suggestion is not None and suggestion.on in proposal.versions:
-            origin, title = proposal.versions[suggestion.on], load_title(service, council, id, suggestion.title)
-        elif version is not None:
-            # An earlier form of the text is brought back whole. Otherwise, merge from the nearest common base.
-            origin = base if id in line else next(one for one in list_bases(proposal, version) if one.id in line)
-            title = proposal_title(service, council, proposal, version)
-        else:
-            continue
-        text = read_text(visit, id)
-        title = None if title == proposal_title(service, council, proposal, origin) else title
-        if text is not None and len(text) <= MAX_TEXT_LENGTH and len(title or "") <= MAX_TITLE_LENGTH:
-            author = visit.names.person(council.membership_of(id))
-            has_files = version is not None and bool(version.body.files)
-            sources.append(
-                _Source(format_operation_id(id), author, read_text(visit, origin.id), text, title, has_files)
-            )
-    return sources
+def _read_version(visit: Visit, proposal: Proposal, version: Version) -> FormDefaults:
+    title = proposal_title(visit.service, visit.council, proposal, version)
+    return FormDefaults(title or "", normalize_line_breaks(read_text(visit, version.id) or ""))
 
 
-def _merge(text: str, sources: Sequence[_Source], choices: Mapping[str, str]) -> Draft:
-    """Take `sources` into `text`. choices: a question's key -> one of `_CHOICES`, or `=` and a wording."""
-    changes, answers = [(source.base, source.text) for source in sources], dict[str, str]()
-    while True:  # An answer can change later questions, so each round may find further ones that have a choice.
-        draft = merge_changes(text, changes, answers)
-        chosen = {one.key: _get_wording(one, choices.get(one.key)) for one in draft.questions if one.answer is None}
-        found = {key: wording for key, wording in chosen.items() if wording is not None}
-        if not found:
-            return draft
-        answers |= found
-
-
-def _get_wording(question: Question, choice: str | None) -> str | None:
-    if choice in _CHOICES:
-        wording: str | None = getattr(question, choice)
-        return wording
-    return choice[1:] if choice is not None and choice.startswith("=") else None
+async def _render_editor(
+    visit: Visit, proposal: Proposal, start: FormDefaults | None, request: PreviewRequest | None
+) -> Response[str]:
+    """Render the editor for a change. start: what the fields contain, by default the result of the preview."""
+    editing, base = build_editing(visit, proposal), find_base_version(visit.council, proposal)
+    if editing is None:
+        raise AccessDenied
+    preview, others = None, []
+    if request is not None:
+        preview = await build_preview(visit, proposal, base, request)
+        start = start or FormDefaults(preview.title, preview.draft.text)
+        if editing.can_suggest and (request.take or editing.is_proposer):
+            others = await list_unused_suggestions(visit, proposal, base, request.take)
+    versions = ProposalStatuses(visit.service, visit.council, visit.names).arrange(proposal)
+    return render_page(
+        visit,
+        "editor.html",
+        "proposals",
+        act="amend",
+        editing=editing,
+        text=editing,
+        filled=start,
+        is_other_text=start != _read_version(visit, proposal, base),
+        is_draft=is_draft(visit.council, proposal.id),
+        preview=preview,
+        others=others,
+        supporters=sorted(visit.names.person(member).name for member in versions.text.yes - {visit.me}),
+        matters=build_matter_field(visit, map_proposed_matters(visit.council, proposal)[base.id]),
+    )
 
 
 @post("/c/{council:str}/p/{proposal:str}/draft", status_code=200, sync_to_thread=False)
@@ -209,7 +197,8 @@ def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[
         versions.current.why != "erased" and is_equal(base),
         format_ids(same),
         format_ids(own if is_proposer else ()),
+        is_draft(council, record.id),
     )
 
 
-ROUTES = [check_draft, show_proposal_editor]
+ROUTES = [check_draft, preview_new_text, preview_version, show_proposal_editor, show_talk_editor]

@@ -1,4 +1,4 @@
-"""The page of a talk, and the form that begins one."""
+"""The page of a talk."""
 
 from litestar import Response, get
 from litestar.params import FromPath
@@ -12,12 +12,6 @@ from node.web.components.talks import build_talk_heading, get_talk
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.discussion.talks import Talk
-
-
-@get("/c/{council:str}/t/new", sync_to_thread=False)
-def show_talk_form(visit: VisitDependency) -> Response[str]:
-    """Show the form that begins a talk."""
-    return render_page(visit, "new_talk.html", "proposals")
 
 
 @get("/c/{council:str}/t/{talk:str}", sync_to_thread=False)
@@ -50,4 +44,4 @@ def _list_proposal_links(visit: Visit, talk: Talk) -> list[tuple[str, str | None
     ]
 
 
-ROUTES = [show_talk_form, show_talk]
+ROUTES = [show_talk]

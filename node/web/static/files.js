@@ -58,7 +58,7 @@ const stripLocation = (data) => (isFilm(data) ? withoutPlace(data) : data);
 // Return the chosen files as bytes, with their names.
 // tooLarge: the error message for a file that is too large.
 export async function chosen(form, tooLarge) {
-  const files = [...form.querySelectorAll("input[type=file]")].flatMap((input) => [...input.files]);
+  const files = [...form.querySelectorAll("[type=file], [name=added]:checked")].flatMap((input) => input.file ?? [...input.files]);
   const kept = [...form.querySelectorAll("[name=keep]:checked")].map(async ({ value, dataset }) => ({ name: dataset.name, data: await earlier(value) }));
   const all = await Promise.all([...kept, ...files.map(async (file) => (await small(file)) ?? { name: file.name, data: file })]);
   if (all.some(({ data }) => data.size > MAX_BYTES)) throw new Error(tooLarge);

@@ -1,9 +1,8 @@
-// The actions that open, amend and withdraw proposals and ballots. form_actions.js passes them on to the pages.
-import { agree } from "./agreement.js";
+// The actions that open ballots, and classify and withdraw proposals. form_actions.js passes them on to the pages.
 import { whole } from "./amounts.js";
 import { decode } from "./codec.js";
 import { buildElection, chooseOffice, findOffice } from "./elections.js";
-import { attached, chosen, publishFileNames } from "./files.js";
+import { chosen, publishFileNames } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { ends, settled } from "./new_pledge_round.js";
 import { call } from "./submit_operation.js";
@@ -15,27 +14,6 @@ const splitIds = (sources = "") => sources.split(" ").filter(Boolean);
 // Classify a proposal or a vote as being about a rule (`yes`) or a task (`no`). An empty value means neither.
 export const classify = ({ say }, { on }, _, __, { value }) =>
   say("talk.rule", { on: parseOperation(on), ...(value && { rule: value === "yes" }) }, { needs: [on] });
-
-// Open a proposal, and agree to it as its author. Without a text, the title is used as the text.
-// talk: the id of the talk from which it is made, which then gets `link` as a comment (node/api/queries/talks.py).
-export async function propose(context, { large, sources, talk, link }, formData, form, button) {
-  const files = await chosen(form, large);
-  const texts = [oneLine(formData.get("title")), formData.get("text").trim()].filter(Boolean);
-  const proposal = await context.say("proposal.open", { title: 0, text: texts.length - 1, ...attached(texts, files) }, { needs: splitIds(sources), texts, files: files.map(({ data }) => data) });
-  if (button.value) await classify(context, { on: proposal }, formData, form, button);
-  await publishFileNames(context, proposal, files);
-  await agree(context, { what: proposal, matter: formData.get("matter") });
-  if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
-  return { go: `${context.path}/p/${proposal}` };
-}
-
-export async function openTalk(context, { large }, formData, form) {
-  const files = await chosen(form, large);
-  const texts = [oneLine(formData.get("title")), formData.get("text").trim()].filter(Boolean);
-  const talk = await context.say("talk.open", { title: 0, ...(texts[1] && { text: 1 }), ...attached(texts, files) }, { texts, files: files.map(({ data }) => data) });
-  await publishFileNames(context, talk, files);
-  return { go: `${context.path}/t/${talk}` };
-}
 
 // Name the people whom the winners of an election would replace, and suggest a question.
 export function followElection(_, part) {

@@ -1,19 +1,12 @@
-// The actions that change the text of a proposal, or suggest a change. form_actions.js passes them on to the pages.
+// The actions that sign talks, proposals, versions and suggestions. form_actions.js passes them on to the pages.
 import { agree } from "./agreement.js";
+import { readFields, readPreview, showPreview, toOneLine } from "./editor.js";
 import { attached, chosen, publishFileNames } from "./files.js";
 import { hex, parseOperation } from "./ids.js";
 import { hash } from "./operation.js";
 import { call } from "./submit_operation.js";
 
-const MAX_TITLE = 200, MAX_ADDRESS = 12000;  // characters
-const toOneLine = (text) => text.trim().replace(/\s+/g, " ");
-
-// Return the title for a text. If the text served as the title, the title changes with it.
-function chooseTitle({ title, titled }, text, typed = null) {
-  if (titled === undefined) return toOneLine(typed ?? title ?? "");
-  const first = toOneLine(text.trim().split("\n")[0]);
-  return first.length <= MAX_TITLE ? first : (title ?? "");
-}
+const MAX_TITLE = 200;  // characters
 
 // Return the fields and the attachments for those of `texts` that are not empty.
 function packTexts(texts) {
@@ -21,58 +14,74 @@ function packTexts(texts) {
   return [Object.fromEntries(present.map(([name], index) => [name, index])), present.map(([, text]) => text)];
 }
 
-// shown: what the page shows while the suggestion waits for a connection.
-function publishSuggestion({ say }, on, { text, title, note }, shown) {
-  const [fields, texts] = packTexts({ text, title, note });
-  return say("proposal.suggest", { on: parseOperation(on), ...fields }, { needs: [on], texts, shown });
+// Open a talk or a proposal, and return its id. fields: further fields of its body.
+function publishOpening({ say }, kind, { title, text, files }, fields, needs = []) {
+  const [indexes, texts] = packTexts({ title, text: text === title ? "" : text });
+  return say(kind, { ...fields, ...indexes, ...attached(texts, files) }, { needs, texts, files: files.map(({ data }) => data) });
 }
 
-// Sign a version and agree to it. If someone has proposed the same, only agree to that.
-async function publishVersion(context, data, { text, title, note, matter = null }, form) {
-  const { proposal, on, holds } = data, address = `${context.path}/p/${proposal}`;
-  const files = await chosen(form, data.large);
-  const parts = await Promise.all([new TextEncoder().encode(text), ...files.map(({ data }) => data)].map(async (bytes) => hex(await hash(bytes))));
+const readForm = async (form) => ({ ...readFields(form), files: await chosen(form, form.dataset.large) });
+const previewFirst = (form) => showPreview(form).then(() => ({ stay: true }));
+
+export async function openTalk(context, _, __, form) {
+  const written = await readForm(form), talk = await publishOpening(context, "talk.open", written);
+  await publishFileNames(context, talk, written.files);
+  return { go: `${context.path}/t/${talk}` };
+}
+
+// Open a proposal, and agree to it or share it as a draft. Without a text, the title is used as the text.
+// sources: the ids of the operations from which the form was filled in, so that their page can link to the result.
+// talk: the id of the talk from which it is made, which then gets `link` as a comment (node/api/queries/talks.py).
+// view: missing in the forms of features, which have no preview.
+export async function propose(context, { sources = "", talk, link, view }, formData, form, button) {
+  const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";
+  if (!written) return previewFirst(form);
+  if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
+  const proposal = await publishOpening(context, "proposal.open", written, { text: 0 }, sources.split(" ").filter(Boolean));
+  const annotate = (kind, fields) => context.say(kind, { on: parseOperation(proposal), ...fields }, { needs: [proposal] });
+  if (isDraft) await annotate("talk.draft", { draft: true });
+  if (formData.has("rule")) await annotate("talk.rule", { rule: formData.get("rule") === "yes" });
+  await publishFileNames(context, proposal, written.files);
+  if (!isDraft) await agree(context, { what: proposal, matter: formData.get("matter") });
+  if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
+  return { go: `${context.path}/p/${proposal}` };
+}
+
+async function suggest(context, data, note, form) {
+  const { text, title: typed } = (await readPreview(form)) ?? readFields(form), { matter } = form.elements;
+  if (form.querySelector("[name=added]:checked, [name=keep]:not(:checked)") || (matter && matter.value !== matter.dataset.before)) throw new Error("files");
+  const first = toOneLine(text.trim().split("\n")[0]), wanted = data.titled && first.length <= MAX_TITLE ? first : typed;
+  const title = wanted === data.title ? "" : wanted;
+  if (!title && !data.merged && text.trim() === form.elements.text.defaultValue.trim()) throw new Error("idle");
+  const [fields, texts] = packTexts({ text, title, note });
+  const suggestion = await context.say("proposal.suggest", { on: parseOperation(data.on), ...fields }, { needs: [data.on], texts, shown: note || text });
+  return { go: `${data.address}/s/${suggestion}` };
+}
+
+// Sign the version in the preview, and agree to it unless it stays a draft. If someone has proposed the same, only
+// agree to that.
+export async function amend(context, data, formData, form, button) {
+  const { proposal, on, holds, address } = data, note = formData.get("note").trim(), matter = formData.get("matter");
+  if (button.value === "suggest") return suggest(context, data, note, form);
+  const written = await readPreview(form), agrees = button.value !== "draft" && !data.reserved;
+  if (!written) return previewFirst(form);
+  if (button.value === "draft" && matter) throw new Error("subject");
+  const { title, text, files } = written, contents = files.map(({ data }) => data);
+  const parts = await Promise.all([new TextEncoder().encode(text), ...contents].map(async (bytes) => hex(await hash(bytes))));
   const check = await call(`${address}/draft`, { base: on, title, parts, matter });
-  if (check.is_outdated && !form.dataset.signed) {
-    // As a suggestion, nothing that was written is lost, and the hall can apply it to the new text.
-    const suggestion = await publishSuggestion(context, on, { text, title: title === data.title ? "" : title, note });
-    return { go: `${address}/change?take=${suggestion}&again=1` };
-  }
-  if (check.is_idle && !form.dataset.signed) throw new Error("idle");  // everyone who agreed would be asked again
-  let what = check.same;
-  if (!what || (form.dataset.signed && files.length)) {  // the files' names may still be missing
+  if (!data.signed && (check.is_outdated || (button.value === "draft" && !check.is_draft))) return previewFirst(form);
+  const isIdle = check.is_idle && !data.signed;
+  if (isIdle && !(check.is_draft && agrees)) throw new Error("idle");  // everyone who agreed would be asked again
+  let what = isIdle ? on : check.same;
+  if (!what || (data.signed && files.length)) {  // the files' names may still be missing
     const [fields, texts] = packTexts({ text, title, note });
     const body = { proposal: parseOperation(proposal), replaces: parseOperation(on), ...fields, ...attached(texts, files) };
-    form.dataset.signed = "yes";  // if the connection breaks, the next press must not mistake this version for news
-    what = await context.say("proposal.amend", body, { needs: [proposal, on], texts, files: files.map(({ data }) => data) });
+    data.signed = "yes";  // if the connection breaks, the next press must not mistake this version for news
+    what = await context.say("proposal.amend", body, { needs: [proposal, on], texts, files: contents });
     await publishFileNames(context, what, files);
   }
-  const instead = check.instead.split(" ").filter((id) => id !== what).join(" ");
-  if (data.reserved === undefined) await agree(context, { what, holds, instead, matter });
-  return { go: data.proposer !== undefined ? address : `${address}?text=${what.split(" ")[0]}` };
-}
-
-// Propose the text in the editor, or suggest it. Unless it was edited, it is signed exactly as the page shows it.
-export async function amend(context, data, formData, form, button) {
-  // A browser may have put earlier edits back into the fields behind the preview.
-  for (const field of form.querySelectorAll(".fields[hidden] [name]")) field.value = field.defaultValue;
-  const { value, defaultValue } = form.elements.text, text = value === defaultValue ? value : value.trim();
-  const draft = { text, title: chooseTitle(data, text, form.elements.title?.value), note: formData.get("note").trim(), matter: formData.get("matter") };
-  if (button.value !== "suggest") return publishVersion(context, data, draft, form);
-  const { matter } = form.elements, hasOtherFiles = [...form.querySelectorAll("[type=file], [name=keep]")].some((input) => (input.type === "file" ? input.files.length : !input.checked));
-  if (hasOtherFiles || (matter && matter.value !== matter.dataset.before)) throw new Error("files");
-  const title = draft.title === data.title ? "" : draft.title;
-  if (!title && data.merged === undefined && text.trim() === defaultValue.trim()) throw new Error("idle");
-  const suggestion = await publishSuggestion(context, data.on, { ...draft, title }, draft.note || text);
-  return { go: `${context.path}/p/${data.proposal}/s/${suggestion}` };
-}
-
-// Merge again with the wordings that the member chose or wrote.
-export async function chooseWordings(_, __, formData) {
-  const fields = [...formData].filter(([name]) => !name.startsWith("w"));
-  const query = new URLSearchParams(fields.map(([name, value]) => [name, value === "=" ? `=${formData.get(`w${name.slice(1)}`).trimEnd()}` : value]));
-  if (query.toString().length > MAX_ADDRESS) throw new Error("long");
-  return { go: `${location.pathname}?${query}` };
+  if (agrees) await agree(context, { what, holds, instead: check.instead.split(" ").filter((id) => id !== what).join(" "), matter });
+  return { go: data.proposer ? address : `${address}?text=${what.split(" ")[0]}` };
 }
 
 // Erase a version. Suggestions contain copies of its text, which only their authors or a decision can erase.

@@ -93,7 +93,7 @@ async def test_a_proposal_or_vote_keeps_the_reasons(tmp_path: Path) -> None:
         assert "said no: “I come home at eleven.”" in form
         numbers = "“Quiet after ten” was an idea for “What do we do about the noise?”: 1 yes · 0 OK · 1 no"
         assert numbers in form, "whoever changes the title does not take over the numbers"
-        assert "Ask everyone to agree. Check the text before you send it." in plain_page_text(form)
+        assert 'name="rule" value="no" checked' in form
 
 
 async def test_the_question_links_to_what_was_made_from_it(tmp_path: Path) -> None:

@@ -255,11 +255,13 @@ async def test_a_conflict_is_asked_and_an_answer_never_applies_to_other_wordings
         for who, fee in ((DAN, "35"), (EVA, "130"))
     )
     asking = await garden.html(CLEO, f"/change?{take}")
-    assert 'data-act="amend"' not in asking
+    assert "Propose and agree" not in asking
+    assert re.findall(r"As (\w+) has it", asking) == ["Dan", "Eva"]
+    assert "As it is so far" not in asking
     (key,) = set(re.findall(r'name="(q\w+)"', asking))
     assert f">\n{FIRST.replace('30', '130')}</textarea>" in await garden.html(CLEO, f"/change?{take}&{key}=theirs")
     garden.amend(CLEO, FIRST.replace("30", "31"))
-    assert 'data-act="amend"' not in await garden.html(CLEO, f"/change?{take}&{key}=theirs")
+    assert "As it is so far" in await garden.html(CLEO, f"/change?{take}&{key}=theirs")
 
 
 async def test_a_proposal_links_to_the_talk_from_which_it_was_made(garden: Garden) -> None:
@@ -375,11 +377,11 @@ async def test_a_preview_never_stands_for_more_than_it_shows(garden: Garden) -> 
     base, padding = garden.amend(CLEO, text), " " * 55_000
     changed = [text.replace(rule, f"{rule}{padding}Or not, {number}.") for number, rule in enumerate(rules)]
     takes = [f"take={format_operation_id(garden.suggest(HUGO, one, base))}" for one in changed]
-    assert "card preview" in await garden.html(CLEO, f"/change?{takes[0]}")
+    assert "Propose and agree" in await garden.html(CLEO, f"/change?{takes[0]}")
     padded = await garden.html(CLEO, f"/change?{'&'.join(takes)}")
-    assert "card preview" not in padded
+    assert "Propose and agree" not in padded
     assert 'data-act="amend"' in padded
-    assert padded.count("Or not,") == 4
+    assert padded.partition('id="preview"')[0].count("Or not,") == 4
     rival = format_operation_id(garden.amend(HUGO, FIRST, title="Rules " * 400 + "for Hugo"))
     assert "1 of your choices is left out" in await garden.html(CLEO, f"/change?take={rival}")
 
