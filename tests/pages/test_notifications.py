@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, expect
+from playwright.sync_api import Browser, Page, expect
 
 from node.i18n.languages import load_language
 from node.maintenance.doctor import examine_home
@@ -47,6 +47,29 @@ def writing(tmp_path_factory: pytest.TempPathFactory, letterbox: FakeMailServer)
         yield made
 
 
+def check_choices(ben: Page, hall: RunningHall) -> None:
+    """Ask for the words, decline the offer of notifications and use the bell. Begin and end at the email settings."""
+    ben.get_by_label("Include the words").check()
+    ben.locator("[data-act=includeWords]").get_by_role("button", name="Save").click()
+    expect(ben.get_by_text("Saved.")).to_be_visible()
+    expect(ben.get_by_label("Include the words")).to_be_checked()
+    talk = hall.node.say(CLEO, hall.world.council.id, "talk.open", {"title": 0}, ["Slugs"])
+    id = format_operation_id(talk)
+    hall.node.say(BEN, hall.world.council.id, "comment.write", {"on": talk, "text": 0}, ["Ducks."], [id])
+    ben.goto(f"{hall.path}/t/{id}")
+    offer = ben.get_by_text("Do you want to know when someone answers?")
+    offer.click()
+    assert find_barriers(ben) == []
+    ben.get_by_role("button", name="Leave them off").click()
+    expect(offer).to_be_hidden()
+    for pressed, words in ((True, "This topic is silent for you"), (False, "You follow this topic.")):
+        ben.get_by_role("button", name="Notifications for this topic", pressed=pressed).click()
+        expect(ben.get_by_text(words)).to_be_visible()
+    expect(offer).to_be_hidden()
+    ben.goto(f"{hall.path}/me")
+    ben.get_by_text("By email", exact=True).click()
+
+
 @pytest.mark.long
 def test_emails_go_to_an_address_after_its_code_was_entered(
     browser: Browser, writing: RunningHall, letterbox: FakeMailServer
@@ -71,6 +94,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         ben.get_by_role("button", name="Confirm my address").click()
         expect(ben.get_by_text("We email ben@home.example once an hour at most.")).to_be_visible()
         digest = letterbox.came.get(timeout=60)
+        check_choices(ben, writing)
         laptop = phones.new()  # the browser in which he reads his email, where he is not signed in
         laptop.goto(digest["list-unsubscribe"].strip(" <>"))
         assert find_barriers(laptop) == []

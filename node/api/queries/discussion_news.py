@@ -108,8 +108,8 @@ def list_discussion_events(
     """
     suggestions, blocks = _list_suggestions(council), _find_blocks(council, since)
     if after is None:
-        others = [*(one for one, _ in suggestions), *_list_statements(council), *council.talks.said.values()]
-        ids = [*(one.id for one in others), *blocks]
+        others = [*(one for one, _ in suggestions), *_list_statements(council)]
+        ids = [*(one.id for one in others), *council.talks.said, *blocks]
         recent = [*council.talk.since(since), *(id for id in ids if council.time_of(id) > since)]
     else:
         recent = [*council.dag.ids[after + 1 :]]
