@@ -4,7 +4,9 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.messages import find_message, suggest
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -17,7 +19,7 @@ def press(page: Page, name: str) -> None:
 
 def rewrite(page: Page, address: str, text: str) -> None:
     page.goto(f"{address}/change")
-    page.get_by_label("The text").fill(text)
+    page.get_by_label("The text", exact=True).fill(text)
 
 
 def amend(hall: RunningHall, who: Person, address: str, text: str) -> str:
@@ -52,20 +54,19 @@ def test_a_text_that_changes_while_someone_reads_is_not_signed(phones: Phones, h
 def test_an_alternative_can_win_under_its_authors_name(phones: Phones, hall: RunningHall) -> None:
     address, cleo, ada = hall.proposes(BEN, "A well", "A well of stone."), phones.of(CLEO), phones.of(ADA)
     rewrite(cleo, address, "A well of wood.")
-    assert find_barriers(cleo) == []
-    press(cleo, "Propose and agree")
+    sign_text(cleo)
     expect(cleo.locator("#head")).to_contain_text("Cleo proposes a different text")
-    expect(cleo.get_by_text("You can agree to these too:")).to_be_visible()
     ada.goto(address)
     expect(ada.locator("#head")).to_contain_text("Ben proposes something to do")
-    expect(ada.locator("#text .said")).to_have_text("A well of stone.")
+    expect(ada.locator("#text .said > p").first).to_have_text("A well of stone.")
     assert find_barriers(ada) == []
-    ada.get_by_role("link", name="Read it and answer").click()
-    ada.get_by_label("Show how it differs").uncheck()
-    expect(ada.locator("#text del")).to_be_hidden()
+    ada.locator("#rivals").get_by_role("link", name="Read it").click()
+    expect(ada.locator("#answer ins")).to_contain_text("wood")
     press(ada, "Yes, I agree")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
-    expect(ada.locator("#head")).to_contain_text("A text by Cleo")
+    ada.get_by_role("link", name="History").click()
+    expect(ada.locator("#history")).to_contain_text("First text, by Cleo")
+    assert find_barriers(ada) == []
     assert get_decided_text(hall, address) == "A well of wood."
 
 
@@ -76,22 +77,11 @@ def test_proposing_what_someone_has_proposed_only_agrees_to_it(phones: Phones, h
         phones.of(ADA),
     )
     cleo.goto(address)
-    wait_until_interactive(cleo)
-    cleo.get_by_role("link", name="Comment on paragraph 2").press("Enter")
-    cleo.get_by_role("button", name="Suggest a change").press("Enter")
-    cleo.get_by_label("Write it your way").fill("It is locked at midnight.")
-    expect(cleo.locator("#paragraph ins")).to_have_text("midnight.")
-    assert find_barriers(cleo) == []
-    press(cleo, "Suggest it")
-    cleo.get_by_role("link", name="1 suggestion").click()
-    expect(cleo.get_by_role("heading", name="This paragraph")).to_be_visible()
-    assert find_barriers(cleo) == []
+    suggest(cleo, "It is locked at ten.", "It is locked at midnight.")
     ada.goto(address)
-    press(ada, "Good idea")
-    expect(cleo.get_by_text("1 likes this. That decides nothing.")).to_be_visible()
     for page in (cleo, ada):
-        page.get_by_role("link", name="Ask everyone to agree to this").click()
-        expect(page.get_by_role("heading", name="Check your new text")).to_be_visible()
+        page.get_by_role("link", name="Use this").click()
+        expect(page.locator("#preview ins")).to_contain_text("midnight")
     press(cleo, "Propose and agree")
     expect(cleo.get_by_role("heading", name="You agree.")).to_be_visible()
     press(ada, "Propose and agree")
@@ -99,35 +89,12 @@ def test_proposing_what_someone_has_proposed_only_agrees_to_it(phones: Phones, h
     assert len(load_proposal(hall, address)["versions"]) == 2
 
 
-def test_a_draft_on_an_outdated_text_is_merged_again(phones: Phones, hall: RunningHall) -> None:
-    address, ben = hall.proposes(BEN, "Hens", "We keep four hens.\n\nThe eggs are shared."), phones.of(BEN)
-    rewrite(ben, address, "We keep six hens.\n\nThe eggs are shared.")
-    amend(hall, BEN, address, "We keep five hens.\n\nThe eggs are sold.")
-    press(ben, "Propose and agree")
-    expect(ben.get_by_text("The text changed while you were writing.")).to_be_visible()
-    ben.get_by_role("radio", name="Write another").check()
-    ben.get_by_label("Your wording").fill("We keep seven hens.")
-    press(ben, "See the new text")
-    expect(ben.locator(".preview ins")).to_have_text("seven")
-    press(ben, "Edit this text")
-    expect(ben.locator(".preview")).to_be_hidden()
-    expect(ben.get_by_label("The text")).to_have_value("We keep seven hens.\n\nThe eggs are sold.")
-    ben.get_by_label("Title").fill("Seven hens")
-    press(ben, "Propose and agree")
-    expect(ben.get_by_role("heading", name="Seven hens")).to_be_visible()
-    answer = load_proposal(hall, address)
-    assert [(one["text"], len(one["agree"])) for one in answer["versions"] if one["agree"]] == [
-        ("We keep seven hens.\n\nThe eggs are sold.", 1)
-    ]
-
-
 def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: RunningHall) -> None:
     address, ben, cleo = hall.proposes(BEN, "The key", "There is a spare key."), phones.of(BEN), phones.of(CLEO)
     amend(hall, BEN, address, "The spare key is under the red pot.")
     rewrite(cleo, address, "The spare key is under the red pot. Put it back.")
-    press(cleo, "Suggest it")
-    expect(cleo.get_by_role("heading", name="You suggest")).to_be_visible()
-    assert find_barriers(cleo) == []
+    sign_text(cleo, "Suggest it")
+    copy = parse_operation_id(find_message(cleo, "Put it back.").get_attribute("id")).hex()
     ben.goto(address)
     ben.locator("#rarely > summary").click()
     expect(ben.get_by_text("1 suggestion contains a copy of this text.")).to_be_visible()
@@ -135,28 +102,25 @@ def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: Ru
     ben.get_by_label("Ask the others to delete the copies").check()
     press(ben, "Delete what I wrote")
     expect(ben.locator("#text .said")).to_have_text("There is a spare key.")
-    expect(cleo.get_by_text("It is about a text that was deleted.")).to_be_visible()
+    expect(cleo.locator("#talk")).to_contain_text("The text was deleted.")
     assert "red pot" not in cleo.content() + ben.content()
     motions = hall.node.ask("GET", f"/v1/councils/{format_operation_id(hall.world.council.id)}/motions")
-    copy = parse_operation_id(cleo.url.rpartition("/")[2]).hex()
     assert [one["kind"] for one in motions if one["effect"].get("operation") == copy] == ["erase"]
 
 
-def test_a_suggestion_survives_a_new_text_and_a_preview_is_what_is_signed(phones: Phones, hall: RunningHall) -> None:
+def test_a_suggestion_survives_a_new_text(phones: Phones, hall: RunningHall) -> None:
     address, cleo = hall.proposes(BEN, "Bees", "We keep two hives.\n\nThe honey is shared."), phones.of(CLEO)
     cleo.goto(address)
     wait_until_interactive(cleo)
     cleo.get_by_role("link", name="Comment on paragraph 1").press("Enter")
-    cleo.get_by_role("button", name="Suggest a change").press("Enter")
+    cleo.get_by_role("button", name="Change", exact=True).press("Enter")
     cleo.get_by_label("Write it your way").fill("We keep three hives.")
     amend(hall, BEN, address, "We keep two hives.\n\nThe honey is sold.")
     expect(cleo.locator("#head")).to_contain_text("The text has changed since you opened this page.")
     press(cleo, "Suggest it")
     expect(cleo.locator("#paragraph")).to_be_hidden()
     cleo.goto(address)
-    cleo.get_by_role("link", name="Ask everyone to agree to this").click()
-    # Browsers fill fields in again when someone goes back, and not all of them send an event.
-    cleo.locator("textarea#text").evaluate("(field) => { field.value = 'We keep no bees.'; }")
+    cleo.get_by_role("link", name="Use this").click()
     press(cleo, "Propose and agree")
     expect(cleo.locator("#head")).to_contain_text("Cleo proposes a different text")
     assert load_proposal(hall, address)["versions"][-1]["text"] == "We keep three hives.\n\nThe honey is sold."

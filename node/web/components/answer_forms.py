@@ -15,6 +15,7 @@ from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.seats import is_common_council
 from node.hooks import AnswerForm
 from node.texts.invisible import reveal_controls
+from node.web.components.carried_change import build_carried_change, find_successor
 from node.web.components.change import build_quick_change
 from node.web.components.own_answer import build_own_answer, describe_amendment, find_shown_text, get_shown_text
 from node.web.components.pending_items import describe_silent_members, list_status_notes
@@ -95,22 +96,27 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
     statuses, read = ProposalStatuses(visit.service, visit.council, visit.names), find_shown_text(visit, proposal)
     wanted = page.partition("?text=")[2] if page else read.version if read else None
     version = get_version(proposal, wanted) or statuses.find_asked(proposal).version
+    version = find_successor(statuses, proposal, version, decided=page is None)
+    carried = build_carried_change(visit, statuses, proposal, version)
     wording = statuses.arrange(proposal).find(version.id) or Wording(version)
     own = build_own_answer(visit, statuses, proposal, version, wording)
-    changed = build_quick_change(visit, version.id, also=wording.ids)
-    fresh, id, title = get_shown_text(visit, proposal, version), format_operation_id(proposal.id), changed.title
+    changed = carried.change if carried else build_quick_change(visit, version.id, also=wording.ids)
+    fresh = get_shown_text(visit, proposal, statuses.find_origin(proposal, version))
+    id, title = format_operation_id(proposal.id), changed.title
     is_answered = own.state != "asked" or own.holds == own.version
     if is_answered != (page is None) or not title or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None
     # Only the proposal's own page says to which communes a matter applies, warns for features, and opens apps.
     has_more = own.matter or changed.text.files or list_status_notes(visit, id)
+    is_short = changed.fits_now and (carried is None or (carried.settled.is_short and not carried.overlaps))
     context = {
         "proposal": id,
         "address": f"{visit.path}/{page}",
         "reads": read or fresh,
         "own": own,
         "changed": changed,
-        "has_buttons": changed.fits_now and read in (None, fresh) and not has_more,
+        "carried": carried,
+        "has_buttons": is_short and read in (None, fresh) and not has_more,
         "headline": describe_amendment(visit, changed.author.name, changed.total) if own.holds else None,
     }
     return AnswerForm("proposal_turn.html", context, title)

@@ -31,6 +31,7 @@ _READ_KINDS: Final = (
     "proposal",
     "changed",
     "alternative",
+    "carried",
     "join",
     "motion",
     "instruct",
@@ -41,7 +42,7 @@ _READ_KINDS: Final = (
 
 Cards of other kinds ask members to do something, such as to take a shift.
 """
-_FORM_KINDS: Final = ("vote", "vote-again", "proposal", "changed", "alternative", "join")
+_FORM_KINDS: Final = ("vote", "vote-again", "proposal", "changed", "alternative", "carried", "join")
 """The kinds of cards on the home page for which `answer_forms` can build the buttons.
 
 Cards of other kinds can be about the same ballots and proposals, for example if a decision has to be carried out.

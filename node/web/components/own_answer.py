@@ -77,6 +77,13 @@ def build_own_answer(
     unheard = describe_silent_members(visit, format_operation_id(proposal.id)) if is_first else None
     if unheard or decides:
         warnings.append(unheard or language.gettext("If you agree, it is decided."))
+    if statuses.list_endangered_ballots(proposal, wording):
+        warnings.append(
+            language.gettext(
+                "We are voting on another version. If this one is decided first, that vote will have no effect."
+            )
+        )
+    carried = statuses.find_carried(proposal, shown.id)
     return OwnAnswer(
         state,
         format_operation_id(shown.id),
@@ -86,7 +93,7 @@ def build_own_answer(
         get_shown_text(visit, proposal, shown).holds,
         find_proposed_matter(council, proposal, shown.id) if council.head.seats else None,
         standing,
-        bool(replaced) and not given,
+        not given and bool(replaced or (carried and visit.me in carried.supporters)),
         decides,
         warnings,
     )

@@ -72,7 +72,7 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
         return adopted is None or adopted.version not in wording.ids, turns[wording.version.author]
 
     def describe(wording: Wording) -> str:
-        name, number = visit.names.person(wording.version.author).name, len(wording.yes)
+        name, number = visit.names.person(statuses.find_origin(proposal, wording.version).author).name, len(wording.yes)
         if wording in versions.earlier:
             return language.ngettext(
                 "%(number)s of us still agrees to an earlier text.",
@@ -87,7 +87,8 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
             words = language.gettext("%(name)s proposes a change to what we decided.", name=name)
         return f"{words} {language.ngettext('%(number)s agrees.', '%(number)s agree.', wording.agree, number=wording.agree)}"
 
-    rivals = [*versions.earlier[:_MAX_RIVALS], *sorted(versions.alternatives, key=get_rank)[:_MAX_RIVALS]]
+    unsigned = [Wording(one.origin) for one in statuses.list_carried(proposal) if one.wording is None]
+    rivals = [*versions.earlier[:_MAX_RIVALS], *sorted([*versions.alternatives, *unsigned], key=get_rank)[:_MAX_RIVALS]]
     return [
         Notice(describe(one), language.gettext("Read it"), visit.get_version_path(one.version.id))
         for one in rivals

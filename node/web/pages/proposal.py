@@ -14,14 +14,15 @@ from node.api.messages.current_text import is_version_erased
 from node.api.messages.reader_context import StatusText, remove_final_note
 from node.api.queries.alternatives import Wording
 from node.api.queries.doubtful_decisions import describe_adoption_doubt
-from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.drafts import is_draft
+from node.api.queries.proposal_status import ProposalStatuses, is_reserved
 from node.api.queries.proposals import build_proposal_answer
 from node.api.queries.text_changes import compare_in_thread
 from node.api.schemas import ProposalAnswer, VersionAnswer
 from node.texts.changes import Differences
 from node.texts.invisible import reveal_controls
 from node.web.components.assignments import build_assignment_section, build_decision_kind
+from node.web.components.carried_change import build_carried_change, find_successor
 from node.web.components.change import build_change, mark_opened
 from node.web.components.change_messages import add_changes
 from node.web.components.discussion import build_discussion
@@ -99,6 +100,10 @@ async def show_proposal(
     changed = discussion = notes = None
     if own or view.role in ("alternative", "adopted"):
         changed = await build_change(visit, view.version.id, also=view.wording.ids if view.wording else ())
+    if carried := build_carried_change(visit, statuses, record, view.version):
+        changed = carried.change
+        shown = replace(shown, author=changed.author, text=changed.text.text)
+        values["title"] = reveal_controls(changed.title)
     if not history:
         mark_opened(visit, view.version.id)
         discussion = build_discussion(
@@ -122,10 +127,16 @@ async def show_proposal(
         is_draft=is_draft(visit.council, record.id),
         own=own,
         changed=changed,
+        carried=carried,
         proposes=describe_amendment(visit, shown.author.name, changed.total if changed else 0),
         after=find_next_item(visit, answer.proposal) if values["decided"] or (own and own.state != "asked") else None,
         periods=[period for period in periods if period.version is view.version],
-        history=[await _describe_period(visit, answer, period) for period in periods[:most]] if history else None,
+        history=[
+            await _describe_period(visit, answer, period, statuses.find_origin(record, period.version))
+            for period in periods[:most]
+        ]
+        if history
+        else None,
         most=most,
         names=sorted(visit.names.person(parse_operation_id(member)).name for member in supporters),
         heard=build_affected_section(answer.touched, shown.version if view.is_open else None, get_reader(visit)),
@@ -136,18 +147,25 @@ async def show_proposal(
 
 
 async def _describe_period(
-    visit: Visit, answer: ProposalAnswer, period: Period
+    visit: Visit, answer: ProposalAnswer, period: Period, origin: Version
 ) -> tuple[Period, VersionAnswer, Differences | None]:
-    """Return a period with its version, and with what that changed."""
+    """Return a period with its version, and with what that changed. origin: the version that it was merged from."""
     old, new = period.before, period.version
     differences = None if old is None else await compare_in_thread(visit.service, visit.council, old.id, new.id)
-    return period, answer.get_version(format_operation_id(new.id)), differences
+    return (
+        period,
+        replace(answer.get_version(format_operation_id(origin.id)), version=format_operation_id(new.id)),
+        differences,
+    )
 
 
 def _choose_view(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, wanted: str | None) -> _View:
     versions, adopted = statuses.arrange(proposal), visit.council.head.adopted.get(proposal.id)
     version = get_version(proposal, wanted) or versions.current.version
-    wording = versions.find(version.id)
+    version = find_successor(statuses, proposal, version, decided="reads" in visit.browser.headers)
+    wording, carried = versions.find(version.id), statuses.find_carried(proposal, version.id)
+    if carried is not None and carried.wording is None:
+        return _View(version, "alternative", Wording(version), carried.text is not None)
     role: Role = "history"
     if version is versions.current.version:
         role = "text"

@@ -1,4 +1,5 @@
 // The actions behind "I agree" for a text, a request to join or a motion, and those that withdraw it.
+import { attached, earlier, publishFileNames } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { call, sayAll } from "./submit_operation.js";
 
@@ -28,6 +29,16 @@ export async function agree(context, about) {
   if (about.instead) await disagree(context, { what: about.instead, holds: about.holds });
   if (copies.length && steps.length) await sayAll(context.device, context.council, steps);
   else for (const step of steps) await context.say(...step);
+}
+
+// Sign an amendment as the hall has merged it into the text `holds`, byte for byte, and agree to that.
+export async function agreeToMerge(context, { merge, holds }) {
+  const { proposal, texts, files } = JSON.parse(merge);
+  const contents = await Promise.all(files.map(async ({ address }) => new Uint8Array(await (await earlier(address)).arrayBuffer())));
+  const body = { proposal: parseOperation(proposal), replaces: parseOperation(holds), text: 0, title: 1, ...attached(texts, files) };
+  const what = await context.say("proposal.amend", body, { needs: [proposal, holds], texts, files: contents });
+  if (files.some(({ name }) => name)) await publishFileNames(context, what, files);
+  await agree(context, { what, holds });
 }
 
 // Admit several applicants. Each admission raises the majority for later ones, so all assents are sent together.
