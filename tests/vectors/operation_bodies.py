@@ -13,7 +13,13 @@ from protocol.council.operations.assemblies import ASSEMBLY_KINDS
 from protocol.council.operations.kinds import OPERATION_KINDS, Effect, SetShares
 from protocol.errors import Malformed
 
-__all__ = ["assembly_bodies_vector", "bodies_vector", "build_smallest_body", "convene_bodies_vector"]
+__all__ = [
+    "assembly_bodies_vector",
+    "bodies_vector",
+    "build_smallest_body",
+    "convene_bodies_vector",
+    "draft_bodies_vector",
+]
 
 _MAX_LENGTH: Final = 300
 """The greatest length that is tested. Without this limit, the file would consist mostly of repeated characters."""
@@ -39,17 +45,25 @@ def convene_bodies_vector() -> dict[str, Any]:
     }
 
 
+def draft_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for `talk.draft`."""
+    return {
+        "what": "Bodies of `talk.draft` (chapter 5), as in `shapes.json`.",
+        "kinds": {"talk.draft": _build_cases(OPERATION_KINDS["talk.draft"])},
+    }
+
+
 def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    The kinds of chapter 18 have a file of their own.
+    The kinds of chapter 18 and `talk.draft` have files of their own.
     """
     effects = {
         f"effect {struct.__struct_config__.tag}": struct
         for struct in typing.get_args(Effect)
         if struct is not SetShares
     }
-    kinds = {kind: struct for kind, struct in OPERATION_KINDS.items() if kind not in ASSEMBLY_KINDS}
+    kinds = {kind: struct for kind, struct in OPERATION_KINDS.items() if kind not in (*ASSEMBLY_KINDS, "talk.draft")}
     return {
         "what": "Bodies (chapters 5, 10, 15, 17): for each kind one that fits, and fields with another value, which then fits or not; without a value the field is left out. `effect KIND` is what a motion can ask for. `{times, of}` is a byte string, a text or a list of so many times the same.",
         "kinds": {kind: _build_cases(struct) for kind, struct in {**kinds, **effects}.items()},

@@ -13,7 +13,7 @@ from tests.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases
 
-__all__ = ["references_vector", "suggestion_references_vector"]
+__all__ = ["draft_references_vector", "references_vector", "suggestion_references_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _SEEDS = {who.device(): who.device_seed() for who in (ADA, BEN, CYD, DAN)} | {one.key: one.seed for one in FOUR_TELLERS}
@@ -134,6 +134,15 @@ def suggestion_references_vector() -> dict[str, Any]:
     for hidden in (suggestion, talk):
         cases.refer(DAN, "talk.hide", {"hidden": True, "reason": 0}, on=hidden)
     return cases.vector("The same as `rules-references.json`, for suggestions, likes and talks (chapter 5).")
+
+
+def draft_references_vector() -> dict[str, Any]:
+    """Return the same as `references_vector` for drafts."""
+    charter = small_charter(tellers="4", rules=["folkmoot/5", "folkmoot/secret/1"])
+    cases = _ReferenceCases(charter=charter, tellers=FOUR_TELLERS)
+    cases.start()
+    cases.refer(BEN, "talk.draft", {"draft": True}, on=cases.proposal(BEN))
+    return cases.vector("The same as `rules-references.json`, for drafts (chapter 5).")
 
 
 def _add_motion_cases(cases: _ReferenceCases) -> None:

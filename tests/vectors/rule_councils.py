@@ -24,7 +24,7 @@ from tests.vectors.limits import (
 from tests.vectors.newer_rules import newer_rules_vector
 from tests.vectors.opening_rules import opening_rules_vector
 from tests.vectors.record_rules import record_rules_vector
-from tests.vectors.references import references_vector, suggestion_references_vector
+from tests.vectors.references import draft_references_vector, references_vector, suggestion_references_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
 from tests.vectors.turn_rules import turn_rules_vector
@@ -43,6 +43,7 @@ __all__ = ["RULE_COUNCILS"]
 
 RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-references": references_vector,
+    "rules-references-drafts": draft_references_vector,
     "rules-references-suggestions": suggestion_references_vector,
     "rules-records": record_rules_vector,
     "rules-decisions": decision_rules_vector,

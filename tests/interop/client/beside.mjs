@@ -21,7 +21,7 @@ export class Beside {
   }
 
   static judges(kind) {
-    return /^talk\.(touch|hide|summary|deed|rule|names|edit|like)$|^proposal\.suggest$|^app\.say$/.test(kind);
+    return /^talk\.(touch|hide|summary|deed|rule|names|edit|like|draft)$|^proposal\.suggest$|^app\.say$/.test(kind);
   }
 
   /** Record an operation. Return the name of the rule that denies it an effect, or null. */
@@ -70,6 +70,10 @@ export class Beside {
 
   suggest(on) {
     return this.judge.proposalOf.has(on) ? null : "suggest";
+  }
+
+  draft(on, _, who) {
+    return this.judge.proposals.has(on) && this.judge.council.membershipOf(on) === who ? null : "draft";
   }
 
   like(on) {

@@ -174,6 +174,14 @@ def test_the_author_names_the_files(world: World) -> None:
     assert found.id == named
 
 
+def test_only_the_proposer_marks_a_proposal_as_a_draft(world):
+    yard = world.proposal(ADA)
+    label = annotate(world, ADA, "draft", yard, draft=True)
+    wrong = [annotate(world, who, "draft", on, draft=True) for who, on in ((BEN, yard), (ADA, label))]
+    assert [world.council.without_effect[id].rule for id in wrong] == ["draft", "draft"]
+    assert world.council.beside.drafted == {yard: 1}
+
+
 def test_only_the_author_edits_a_comment(world: World) -> None:
     yard = world.proposal(ADA)
     original = comment(world, BEN, yard)
@@ -267,7 +275,9 @@ def test_dropped_annotations_return_when_an_operation_refers_to_them(world: Worl
 
 
 def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytest.MonkeyPatch) -> None:
-    histories = annotations_history(), suggestions_history()
+    drafts = World(ADA)
+    annotate(drafts, ADA, "draft", drafts.proposal(ADA), draft=True)
+    histories = annotations_history(), suggestions_history(), (drafts.said[0], drafts.said[1:])
 
     def build_council(founding: Envelope, envelopes: list[Envelope]) -> Council:
         council = Council.found(founding)
