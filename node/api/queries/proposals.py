@@ -24,7 +24,7 @@ from node.api.queries.suggestions import build_suggestion_answer, list_suggestio
 from node.api.queries.twins import group_twins
 from node.api.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.api.schemas.annotations import SummaryAnswer
-from node.api.schemas.decisions import AlternativeAnswer, CurrentAnswer
+from node.api.schemas.decisions import AlternativeAnswer, AmendmentAnswer, CurrentAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
@@ -224,6 +224,18 @@ def build_proposal_answer(
                 statuses.get_needed(wording),
             )
             for wording in arranged.alternatives
+        ],
+        amendments=[
+            AmendmentAnswer(
+                list(map(format_operation_id, one.ids)),
+                one.title,
+                one.text,
+                None if one.wording is None else format_operation_id(one.wording.version.id),
+            )
+            for one in statuses.list_carried(proposal)
+        ],
+        voting=[
+            format_operation_id(one.adopts) for one in statuses.list_endangered_ballots(proposal, None) if one.adopts
         ],
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)

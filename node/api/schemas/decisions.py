@@ -237,6 +237,18 @@ class AlternativeAnswer(Answer, frozen=True):
     """The number of members who have to agree."""
 
 
+class AmendmentAnswer(Answer, frozen=True):
+    """An amendment that was open when another was decided, merged into the new text. No agreement is carried over."""
+
+    versions: list[str]
+    """The amendment as its author wrote it, then its copies and earlier merges. They lack what was decided since."""
+    title: str
+    text: str | None
+    """The merged text; null if the changes overlap."""
+    merged: str | None
+    """The alternative that equals the merge; null until someone has signed one."""
+
+
 class SuggestionAnswer(Answer, frozen=True):
     """A change that a member suggests to a proposal. It cannot be decided, unless someone makes a version from it."""
 
@@ -422,6 +434,10 @@ class ProposalAnswer(Answer, frozen=True):
     """The versions that compete with the text, the best supported first."""
     suggestions: list[SuggestionAnswer] = msgspec.field(default_factory=list)
     """The suggested changes that were not withdrawn, in the order of the log."""
+    amendments: list[AmendmentAnswer] = msgspec.field(default_factory=list)
+    """The amendments that were open when another was decided."""
+    voting: list[str] = msgspec.field(default_factory=list)
+    """The versions that running ballots would adopt. Deciding another version first makes those ballots pointless."""
 
     def get_version(self, version: str) -> VersionAnswer:
         """Return the version with this id."""

@@ -19,6 +19,7 @@ from node.cli.actions.version_output import (
     format_assent_command,
     format_suggested_changes,
     format_text,
+    format_text_changes,
     format_title_change,
     format_version_changes,
 )
@@ -58,6 +59,7 @@ def show_proposal(answer: ProposalAnswer, reader: Reader, view: ProposalView) ->
     if len(answer.versions) > 1 and answer.state == "open" and get_current(answer).why == "proposed":
         print_lines(_format_hint(answer, text, reader, view))
     _show_other_versions(answer, reader, view)
+    _show_amendments(answer, view)
     _show_suggestions(answer, view)
     for summary in answer.summaries[-1:]:
         print_lines("")
@@ -168,6 +170,23 @@ def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalV
         print_lines(
             f"In a script or with --yes, moot assent {view.label} signs version {describe_author(latest)}, which is not the text."
         )
+
+
+def _show_amendments(answer: ProposalAnswer, view: ProposalView) -> None:
+    base = answer.get_version(get_current(answer).base)
+    for one in answer.amendments:
+        origin = answer.get_version(one.versions[0])
+        take = f"moot amend {view.label} --take {short_id(origin.version)}"
+        print_lines(["", _format_byline(answer, origin, view.details, "not decided: "), *_format_note(origin.note)])
+        if one.text is None:
+            print_lines(f"  Another change to the same place was decided first. To choose a wording: {take}")
+            continue
+        print_lines("  Another change was decided first, so everyone has to agree again. In the new text:")
+        print_lines(
+            [*format_title_change(get_title(answer, base), one.title), *format_text_changes(base.text, one.text)]
+        )
+        agree = one.merged and format_assent_command(answer, answer.get_version(one.merged), view.label)
+        print_lines(f"  To agree: {agree}" if agree else f"  To propose it for the new text: {take}")
 
 
 def _show_suggestions(answer: ProposalAnswer, view: ProposalView) -> None:

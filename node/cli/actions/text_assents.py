@@ -4,7 +4,7 @@ At a terminal, a title stands for the proposal's text, and the member is asked. 
 version by anyone, unless that member has read the proposal and something has changed since.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple, TypeVar
 
 import click
@@ -129,8 +129,9 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
 
     signs: whether the member has anything left to sign for it.
     """
+    warnings = list(_list_warnings(proposal, chosen.version.version)) if signs else []
     if not chosen.shows:
-        return None
+        return print_notes(warnings) if warnings else None
     version, text, me = chosen.version, proposal.get_text(), signer.me.membership
     lines = fetch_changes(signer.client, proposal.council, [version.version], me)
     agreed = list_replaced_agreements(proposal, version, me)
@@ -139,6 +140,7 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         if proposal.adopted is None and text is not proposal.versions[0]:
             lines += format_version_changes(proposal, text, version)
     lines += format_for_signing(proposal, version)
+    lines += warnings
     if not (chosen.asks and signs):
         return print_notes(lines)
     if proposal.suggestions:
@@ -154,6 +156,14 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         and len({*version.agree, me}) >= standing.needed
     )
     return confirm(lines, "Your agreement decides this. Agree?" if decides else "Agree?")
+
+
+def _list_warnings(proposal: ProposalAnswer, version: str) -> Iterator[str]:
+    if set(proposal.voting) - {version}:
+        yield "A vote on another version is running. If this one is decided first, that vote has no effect."
+    if any(version in one.versions for one in proposal.amendments):
+        command = f"moot amend {short_id(proposal.proposal)} --take {short_id(version)}"
+        yield f"This version is older than the last decision, and may undo it. To combine both: {command}"
 
 
 def list_replaced_agreements(proposal: ProposalAnswer, text: VersionAnswer, me: str) -> list[VersionAnswer]:

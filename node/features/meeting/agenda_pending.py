@@ -57,7 +57,7 @@ def build_agenda(
         if (
             kind is not None
             and (item.until is None or item.until > at)
-            and not (kind == "text" and _is_inactive(item, at))
+            and not (kind == "text" and (item.needed is None or _is_inactive(item, at)))
         ):
             points.append(_build_point(service, council, names, item, kind, reader))
     texts = sorted(

@@ -3,8 +3,13 @@
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.api.messages.status import Reader
 from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses
+from node.api.queries.proposals import build_proposal_answer
+from node.cli.actions.proposal_output import ProposalView, show_proposal
+from node.cli.actions.text_assents import ChosenVersion, present_version
+from node.i18n.languages import Language
 from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
@@ -60,6 +65,15 @@ class Rules:
 
     def find_origin(self, version):
         return self.statuses.find_origin(self.proposal, self.proposal.versions[version]).id
+
+    def print(self, signed=None):
+        """Print what `moot show` does, or what `moot assent --version` does in a script."""
+        answer = build_proposal_answer(MemoryService(self.world), self.council, self.proposal)
+        if signed is None:
+            view = ProposalView("Rules", answer.proposal, False, False, False)
+            return show_proposal(answer, Reader(self.world.clock, None, Language()), view)
+        chosen = ChosenVersion(answer.get_version(format_operation_id(signed)), asks=False, shows=False)
+        return present_version(None, answer, chosen, signs=True)
 
     def inbox(self, who):
         items = list_inbox_items(MemoryService(self.world), self.council, membership(self.world, self.people[who]))
@@ -145,19 +159,26 @@ def test_a_flood_of_amendments_displaces_no_other(rules):
     assert rules.statuses.find_carried(rules.proposal, dans)
 
 
-def test_a_vote_that_a_yes_would_make_pointless_is_named(rules):
+def test_a_vote_that_a_yes_would_make_pointless_is_named(rules, capsys):
     dans, bens = rules.amend((23, 200, 3), DAN), rules.amend((22, 150, 3), BEN, ANA)
     ballot, statuses = rules.vote_on(dans), rules.statuses
     for version, expected in ((dans, []), (bens, [ballot])):
         wording = statuses.arrange(rules.proposal).find(version)
         assert [one.id for one in statuses.list_endangered_ballots(rules.proposal, wording)] == expected
+        rules.print(version)
+        assert ("that vote has no effect" in capsys.readouterr().err) == bool(expected)
     rules.agree(bens, CLEO)
     assert not rules.statuses.list_open(rules.proposal)
+    rules.print()
+    merge = capsys.readouterr().out.partition("everyone has to agree again")[2]
+    assert ("23" in merge, "euros" in merge, "--take" in merge) == (True, False, True)
+    rules.print(dans)
+    assert "may undo it" in capsys.readouterr().err
     assert rules.asked("carried") == [DAN]
 
 
 @pytest.mark.parametrize("by_vote", [False, True])
-def test_a_draft_asks_no_one_until_any_motion_or_vote_ends_it_for_good(by_vote):
+def test_a_draft_asks_no_one_until_any_motion_or_vote_ends_it_for_good(by_vote, capsys):
     rules = Rules()
 
     def mark(who, draft):
@@ -169,6 +190,8 @@ def test_a_draft_asks_no_one_until_any_motion_or_vote_ends_it_for_good(by_vote):
     assert [mark(ANA, True), mark(ANA, False), mark(ANA, True), mark(BEN, False)] == [True, False, True, True]
     rules.say(BEN, "proposal.suggest", {"on": rules.id, "text": 0}, rules.id, "No rules.")
     assert (rules.asked("proposal"), rules.asked("suggestion")) == ([], [ANA])
+    rules.print()
+    assert "This is a draft" in capsys.readouterr().out
     if by_vote:
         rules.vote_on(rules.id)
     else:
