@@ -14,7 +14,16 @@ from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import DAY, NAMES, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
-from tests.life.proposal_model import Choice, Words, find_base, find_choice, get_proposal, list_choices, read_words
+from tests.life.proposal_model import (
+    Choice,
+    Words,
+    find_base,
+    find_choice,
+    get_proposal,
+    is_draft,
+    list_choices,
+    read_words,
+)
 from tests.life.text_signing import agree_to_version, find_asked, publish_version, withdraw_from
 
 __all__ = ["MotionsFeature"]
@@ -283,7 +292,7 @@ class MotionsFeature(Feature):
 
     def _list_asked(self, c: Commune, proposal: Proposal) -> list[Choice]:
         """List the open choices of a proposal. Empty while the first of them is in a vote that ends within a month."""
-        choices = list_choices(c, proposal)
+        choices = [] if is_draft(c, proposal) else list_choices(c, proposal)
         voted = {
             ballot.adopts
             for ballot in c.council.box.running.values()

@@ -21,8 +21,11 @@ __all__ = [
     "find_text",
     "get_proposal",
     "get_version",
+    "is_draft",
     "list_choices",
+    "list_past",
     "list_replaced",
+    "list_said",
     "map_support",
     "needs_assembly",
     "read_attachment",
@@ -98,6 +101,28 @@ def needs_assembly(c: Commune, proposal: Proposal) -> bool:
     return is_text_reserved(c.council.head, proposal.id) or bool(list_holding_calls(c.council.head, proposal.id))
 
 
+def list_said(c, kind):
+    """List the operations of a kind that have an effect, in the order of the log."""
+    dag = c.council.dag
+    said = [one.operation for one in c.world.said if one.operation.kind == kind]
+    kept = [
+        one
+        for one in said
+        if one.id in dag and dag.is_kept(dag.rows[one.id]) and one.id not in c.council.without_effect
+    ]
+    return sorted(kept, key=lambda one: (dag.depth[dag.rows[one.id]], one.id))
+
+
+def is_draft(c, proposal):
+    """Return whether the last label says so, and no motion, ballot or call mentions a version anywhere in its body."""
+    labels = [one.body["draft"] for one in list_said(c, "talk.draft") if one.body["on"] == proposal.id]
+    if labels[-1:] != [True] or c.council.withdrawn(proposal.id):
+        return False
+    said = [one for one in list_said(c, "motion.move") if one.body["effect"]["kind"] == "adopt"]
+    said += [one for kind in ("ballot.open", "assembly.call", "assembly.convene") for one in list_said(c, kind)]
+    return not any(repr(id) in repr(one.body) for one in said for id in proposal.versions)
+
+
 def find_text(c: Commune, proposal: Proposal) -> Version:
     """Return the decided version, else the proposer's last one of which nothing is erased, else the first."""
     decided = c.council.head.in_force(proposal.id) or c.council.head.adopted.get(proposal.id)
@@ -135,7 +160,7 @@ def list_choices(c: Commune, proposal: Proposal) -> list[Choice]:
     followed = {
         id
         for one in readable
-        for id in _list_past(c, one.id) & proposal.versions.keys()
+        for id in list_past(c, one.id) & proposal.versions.keys()
         if proposal.versions[id].author == one.author
     }
     since = council.head.adopted[proposal.id].epoch if is_decided else 0
@@ -183,7 +208,7 @@ def _list_bases(c: Commune, version: Version) -> Iterator[Version]:
         yield version
 
 
-def _list_past(c: Commune, id: bytes) -> set[bytes]:
+def list_past(c: Commune, id: bytes) -> set[bytes]:
     dag, past = c.council.dag, set[int]()
     todo = set(dag.deps(dag.rows[id]))
     while todo:
@@ -197,7 +222,10 @@ def _list_named(c: Commune) -> Iterator[bytes | None]:
     council, now = c.council, c.shelf.clock()
     for ballot in council.box.running.values():
         if not ballot.refused() and now < ballot.current.deadline:
-            yield ballot.adopts
+            effect = ballot.body.effect or {}
+            adopted = council.head.adopted.get(effect.get("proposal"))
+            if adopted is None or effect.get("replaces") in (None, adopted.version):
+                yield ballot.adopts
     decided = {item[:2] for item in council.head.items}
     for assembly in council.assemblies.values():
         if assembly.confirmed and not assembly.cancelled and now < assembly.ends:
