@@ -344,7 +344,8 @@ def _is_author_silent(council: Council, statuses: ProposalStatuses, proposal: Pr
     adoptions = [fact for fact in statuses.adoptions.get(proposal.id, ()) if get_adoption(fact).version == version.id]
     signers = {member for fact in adoptions if fact.id in pending for member, _ in pending[fact.id].assents.values()}
     signers |= {fact.membership for fact in adoptions if fact.membership and _is_motion_void(council, fact)}
-    return version.author not in signers
+    # The author of a draft has to learn that someone else has ended it.
+    return version.author not in signers and proposal.id not in council.beside.drafted
 
 
 def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
