@@ -4,7 +4,17 @@ from pathlib import Path
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers, wait_until_interactive
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    expect,
+    find_barriers,
+    intercept_next,
+    wait_until_interactive,
+)
 from tests.pages.messages import find_message, press_message, send_message, suggest
 from tests.pages.topics import find_topic
 
@@ -46,7 +56,10 @@ def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     assert first.evaluate("(message) => message.isConnected"), "screen readers hear only the new messages"
     height = first.evaluate("(message) => message.parentElement.offsetHeight - message.offsetTop")
     assert height <= 740 - 56 - 60, "eight messages fit between the bar and the composer"
+    intercept_next(cleo, "**/operations", lambda route: (field.fill("I do.And"), route.continue_()))
     send.click()
+    expect(field).to_have_value("And")  # typed while the reply was on its way
+    field.clear()
     expect(find_message(ben, "I do.").locator(".cited")).to_have_text("You Who has a key?")
     expect(cleo.locator("#composer[aria-busy]")).to_have_count(0)
     assert count_presses() == 3

@@ -4,18 +4,21 @@ import click
 
 from node.api.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
 from node.api.schemas.ballots import BallotAnswer
-from node.cli.actions.proposals import get_named_version
+from node.cli.actions.proposals import get_named_version, sign_file_names
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import indent, print_notes, short_id
+from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
+from node.client.signer import build_body
 from node.errors import Refused
 from node.support.name_matching import LATEST_WORDS, is_copied_id, normalized_name
 from node.texts.quotes import QuotedText
 from protocol.ids import format_operation_id
 
+_MAX_FILES = 16
 _TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.suggest", "talk.open")
 """The kinds of operations that a title, or "last", names first. An id can name an operation of any kind."""
 
@@ -23,6 +26,7 @@ _TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.sugg
 @click.command("comment", short_help="Comment on a proposal.")
 @click.argument("on", metavar="ITEM")
 @text_options
+@click.option("--attach", "files", multiple=True, metavar="FILE", type=click.Path(), help="Attach up to 16 files.")
 @click.option(
     "--line",
     type=click.IntRange(min=1),
@@ -37,7 +41,13 @@ _TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.sugg
 )
 @signs_in_council
 def command(
-    caller: CommandContext, on: str, text: str | None, file: str | None, line: int | None, likes: bool | None
+    caller: CommandContext,
+    on: str,
+    text: str | None,
+    file: str | None,
+    line: int | None,
+    likes: bool | None,
+    files: tuple[str, ...],
 ) -> None:
     """Comment on a proposal, a suggestion, a talk, a motion, a vote or another comment.
 
@@ -59,10 +69,12 @@ def command(
         likes: True for --like, and false for --unlike.
     """
     if likes is not None:
-        if text is not None or file is not None or line is not None:
-            raise click.UsageError("Use --like and --unlike without --text, --file and --line.")
+        if text is not None or file is not None or line is not None or files:
+            raise click.UsageError("Use --like and --unlike without --text, --file, --line and --attach.")
         return _like(unlock_signer(caller, about=on), on, likes)
-    body = read_text_option(text, file)
+    if len(files) > _MAX_FILES:
+        raise Refused("attachments", f"There are too many attachments. The limit is {_MAX_FILES}.")
+    body, contents = read_text_option(text, file), [read_attachment(path) for path in files]
     signer = unlock_signer(caller, about=on)
     picked = _pick_subject(signer, on)
     subject, lines = picked.id, ["Comment added."]
@@ -77,7 +89,11 @@ def command(
         raise Refused("id-kind", "--line only works with the text of a proposal.")
     elif _hides_votes(signer, picked.kind, subject):
         print_notes(["Your name is shown with your comment."])
-    comment = signer.sign("comment.write", on=subject, text=body)
+    fields, attached, needs = build_body("comment.write", {"on": subject, "text": body})
+    for content in contents:
+        attached.add(content)
+    comment = signer.sign_body("comment.write", fields, attached, needs)
+    sign_file_names(signer, comment, files)
     return caller.print_answer({"comment": comment, "on": subject}, lines)
 
 

@@ -77,7 +77,9 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
             confirm([warning], "Delete it anyway?" if is_at_terminal(caller, yes=yes) else None)
     if picked.kind == "ballot.open":
         _check_ballot_erasable(signer, picked.id)
-    for edit in _list_edits(signer, picked.id) if picked.kind == "comment.write" else ():
+    for edit in (
+        _list_edits(signer, picked.id) if picked.kind == "comment.write" and answer.body.get("text") in indexes else ()
+    ):
         signer.sign("talk.erase", operation=edit, attachments=[0])
     erasure = signer.sign("talk.erase", operation=picked.id, attachments=sorted(indexes))
     after = signer.client.get(f"{signer.path}/operations/{picked.id}", OperationAnswer)

@@ -113,6 +113,8 @@ def cite_message(visit: Visit, message: Message, address: str) -> Citation:
         words = language.gettext("Hidden")
     elif message.is_erased:
         words = language.gettext("This was deleted.")
+    elif message.kind == "suggestion" and not message.text:
+        words = language.gettext("Suggestion")
     else:
         lines = [line for line in (message.text or "").splitlines() if line.strip()]
         sign = _FILE_SIGNS[not message.pictures] if message.files else "…"

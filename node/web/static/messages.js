@@ -65,12 +65,22 @@ addEventListener("click", (event) => {
 addEventListener("hashchange", pressTarget);
 addEventListener("input", ({ target }) => target.closest("#composer") && showExtras());
 
+// On a slow connection, people begin their next message before the composer is emptied.
+let sent = "";
+addEventListener("submit", ({ target }) => target.matches("#composer:not([aria-busy])") && (sent = byId("word").value), true);
+addEventListener("reset", ({ target }) => {
+  if (target.id !== "composer") return;
+  const field = byId("word"), rest = field.value.slice(field.value.startsWith(sent) ? sent.length : 0);
+  queueMicrotask(() => {
+    field.value = rest;
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+});
+addEventListener("mousedown", (event) => event.target.closest(".talking .composer .do") && event.preventDefault());  // a phone's keyboard stays open
+
 // Whoever has just written, or is reading the last message of a list that fills the screen, sees the next one.
 let [isFollowing, hasWritten] = [false, false];
-addEventListener("reset", ({ target }) => {
-  hasWritten ||= Boolean(target.closest(".writing"));
-  if (target.id === "composer") setTimeout(showExtras);
-});
+addEventListener("reset", ({ target }) => (hasWritten ||= Boolean(target.closest(".writing"))));
 document.addEventListener("renewing", () => {
   const list = byId("talk"), end = list?.lastElementChild?.getBoundingClientRect().bottom;
   isFollowing = Boolean(list?.closest(".talking, .desk aside")) && Math.abs(end - byId("composer").getBoundingClientRect().top) < NEAR_END && (list.closest(".talking") || list.scrollTop > 0);

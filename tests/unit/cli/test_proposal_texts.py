@@ -209,6 +209,17 @@ def test_a_vote_and_a_lookalike_show_the_change_before_the_text(group: Group) ->
     assert "would not replace" in shown
 
 
+def test_file_of_a_comment_is_named_saved_and_erased_without_its_words(group: Group, tmp_path: Path) -> None:
+    group.propose("Fence", "Of larch.")
+    (offer := tmp_path / "offer.txt").write_text("400 euros")
+    comment = group.sign("eve", "comment", "Fence", "--text", "Too dear.", "--attach", str(offer))["comment"]
+    assert "attached file 1: 'offer.txt'" in group.show("ana", "Fence")
+    group.show("ana", comment, "--save", "1", str(tmp_path / "copy"))
+    assert (tmp_path / "copy").read_text() == "400 euros"
+    assert group.sign("eve", "erase", comment, "--attachment", "1")["erased"] == [1]
+    assert group.read("Fence")["comments"][0]["text"] == "Too dear."
+
+
 def test_suggestions_are_merged_unless_they_conflict(group: Group, tmp_path: Path) -> None:
     group.propose("House rules", RULES)
     fee = group.amend("eve", "House rules", RULES.replace("20", "30"), "--suggest", "--note", "Prices rose.")
