@@ -185,7 +185,7 @@ def read_words(service: CouncilSource, council: Council, id: bytes) -> str:
     """Return the author's own words in the operation of a `DiscussionEvent`, without a quotation. They may be empty."""
     if id in council.talk.remarks:
         text = comment_text(service, council, id) or ""
-        return split_quote(text)[1] or text
+        return split_quote(split_quote(text)[1])[1] or text  # A second quotation may give the paragraph's line.
     envelope = None if id in council.talk.proposal_of else service.find_envelope(council.id, id)
     if envelope is None:
         return ""

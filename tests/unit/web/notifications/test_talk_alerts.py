@@ -247,7 +247,7 @@ async def test_subscription_without_settings_hears_only_what_came_after_its_last
 async def test_words_are_included_on_request_and_do_not_change_the_size(street: Street) -> None:
     async with street.run():
         await street.press("/bell/words", channel="phone", words=True)
-        street.write(CLEO, "Beer, @Ada?")
+        street.write(CLEO, "> Traps.\n\n> ¶ 4\n\nBeer, @Ada?")
         assert (await street.hear()).replace("\u200b", "") == "Cleo has mentioned you in “Slugs”. Beer, @Ada?"
         size = len(street.push.came[0][2])
         street.write(BEN, "@Ada " + '🦆"' * 500)
