@@ -159,7 +159,7 @@ def test_agreeing_to_an_amendment_and_agreeing_again_take_one_press_each(browser
         address = f"{dan.url}/p/{format_operation_id(rules)}"
         dan.goto(address)
         expect(dan.get_by_text("We decided this today")).to_be_visible()
-        amendment = {"proposal": rules, "replaces": rules, "note": 1}
+        amendment = {"proposal": rules, "replaces": rules, "note": 1, "needs": rules}
         dogs = write(
             "Dan", "proposal.amend", RULES.replace("outside", "leashed"), "Mine howls at the gate.", **amendment
         )

@@ -106,8 +106,9 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
     is_answered = own.state != "asked" or own.holds == own.version
     if is_answered != (page is None) or not title or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None
+    has_new_files = changed.differences.added if changed.differences and not changed.needs_whole else changed.text.files
     # Only the proposal's own page says to which communes a matter applies, warns for features, and opens apps.
-    has_more = own.matter or changed.text.files or list_status_notes(visit, id)
+    has_more = own.matter or has_new_files or list_status_notes(visit, id)
     is_short = changed.fits_now and (carried is None or (carried.settled.is_short and not carried.overlaps))
     context = {
         "proposal": id,

@@ -91,7 +91,7 @@ async function updatePage() {
   const [main, nextMain] = [document, latest].map((page) => page.getElementById("main"));
   document.dispatchEvent(new Event("renewing"));
   change(() => {
-    if (needsFullUpdate(main, nextMain)) return exchange(main, nextMain);
+    if (needsFullUpdate(main, nextMain)) exchange(main, nextMain);  // the bar is outside it
     for (const part of document.querySelectorAll("[data-live]")) {
       const next = latest.getElementById(part.id);
       if (next && "rows" in part.dataset) exchangeRows(part, next);
