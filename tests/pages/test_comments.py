@@ -143,4 +143,4 @@ def test_comment_with_the_box_ticked_is_read_before_the_others_answer(phones: Ph
     ben.get_by_role("button", name="Send").last.click()
     expect(ben.get_by_role("button", name="It no longer does")).to_be_visible()
     cleo.goto(address)
-    expect(cleo.locator("#touched")).to_contain_text("I work nights.")
+    expect(cleo.locator("#answer")).to_contain_text("I work nights.")

@@ -54,7 +54,7 @@ class IdeaPressCounter(CountingPhone):
     def agrees(self, title: str) -> None:
         """Agree to a proposal on the first page."""
         self.opens()
-        self.press(self.card(title).get_by_role("button", name=re.compile("^Agree( and decide)?$")))
+        self.press(self.card(title).get_by_role("button", name=re.compile("^(I agree|Agree and decide)$")))
 
 
 def find_answer(phone: Page) -> Locator:

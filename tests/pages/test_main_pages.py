@@ -37,7 +37,7 @@ def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, h
     cleo.get_by_role("button", name="Send").first.click()
     expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_in_viewport()
     assert find_barriers(cleo) == []
-    expect(ben.locator("#text")).to_contain_text("Not as it stands: Cleo")
+    expect(ben.locator("#answer")).to_contain_text("Cleo disagrees")
     expect(ben.locator("#talk")).to_contain_text("It shines into my bed.")
     cleo.get_by_label("Your comment").fill("Good.")
     cleo.get_by_role("button", name="Send").last.click()

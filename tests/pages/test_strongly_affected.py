@@ -32,17 +32,17 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
     cleo.get_by_label("Strongly affects me").check()
     cleo.get_by_role("button", name="Send").click()
     expect(cleo.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
-    expect(ada.get_by_role("heading", name="This strongly affects Cleo.")).to_be_visible()
-    expect(ada.locator("#touched .said")).to_contain_text("Behind the shed is fine. <script>")
+    expect(ada.get_by_text("Cleo is strongly affected")).to_be_visible()
+    expect(ada.locator("#answer .said")).to_contain_text("Behind the shed is fine. <script>")
     assert find_barriers(ada) == find_barriers(cleo) == []
-    ada.locator("#touched").get_by_role("link", name="Change the text").click()
+    ada.get_by_role("link", name="Change the text").click()
     ada.get_by_label("The text").fill("They go behind the shed.")
     sign_text(ada)
     cleo.get_by_role("link", name="Read the new text").click()
     expect(cleo.get_by_text("The text has changed. Does it still strongly affect you?")).to_be_visible()
     cleo.get_by_role("button", name="It no longer does").click()
     expect(cleo.get_by_role("button", name="It no longer does")).to_have_count(0)
-    expect(ada.get_by_role("heading", name="This strongly affects")).to_have_count(0)
+    expect(ada.get_by_text("is strongly affected")).to_have_count(0)
 
 
 @pytest.mark.long

@@ -163,7 +163,7 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
             ("answer a question", "Pizza or soup?", ["Soup"]),
             ("answer three evenings", "Which evening suits most of us?", ["Yes"] * 3),
             ("vote", "Do we buy a chest freezer?", ["Yes"]),
-            ("agree", "Heat the hall", ["Agree"]),
+            ("agree", "Heat the hall", ["I agree"]),
         ):
             cleo.presses = 0
             card = cleo.card(title)

@@ -118,6 +118,8 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
         "changed": changed,
         "carried": carried,
         "has_buttons": is_short and read in (None, fresh) and not has_more,
-        "headline": describe_amendment(visit, changed.author.name, changed.total) if own.holds else None,
+        "headline": describe_amendment(visit, changed.author.name, changed.total)
+        if own.holds and not own.is_again
+        else None,
     }
     return AnswerForm("proposal_turn.html", context, title)

@@ -106,8 +106,10 @@ async def show_proposal(
         values["title"] = reveal_controls(changed.title)
     if not history:
         mark_opened(visit, view.version.id)
+        # Beside a message about another version, "agrees" would mislead.
+        stances = set() if values["rivals"] or (len(periods) > 1 and not own) else supporters
         discussion = build_discussion(
-            visit, record.id, view.version.id, words=words, supporters=supporters, affected=view.is_open
+            visit, record.id, view.version.id, words=words, supporters=stances, affected=view.is_open
         )
         await add_changes(visit, discussion, record, current)
         notes = (
@@ -118,7 +120,7 @@ async def show_proposal(
     return render_page(
         visit,
         "proposal.html",
-        "proposals",
+        "decided" if answer.adopted and view.role == "text" else "proposals",
         it=answer,
         text=shown,
         reads=read or fresh,

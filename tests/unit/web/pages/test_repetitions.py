@@ -71,10 +71,10 @@ async def test_an_adopted_rota_links_to_making_the_next_one(tmp_path: Path) -> N
         assert find_form(page, "Make the next rota").startswith("/rota/next?weeks=")
 
 
-async def test_a_card_first_says_how_many_agree(tmp_path: Path) -> None:
+async def test_a_card_says_how_many_agree_beside_its_buttons(tmp_path: Path) -> None:
     world, _ = make_council()
     text = "“Felt” was an idea for “The noise?”: 5 yes · 1 OK · 0 no"
     world.say(ADA, "proposal.open", {"title": 0, "text": 1}, texts=("Felt under all chairs", text))
     async with open_pages(tmp_path, world) as hall:
         card = plain_page_text(await hall.page(BEN))
-    assert re.search(r"Members who agree so far: 0 of 3\. It takes 2\. “Felt” was an idea", card), card
+    assert re.search(r"0 no 0 agree\. 2 are needed\. I agree", card), card
