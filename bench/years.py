@@ -78,7 +78,7 @@ one year.
 The factor is only applied above the last value, in seconds, since shorter times vary too much between measurements.
 """
 _OK_STATUSES: Final = (200, 302, 303)
-_MESSAGES, _MESSAGES_PER_PHOTO, _PHOTO_BYTES = 1_000, 20, 200_000
+_MESSAGES, _MESSAGES_PER_PHOTO, _PHOTO_BYTES = 1_000, 20, 60_000
 _REPEATS: Final = 3
 _SLOWEST_SHOWN: Final = 5
 
@@ -301,7 +301,7 @@ async def _time_talk(
 ) -> dict[str, Any]:
     """Write a long talk, and return its size and the CPU seconds of pages for a member to whom all of it is new.
 
-    The photos are random bytes after a JPEG signature, since the hall does not decode them.
+    The photos are random bytes after a JPEG signature, since the hall does not decode them, and fit in an envelope.
     """
     (reader, *writers), messages, photos = people, round(_MESSAGES * part), 0
     last = talk = await submit(reader, "talk.open", {"title": 0}, (), "A cargo bike?")

@@ -7,6 +7,7 @@ from node.api.messages.assignments import describe_assignment
 from node.api.messages.attachments import proposal_title
 from node.api.messages.ballot_status import describe_lot
 from node.api.messages.elections import describe_candidates
+from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.text_changes import compare_versions
 from node.api.schemas.news import DecidedAnswer
 from node.texts.changes import Differences
@@ -84,10 +85,11 @@ def add_changes(visit: Visit, row: DecisionRow) -> DecisionRow:
     council, decision = visit.council, row.decision
     if decision is None or decision.epoch is None or (adopted := find_adopted(visit, decision)) is None:
         return row
-    _, version = adopted
+    proposal, version = adopted
     for effect in council.branch.links[decision.epoch].effects:
         if effect.get("version") == version.id and effect.get("replaces") in council.talk.proposal_of:
-            whose = visit.names.language.gettext("A change by %(name)s.", name=visit.names.person(version.author).name)
+            origin = ProposalStatuses(visit.service, council, visit.names).find_origin(proposal, version)
+            whose = visit.names.language.gettext("A change by %(name)s.", name=visit.names.person(origin.author).name)
             differences = compare_versions(visit.service, council, effect["replaces"], version.id, quick=True)
             return row._replace(words=f"{whose} {row.words}", differences=differences)
     return row

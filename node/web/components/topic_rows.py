@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 from datetime import datetime
+from functools import cache, partial
 from typing import Final, NamedTuple
 
 from node.api.messages.attachments import attachment_text
@@ -55,10 +56,11 @@ def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
     """Map discussions to their last visible message from a position in the log on, the latest arrival first."""
     council, last = visit.council, dict[bytes, bytes]()
     remarks, talks, annotations = council.talk.remarks, council.talks.said, council.beside.said
+    find_subject = cache(partial(find_discussion, council))
     for id in reversed(council.dag.ids[first:]):
-        suggestion = council.beside.suggestion(id) if id in annotations else None
-        if suggestion or id in remarks or id in talks or id in council.talk.proposal_of:
-            subject = find_discussion(council, suggestion.on if suggestion else id)
+        message = council.beside.suggestion(id) if id in annotations else remarks.get(id)
+        if message or id in talks or id in council.talk.proposal_of:
+            subject = find_subject(message.on if message else id)
             if subject not in last and read_visible(visit, id) is not None:
                 last[subject] = id
     return last

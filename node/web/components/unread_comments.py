@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
-from node.api.queries.discussions import find_discussion, get_writer, list_contributions, read_announced_text
+from node.api.queries.discussions import get_writer, list_contributions, read_announced_text
 from node.api.queries.drafts import is_draft
 from node.api.queries.hidden_comments import is_hidden
 from node.web.read_marks import get_discussion_key
@@ -42,14 +42,6 @@ def get_reading(visit: Visit, subject: bytes) -> Reading:
     return Reading(
         key, visit.read_marks.get_row(key, get_discussion_key(visit.me)), visit.position.row, visit.is_navigation
     )
-
-
-def list_new(visit: Visit, subject: bytes) -> set[bytes]:
-    """Return the ids of the comments and suggestions of a discussion that are new for the reader.
-
-    The reader's own are not, nor are hidden, muted and erased ones. Replies to a suggestion have it as their subject.
-    """
-    return set(read_new(visit, find_discussion(visit.council, subject)))
 
 
 def find_muted(visit: Visit, members: Iterable[bytes | None]) -> set[bytes]:

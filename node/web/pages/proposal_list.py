@@ -198,9 +198,12 @@ def _list_changes(
     versions += [id for id, message in last.items() if id in adopted and is_later(message, id)]
     for id in adopted.keys() & {council.talk.proposal_of.get(version, b"") for version in versions}:
         proposal, rest = council.talk.proposals[id], set(list_contributions(council, id))
-        for wording in standings.list_open_alternatives(proposal):
-            messages = list_comment_ids(council, wording.ids)
-            rest -= {*messages, *wording.ids}
+        unsigned = [Wording(one.origin) for one in standings.list_carried(proposal) if one.wording is None]
+        for wording in (*standings.list_open_alternatives(proposal), *unsigned):
+            carried = standings.find_carried(proposal, wording.version.id)
+            ids = {*wording.ids, *(carried.ids if carried else ())}
+            messages = list_comment_ids(council, ids)
+            rest -= {*messages, *ids}
             if standings.find_ballot(proposal, wording) is None:
                 build = partial(_build_change_row, visit, proposal, wording, standings, waiting)
                 yield _Topic(wording.version.id, build, messages)
@@ -243,7 +246,9 @@ def _build_change_row(
 ) -> TopicRow:
     """Build the row of an amendment: the decided title with the headings that it touches, and its support."""
     service, council, language, id = visit.service, visit.council, visit.names.language, wording.version.id
-    changes = compare_versions(service, council, council.head.adopted[proposal.id].version, id, quick=True).changes
+    carried = standings.find_carried(proposal, id)
+    versions = (carried.base, carried.origin.id) if carried else (council.head.adopted[proposal.id].version, id)
+    changes = compare_versions(service, council, *versions, quick=True).changes
     title, headings = proposal_title(service, council, proposal), dict.fromkeys(one.place.heading for one in changes)
     if title and len(headings) == 1 and all(headings) and read_visible(visit, id) is not None:
         title = f"{title}: {next(iter(headings))}"
@@ -252,8 +257,12 @@ def _build_change_row(
         if is_rule(council, proposal.id)
         else language.gettext("Change to a decision")
     )
-    is_asked = any(format_operation_id(one) in waiting for one in (proposal.id, id))
-    has_answered = visit.me in wording.yes or visit.me in list_objections(service, council, wording.ids)
+    if carried and carried.text is None:
+        return TopicRow(title, language.gettext("Not decided. It needs a new wording."), visit.get_version_path(id))
+    is_asked = format_operation_id(proposal.id) in waiting
+    has_answered = visit.me in wording.yes or visit.me in list_objections(
+        service, council, [*wording.ids, *(carried.ids if carried else ())]
+    )
     dots = wording.agree, count_voters(council), standings.get_needed(wording)
     return TopicRow(title, words, visit.get_version_path(id), *dots, is_waiting=is_asked and not has_answered)
 

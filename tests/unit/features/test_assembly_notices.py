@@ -55,8 +55,8 @@ async def test_people_outside_the_pages_learn_of_the_date_a_cancellation_and_a_r
         assert await list_announced(hall, us.member(CYD)) == ([], [])
         for who in (None, CYD):
             page = plain_page_text(await hall.page(who, "/proposals"))
-            assert "Dues An assembly has voted on this text, and rejected it." in page
-            assert re.search(r"Dogs The assembly on \d+ \w+ did not decide on this text", page)
+            assert re.search(r"Dues (\S+ ){0,5}An assembly has voted on this text, and rejected it", page)
+            assert re.search(r"Dogs (\S+ ){0,5}The assembly on \d+ \w+ did not decide on this text", page)
         feed = await hall.page(None, f"//public/{format_operation_id(us.world.council.id)}.xml")
         assert "<summary>Not approved: 0 for, 2 against.</summary>" in feed
 

@@ -179,7 +179,8 @@ async def test_reply_notification_links_to_the_entrys_discussion(hall: PageClien
     comment = world.say(ADA, "comment.write", {"on": entry, "text": 0}, (entry,), texts=("It was one hour.",))
     path = f"/w/{format_operation_id(entry)}"
     await hall.hears()
-    assert f'{path}#{format_operation_id(comment)}" dir="auto">Ada has replied to you.' in await hall.page(BEN)
+    link = (await hall.page(BEN)).partition(f'{path}#{format_operation_id(comment)}">')[2].partition("</a>")[0]
+    assert "Ada has replied to you." in link
     assert f'{path}#{format_operation_id(comment)}">Back to the discussion' in await hall.page(
         BEN, f"/w/{format_operation_id(comment)}"
     )

@@ -310,7 +310,7 @@ async def test_notes_are_open_only_in_their_own_meeting(tmp_path: Path) -> None:
         assert ["This is no longer open." in page for page in pages] == [True, False]
 
 
-async def test_new_minutes_are_on_the_first_page_for_a_week(tmp_path: Path) -> None:
+async def test_new_minutes_are_on_the_first_page_until_they_are_opened(tmp_path: Path) -> None:
     world, _ = make_council()
     on = call_meeting(world, 0)
     begun = world.clock
@@ -323,7 +323,9 @@ async def test_new_minutes_are_on_the_first_page_for_a_week(tmp_path: Path) -> N
         await hall.hears()
         assert link in await hall.page(CYD)
         world.clock += 8 * DAY
-        assert link not in await hall.page(CYD)
+        assert link in await hall.page(CYD)
+        await hall.page(CYD, f"/meet/{format_operation_id(on)}")
+        assert link not in await hall.page(CYD, **hall.given)
 
 
 async def test_typed_remark_appears_on_all_phones_when_its_author_is_called(tmp_path: Path) -> None:

@@ -96,7 +96,7 @@ async def test_news_stays_until_it_is_opened(tmp_path: Path) -> None:
         await hall.page(BEN, f"/quick/{format_operation_id(ask)}")
         assert "Soup today?" not in await hall.page(BEN, **hall.given)
         world.clock += 7 * 24 * HOUR
-        assert "Soup today?" not in await hall.page(BEN)
+        assert "Soup today?" in await hall.page(BEN), "on a phone that has not opened it"
 
 
 async def test_date_that_suits_everyone_beats_the_date_with_most_yes_answers(tmp_path: Path) -> None:

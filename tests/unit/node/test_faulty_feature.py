@@ -123,6 +123,7 @@ async def test_other_decisions_are_listed_when_one_cannot_be_described(
 )
 async def test_lists_open_when_a_line_in_them_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
     c = commune_after("Ada propose; Ben agree 1; Cyd agree 1; Ada propose; Ada office Ben; Ada ask; Cyd remark 4")
+    c.world.say(c.people["Cyd"].person, "talk.open", {"title": 0}, texts=("Slugs, @Ada?",))
     monkeypatch.setattr(status, name, lambda *_, **__: next(fail()))
     async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/proposals", "/decided"):

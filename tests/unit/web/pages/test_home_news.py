@@ -107,7 +107,7 @@ async def test_each_amendment_has_a_row_and_a_draft_asks_no_one(tmp_path):
     rules = world.proposal(ADA, "Rules", text)
     world.adopt(rules)
     later = world.propose_change(BEN, rules, text.replace("ten", "eleven"))
-    world.propose_change(ADA, rules, text.replace("30", "20"))
+    cheaper = world.propose_change(ADA, rules, text.replace("30", "20"))
     draft = world.proposal(ADA, "Guest room")
     world.say(ADA, "talk.draft", {"on": draft, "draft": True}, (draft,))
     world.comment(CLEO, later, "✗ Too late.")
@@ -118,6 +118,13 @@ async def test_each_amendment_has_a_row_and_a_draft_asks_no_one(tmp_path):
         assert re.match(r"Rules: Quiet .* You: Too late\. 1 of 3 agree", rows[0])
         assert re.fullmatch(r"Guest room .* Draft", rows[1])
         assert rows[2].startswith("Rules: Money")
+        world.adopt(cheaper)
+        (row,) = (row for row in await Phone(house, BEN).topics() if row.startswith("Rules"))
+        assert re.match(r"Rules: Quiet .* 0 of 3 agree\. Your turn", row)
+        world.propose_change(CLEO, rules, text.replace("30", "20").replace("ten", "nine"))
+        world.adopt(world.propose_change(ADA, rules, text.replace("30", "20").replace("ten", "eleven")))
+        assert re.match(r"Rules In Quiet From ten eleven ?\. A change by Ben", (await cleo.news())[0])
+        assert (await cleo.topics())[0].endswith("Not decided. It needs a new wording.")
 
 
 async def test_mention_before_a_flood_is_one_press_away(tmp_path, monkeypatch):
