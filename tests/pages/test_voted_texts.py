@@ -81,3 +81,42 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         card.get_by_role("button", name="Vote", exact=True).click()
         expect(card).to_contain_text("1 of 3 have answered.")
         assert find_barriers(voter) == []
+
+
+def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: Browser, tmp_path: Path) -> None:
+    rules = "# 2. Guests\n\nSubletting a flat to tourists is {} allowed.\n\n# 3. Yard\n\nAllowed:\n- bicycles{}\n\nBanned:\n- cars{}"
+    ids = list[bytes]()
+
+    def enact(world: World) -> None:
+        ids.append(id := world.proposal(BEN, "House rules", rules.format("not", "\n- barbecues", "")))
+        decide(world, [ADA, BEN, CLEO], {"kind": "adopt", "proposal": id, "version": id}, (id,))
+        world.epoch()
+
+    with run_hall(tmp_path / "hall", past=enact) as hall, Phones(browser, hall.url) as phones:
+        version, ada = amend(hall, ADA, ids[0], rules.format("now", "", "\n- barbecues")), phones.of(ADA)
+        ada.goto(f"{hall.path}/new?about={format_operation_id(ids[0])}&text={version}")
+        ada.get_by_label("What do you want to know?").fill("Confirm our house rules for this year? Nothing changes.")
+        ada.get_by_label("By consent").check()
+        ada.get_by_role("button", name="Ask everyone").click()
+        ada.get_by_label("I can’t live with it").check()
+        ada.get_by_label("Why?").fill(" ")
+        ada.get_by_role("button", name="Vote", exact=True).click()
+        expect(ada.locator("#reason:invalid")).to_be_focused()
+        ada.get_by_label("Why?").fill("Our lease forbids subletting.")
+        ada.context.set_offline(True)
+        ada.get_by_role("button", name="Vote", exact=True).click()
+        expect(ada.get_by_text("You have voted on this phone.")).to_be_visible()
+        ada.context.set_offline(False)
+
+        ben = phones.of(BEN)
+        ben.set_viewport_size({"width": 360, "height": 740})
+        ben.goto(ada.url)
+        expect(ben.locator("h1")).to_have_text("This vote would change House rules in 2 places")
+        expect(ben.locator("#voices")).to_contain_text("Our lease forbids subletting.")
+        presses = ben.get_by_label("I agree"), ben.get_by_role("button", name="Vote", exact=True)
+        for part in (ben.locator("h1"), ben.locator(".diff"), ben.locator(".quad"), *presses):
+            expect(part).to_be_in_viewport(ratio=1)
+        assert find_barriers(ben) == []
+        for control in presses:
+            control.click()
+        expect(ben.get_by_text("You said: I agree.")).to_be_visible()

@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from node.api.messages.attachments import attachment_text, format_version_title, load_title
+from node.api.messages.attachments import attachment_text, format_version_title, load_title, proposal_title
 from node.api.messages.audience_language import audience_language
 from node.api.messages.instructed_answers import describe_instructed_answer
 from node.api.messages.people import PeopleNames
@@ -22,6 +22,7 @@ from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import (
     Admit,
+    Adopt,
     CharterChange,
     Effect,
     Erase,
@@ -106,12 +107,27 @@ def quote_effect(service: CouncilSource, council: Council, effect: Mapping[str, 
 
 
 def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
-    """Return the title of the effect that a ballot asks about, or else its opener's title, if that is here."""
+    """Return the title of the effect that a ballot asks about, or else its opener's title, if that is here.
+
+    If the opener's title does not name the text that the ballot would adopt or replace, that text's title precedes it.
+    """
     asked, language = find_asked_effect(service, council, ballot), audience_language(service)
     if asked is None:
-        return load_title(service, council, ballot.id, ballot.body.title)
+        own, text = (
+            load_title(service, council, ballot.id, ballot.body.title),
+            _find_text_title(service, council, ballot),
+        )
+        return f"{text}: {own}" if own and text and text.casefold() not in own.casefold() else own
     title = format_effect_title(asked.sheet, language)
     return f"Do we endorse '{title}'?" if language.is_precise else title
+
+
+def _find_text_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
+    effect = read_effect(ballot.body.effect) if ballot.adopts else None
+    if not isinstance(effect, Adopt) or (proposal := council.talk.proposals.get(effect.proposal)) is None:
+        return None
+    version = None if council.withdrawn(proposal.id) else proposal.versions.get(effect.replaces or effect.version)
+    return None if version is None else proposal_title(service, council, proposal, version)
 
 
 def find_asked_effect(service: CouncilSource, council: Council, ballot: Ballot) -> AskedEffect | None:

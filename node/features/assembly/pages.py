@@ -9,9 +9,7 @@ from node import hooks
 from node.api.messages.attachments import attachment_text
 from node.api.messages.reader_context import Reader
 from node.api.queries import proxies
-from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.seals import compute_council_seal
-from node.api.schemas.ballots import PinnedText
 from node.features.assembly import queries
 from node.features.assembly.agenda_messages import describe_election, describe_next_round, describe_terms
 from node.features.assembly.evening_pages import USUAL_MINUTES, list_open_votes, list_vote_minutes, list_winners
@@ -20,6 +18,8 @@ from node.features.assembly.minutes_pages import build_result_text, find_voted_t
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.round_queries import list_office_changes
 from node.features.assembly.text_pages import build_item_text
+from node.web.components.change import ChangeView, build_quick_change
+from node.web.components.voted_texts import make_impersonal
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.assembly.assemblies import Assembly
@@ -50,7 +50,7 @@ class AgendaLine(NamedTuple):
 
     number: its position, from 1.
     words: the majority that it needs, or the office that it fills.
-    text: the version that the invitation announced, if any.
+    change: the version that the invitation announced, if any.
     terms: whom an election replaces, or who may not vote.
     elected: what all rounds of an election have decided so far.
     next_round: what a further round needs, if one can follow.
@@ -59,7 +59,7 @@ class AgendaLine(NamedTuple):
     number: int
     title: str | None
     words: str
-    text: PinnedText | None
+    change: ChangeView | None
     is_changeable: bool
     terms: str
     elected: str
@@ -106,7 +106,7 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
     ready = [item for item in items if queries.can_open(item) and not is_late]
     is_chair = visit.me in queries.list_chairs(visit.council, called)
     texts = {
-        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version), in_full=True)
+        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version))
         for vote in votes
         if vote.text is not None and (announced := vote.status.item.version) is not None
     }
@@ -198,9 +198,7 @@ def list_agenda(visit: Visit, assembly: Assembly, items: list[ItemStatus], reade
             status.place + 1,
             status.title,
             describe_item(status.item, rules, reader.language),
-            None
-            if status.item.version is None
-            else build_pinned_text(visit.service, visit.council, visit.names, status.item.version),
+            None if status.item.version is None else make_impersonal(build_quick_change(visit, status.item.version)),
             status.item.changeable,
             describe_terms(status.item, visit.names, reader.language),
             describe_election(

@@ -10,6 +10,8 @@ from node.features.assembly import queries
 from node.features.assembly.evening_pages import list_open_votes
 from node.features.assembly.minutes_pages import build_result_text, find_voted_text
 from node.features.assembly.pages import list_agenda
+from node.web.components.change import build_quick_change
+from node.web.components.voted_texts import make_impersonal
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
 from protocol.ids import parse_operation_id
@@ -22,12 +24,14 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
     items = queries.list_items(visit.service, visit.council, called)
     votes, address = list_open_votes(visit, called, items), visit.hall.public_address
     last = queries.find_last_ended(items)
+    text = votes[0].text if votes else None
     qr_svg = segno.make_qr(address.origin, error="m").svg_inline(border=0, omitsize=True)
     return render_page(
         visit,
         "assembly_wall.html",
         agenda=list_agenda(visit, called, items, reader),
         vote=votes[0] if votes else None,
+        changed=text and make_impersonal(build_quick_change(visit, parse_operation_id(text.version))),
         others=votes[1:],
         last=last,
         voted=None if last is None else find_voted_text(visit, last),

@@ -20,6 +20,8 @@ from node.web.components.change import build_quick_change
 from node.web.components.own_answer import build_own_answer, describe_amendment, find_shown_text, get_shown_text
 from node.web.components.pending_items import describe_silent_members, list_status_notes
 from node.web.components.proposal_editing import get_version
+from node.web.components.voices import list_voices
+from node.web.components.voted_texts import describe_voted_change
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
@@ -62,7 +64,7 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     """Return the form for voting on the home page, if the ballot is a short yes/no question with public votes.
 
     None for all other ballots, and for those with more to read than the home page shows. Also None for votes at an
-    assembly, since only their own page offers voting as a proxy.
+    assembly, since only their own page offers voting as a proxy. An amendment gets a card without answers.
     """
     if isinstance(ballot, ItemBallot):
         return None
@@ -70,6 +72,9 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
         ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me),
         get_reader(visit),
     )
+    texts = [build_quick_change(visit, ballot.adopts, ballot)] if ballot.adopts and details.texts else []
+    if headline := describe_voted_change(visit, texts):
+        return AnswerForm("answer_ballot.html", {"it": details, "amendment": texts[0]}, headline, details.deadline)
     has_more = (
         details.texts or details.effect or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
     )
@@ -82,6 +87,7 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     own_cast = next((vote.cast for vote in details.votes if vote.voter.membership == reader.me), None)
     context = {
         "it": details,
+        "voices": list_voices(visit, ballot.id),
         "said": None if own_cast is None else format_choice(details.question, own_cast.choice, reader.language),
         "answers": [(answer, reader.language.gettext(ANSWER_LABELS[answer])) for answer in details.question.answers],
     }

@@ -69,6 +69,12 @@ class BallotForm(NamedTuple):
     """How many options can win."""
     is_barred: bool = False
     """Whether the invitation to an assembly only lets the voter abstain."""
+    can_agree: bool = True
+    """False if the page cannot show all that a yes would agree to."""
+
+    def offers(self, answer: str) -> bool:
+        """Return whether the voter can choose this answer to a question without options."""
+        return answer == "abstain" or (not self.is_barred and (self.can_agree or answer not in ("yes", "agree")))
 
     @property
     def order(self) -> list[int]:

@@ -147,7 +147,13 @@ def get_parent_ballot(visit: Visit, ballot_id: str) -> tuple[Council, Ballot]:
 
     Raises `AccessDenied` otherwise, since other ballots are only for the parent council's own members.
     """
-    id = parse_operation_id(ballot_id)
+    if (found := find_parent_ballot(visit, parse_operation_id(ballot_id))) is None:
+        raise AccessDenied
+    return found
+
+
+def find_parent_ballot(visit: Visit, id: bytes) -> tuple[Council, Ballot] | None:
+    """Return the result of `get_parent_ballot`, or None if that would refuse."""
     for parent_id in visit.council.head.parents & visit.service.councils.keys():
         parent = visit.service.councils[parent_id]
         ballot = parent.box.ballots.get(id)
@@ -155,4 +161,4 @@ def get_parent_ballot(visit: Visit, ballot_id: str) -> tuple[Council, Ballot]:
             member.seat is not None and member.person == visit.council.id for member in ballot.roll.values()
         ):
             return parent, ballot
-    raise AccessDenied
+    return None

@@ -108,6 +108,11 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
         return []
     if is_unconfirmed_lot(summary):
         return _list_confirmations(visit, ballot)
+    if summary.outcome == "decided" and not summary.adopted and "block" in answer.question.answers:
+        text = next((one for one in answer.texts if not one.erased), None)
+        page = f"p/{text.proposal}/change?text={text.version}" if text else f"new?what=vote&again={answer.ballot}"
+        if text or (ballot.body.effect is None and ballot.body.committee is None):
+            return [NextStep("", language.gettext("Change the text"), f"{visit.path}/{page}")]
     if summary.outcome != "decided" or summary.lapsed in (lapse_reasons.TOO_FEW_ASKED, lapse_reasons.TOO_FEW_AGREED):
         return _list_repetitions(visit, ballot, answer)
     steps = []

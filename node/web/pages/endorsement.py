@@ -11,9 +11,10 @@ from node.api.messages.binding_decisions import describe_endorsement_figures
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.parent_council import describe_endorser
 from node.api.messages.referrals import find_referral
-from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.endorsements import get_endorsement
 from node.errors import Refused
+from node.web.components.change import build_change
+from node.web.components.voted_texts import make_impersonal
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.council.voting.endorsement import build_endorsement_question
@@ -28,8 +29,8 @@ Texts are identified by the id of their version.
 """
 
 
-@get("/c/{council:str}/below/{subject:str}", sync_to_thread=False)
-def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response[str]:
+@get("/c/{council:str}/below/{subject:str}")
+async def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response[str]:
     """Show a decision with the member councils' answers, or with a button that asks them.
 
     Usually the teller asks them automatically. The button is needed if the charter lets members choose when to ask, and
@@ -56,9 +57,7 @@ def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Response
         "endorsement.html",
         "us",
         it=endorsement,
-        version=None
-        if endorsement.proposal is None
-        else build_pinned_text(visit.service, visit.council, visit.names, id),
+        version=None if endorsement.proposal is None else make_impersonal(await build_change(visit, id)),
         question=None if settings is None else json.dumps(to_builtins(build_endorsement_question(settings))),
         days=(days := max(_DEFAULT_DAYS, -(-endorsement.notice // 86_400))),
         span=days * 86_400_000 + 300_000,

@@ -11,17 +11,18 @@ from litestar.params import FromPath
 
 from node.api.messages.shown_question import build_shown_question
 from node.api.queries import ballots
-from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.proxies import is_barred
-from node.api.schemas.ballots import BallotAnswer, PinnedText
+from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.pending import TurnAnswer
 from node.pending.ballots import build_vote_requests
 from node.pending.inbox import list_inbox_items
 from node.pending.leaving import list_unsettled_items
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
+from node.web.components.change import ChangeView, build_change
 from node.web.components.pending_items import describe_pending
+from node.web.components.voted_texts import can_vote_yes, describe_voted_change, list_voted_texts, make_impersonal
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import encode
@@ -46,6 +47,8 @@ class _PaperBallot(NamedTuple):
     notes: list[str]
     answers: Mapping[str, str]
     assembly_path: str | None
+    texts: list[ChangeView]
+    headline: str | None
 
 
 class _PaperAssent(NamedTuple):
@@ -58,7 +61,7 @@ class _PaperAssent(NamedTuple):
 
     id: str
     title: str
-    text: PinnedText | None
+    text: ChangeView | None
     what: str
     holds: str | None
 
@@ -81,25 +84,16 @@ def show_paper_voters(visit: VisitDependency) -> Response[str]:
     return render_page(visit, "paper_voters.html", "us", members=members)
 
 
-@get("/c/{council:str}/paper/{voter:str}", sync_to_thread=False)
-def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response[str]:
+@get("/c/{council:str}/paper/{voter:str}")
+async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response[str]:
     """Show the open ballots of a member without a phone (`voter`) to the member who enters their votes for them.
 
     The ballots are forms on the screen, and ballot papers in print.
     """
     member, reader = get_voter(visit, voter), get_reader(visit)
     papers = [
-        _PaperBallot(
-            ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=member),
-            build_ballot_form(build_shown_question(visit.names, ballot), member, ballot.id)._replace(
-                is_barred=is_barred(ballot, member)
-            ),
-            _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
-            list_ballot_notes(visit, ballot),
-            get_answer_labels(ballot),
-            find_assembly_path(visit, ballot),
-        )
-        for ballot in visit.council.box.running.values()
+        await _build_paper_ballot(visit, ballot, member)
+        for ballot in list(visit.council.box.running.values())
         if member in ballot.roll and not ballot.drawn and ballots.is_open(visit.service, visit.council, ballot)
         if not (ballot.secret and is_barred(ballot, member))
     ]
@@ -112,7 +106,7 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
         papers=papers,
         voter_has_no_shares=not visit.council.head.members[member].has_vote,
         yeses=[
-            _build_paper_assent(visit, item, member)
+            await _build_paper_assent(visit, item, member)
             for item in list_inbox_items(
                 visit.service, visit.council, member, reader.now - _RECENT_MS, zone=reader.language.zone
             )
@@ -129,7 +123,22 @@ def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Response
     )
 
 
-def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _PaperAssent:
+async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) -> _PaperBallot:
+    texts = [make_impersonal(one) for one in await list_voted_texts(visit, ballot)]
+    form = build_ballot_form(build_shown_question(visit.names, ballot), member, ballot.id)
+    return _PaperBallot(
+        ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=member),
+        form._replace(is_barred=is_barred(ballot, member), can_agree=can_vote_yes(visit, ballot, texts)),
+        _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
+        list_ballot_notes(visit, ballot),
+        get_answer_labels(ballot),
+        find_assembly_path(visit, ballot),
+        texts,
+        describe_voted_change(visit, texts),
+    )
+
+
+async def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _PaperAssent:
     council, id = visit.council, parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
@@ -144,8 +153,8 @@ def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _
         ]
         asked = min(named, key=lambda one: member in one.yes).version
     in_force = "" if adopted is None else format_operation_id(adopted.version)
-    text = build_pinned_text(visit.service, council, visit.names, asked.id)
-    return _PaperAssent(item.id, text.title, text, text.version, in_force)
+    change = make_impersonal(await build_change(visit, asked.id))
+    return _PaperAssent(item.id, change.title, change, change.text.version, in_force)
 
 
 def _find_vote_request(visit: Visit, ballot: Ballot, member: Membership) -> str | None:

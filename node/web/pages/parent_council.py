@@ -44,6 +44,7 @@ from node.web.components.matters import describe_scope_for_commune, get_ballot_m
 from node.web.components.parent_council import describe_missing_vote, describe_parent_decisions, get_parent_ballot
 from node.web.components.parent_membership import encode_delegates
 from node.web.components.tellers import describe_parent_silence
+from node.web.components.voted_texts import can_show_all, describe_voted_change, list_parent_texts
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.council import Council
@@ -176,11 +177,12 @@ def _describe_standing(visit: Visit, standing: StandAnswer) -> str:
     )
 
 
-@get("/c/{council:str}/asked/{ballot:str}", sync_to_thread=False)
-def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
+@get("/c/{council:str}/asked/{ballot:str}")
+async def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
     """Show a parent council's question, and this council's answer to it."""
     parent, parent_ballot = get_parent_ballot(visit, ballot)
     service, reader = visit.service, get_reader(visit)
+    texts = await list_parent_texts(visit, parent, parent_ballot)
     answer = ballots.build_ballot_answer(service, parent, parent_ballot)
     seat = next((vote for vote in answer.votes if vote.voter.person == format_operation_id(visit.council.id)), None)
     language = reader.language
@@ -209,7 +211,8 @@ def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Respons
         "parent_ballot.html",
         "us",
         it=answer,
-        asked=form if own_sums is None else form._replace(amounts=own_sums),
+        texts=texts,
+        asked=form._replace(amounts=own_sums or form.amounts, can_agree=can_show_all(texts)),
         own=None if own_round is None else format_operation_id(own_round.id),
         ours=own_sums,
         notes=[*answer.notes, *describe_counting_choices(parent_names, parent_ballot)],
@@ -232,7 +235,7 @@ def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> Respons
         text=endorsement,
         scope=describe_scope_for_commune(visit, parent, matter),
         is_bound=is_bound_by(visit.council, parent.id, matter),
-        title=title or reader.language.gettext("A vote"),
+        title=describe_voted_change(visit, texts) or title or reader.language.gettext("A vote"),
         came=outcome,
         way=build_decision_path(visit, answer, seat, summary, mandate.parent) if answer.state == "certified" else [],
         figures=("", "") if endorsement is None else describe_endorsement_figures(endorsement, reader.language),

@@ -142,7 +142,7 @@ function setUpPoints(form) {
 export async function begin({ council, device }, form) {
   const { ballot, shape } = form.dataset;
   const [summary, button] = [form.querySelector("#says"), form.querySelector(".send .do")];
-  const emptyText = summary.textContent;
+  const emptyText = summary.textContent, { reason } = form.elements;
   const isVote = ["vote", "paper"].includes(form.dataset.act);  // an instruction for our delegate needs no draft
   const label = form.querySelector("#picked"), defaultLabel = label?.textContent, initialState = stateOf(form);
   if (form.dataset.act === "vote") await restoreChoice(form);
@@ -152,11 +152,13 @@ export async function begin({ council, device }, form) {
     const description = words(form), isValid = [fits(), areWhole(form)].every(Boolean);
     summary.textContent = description || emptyText;
     if (label) label.textContent = description && stateOf(form) !== initialState ? label.dataset.picked : defaultLabel;
+    if (reason) reason.disabled = choiceOf(form) !== "block";
     button.disabled = isVote && !drafts.has(ballot);
     button.toggleAttribute("data-empty", !description || !isValid);
   };
   // If nothing is chosen, the button leads to the answers.
   button.addEventListener("click", (event) => {
+    if (reason) reason.value = reason.value.trim();
     if (!("empty" in button.dataset)) return;
     event.preventDefault();
     const typed = form.querySelector(`${TYPED}:invalid`);

@@ -70,11 +70,13 @@ async function deleteExpired() {
 }
 
 // Sign the vote, store it, and send it. Return the outcome, and the data for the next vote. words: the choice as the
-// phone shows it while the vote waits.
-export async function cast(device, voteData, choice, words = "") {
+// phone shows it while the vote waits. reason: left out of a hidden or secret vote, which it would expose.
+export async function cast(device, voteData, choice, words = "", reason = "") {
   const { council, ballot, draft, at } = voteData;
   const { body, parts } = await castOf(ballot, draft, choice);
-  const operation = await prepared(device, council, "ballot.cast", body, at, { parts });
+  const texts = reason && !draft.hidden && !draft.secret ? [reason] : [];
+  if (texts.length) body.reason = 0;
+  const operation = await prepared(device, council, "ballot.cast", body, at, { parts, texts });
   const signed = { vote: voteOf(device, ballot), revision: draft.revision, id: operation.id, depth: at.depth, bytes: operation.bytes, words: draft.secret ? "" : words };
   const name = nameOf(device, ballot, draft.revision);
   await keep(name, signed).catch(() => inMemory.set(name, signed));

@@ -20,10 +20,10 @@ export const untouch = ({ say }, { on }) => say("talk.touch", { on: parseOperati
 
 // Send the same vote again, for a member who has now read whom the decision strongly affects. If votes are hidden until
 // the end, only the phone that sent the vote can repeat it.
-export async function stand({ council, device }, { ballot, cast: last, choice }) {
+export async function stand({ council, device }, { ballot, cast: last, choice, reason }) {
   const key = `said ${ballot}`, stored = choice ? { choice: JSON.parse(choice) } : await kept(key);
   if (!choice && stored?.cast !== last) throw new Error("forgotten");
-  const { came, next } = await cast(device, await ready(device, council, ballot), stored.choice);
+  const { came, next } = await cast(device, await ready(device, council, ballot), stored.choice, "", reason);
   if (!choice) await keep(key, { ...stored, cast: next.draft.replaces });
   if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
 }

@@ -41,7 +41,7 @@ export async function refuse(context, { on, holds, earlier }, formData) {
 }
 
 export async function vote(context, { ballot }, formData, form) {
-  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choiceOf(form), words(form));
+  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choiceOf(form), words(form), formData.get("reason"));
   if (came.state === "refused" || came.without_effect) {
     await prepare(context.device, context.council, ballot);  // the next vote follows the one that counts, and not this one
     throw new Error(came.message ?? came.without_effect);

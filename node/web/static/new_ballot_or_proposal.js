@@ -60,7 +60,7 @@ export async function ask({ path, say }, { proposal, version, holds, matter, few
     [options, settings] = [priced.options, { budget: priced.budget, costs: priced.costs }];
   }
   if (new Set(options.map((option) => option.toLowerCase())).size < options.length) throw new Error(twice);
-  const question = { rule: options.length ? formData.get("rule") : "majority-simple/1", ...(options.length && { options }), ...(settings && { settings }) };
+  const question = { rule: options.length ? formData.get("rule") : formData.has("consent") ? "consent/1" : "majority-simple/1", ...(options.length && { options }), ...(settings && { settings }) };
   if (formData.has("every")) question.seats = options.length;  // each option gets a grade, and none is chosen
   if (["score/1", "majority-judgement/1"].includes(question.rule)) question.settings = { best: 5 };
   const visibility = formData.get("sees");

@@ -121,7 +121,7 @@ export async function paper(context, { ballot, voter, helped: comment }, formDat
   const device = await keyOf(seed);
   // Nothing is signed without a connection, because the two operations belong together. If it broke after the vote, the
   // next press revises that vote: two votes with one revision would look as if the voter had cheated.
-  const { came, id } = await cast(device, await ready({ publicKey }, context.council, ballot, voter), choiceOf(form));
+  const { came, id } = await cast(device, await ready({ publicKey }, context.council, ballot, voter), choiceOf(form), "", formData.get("reason"));
   if (came.state === "waiting") throw new Away();
   if (!["accepted", "known"].includes(came.state) || came.without_effect) throw new Error(came.message ?? came.without_effect);
   // Both sign a comment with their own key. Otherwise, a helper could pass off their own choice as the voter's.

@@ -6,12 +6,14 @@ from typing import Any, NamedTuple
 
 import pytest
 
+from node.texts.text_diff import MAX_TEXT_LENGTH
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
 from tests.attacks.councils import membership
 from tests.delegate_federations import DelegateFederation
+from tests.life.page_elements import parse_page
 from tests.page_client import open_pages
 from tests.pages.halls import admit_member
 from tests.small_councils import Person, World, small_charter
@@ -32,11 +34,17 @@ class Paint(NamedTuple):
     cheap: bytes
     dear: bytes
 
-    def open(self, **terms: Any) -> bytes:
-        return open_ballot(self.world, self.tellers, {"rule": "majority-simple/1"}, (self.cheap, self.dear), **terms)
+    def open(self, rule: str = "majority-simple/1", **terms: Any) -> bytes:
+        return open_ballot(self.world, self.tellers, {"rule": rule}, (self.cheap, self.dear), **terms)
 
     def adoption(self, version: bytes, **more: bytes) -> dict[str, Any]:
         return {"kind": "adopt", "proposal": self.cheap, "version": version, **more}
+
+    def enact(self) -> dict[str, Any]:
+        """Put `cheap` in force, and return the effect that replaces it with `dear`."""
+        decide(self.world, PEOPLE, self.adoption(self.cheap), (self.cheap,))
+        self.world.epoch()
+        return self.adoption(self.dear, replaces=self.cheap)
 
     def address(self, version: bytes) -> str:
         return f"/p/{format_operation_id(self.cheap)}?text={format_operation_id(version)}"
@@ -137,3 +145,85 @@ async def test_communes_read_the_version_that_they_endorse_and_not_what_was_atta
     async with open_commune_pages(tmp_path, valley) as hall:
         page = await hall.page(valley.below[0].people[1], f"/asked/{format_operation_id(ballot)}")
         assert ("Another stove." in page, "Text by" in page, "Do you endorse it?" in page) == (True, True, False)
+
+
+def list_marked(html: str) -> list[str]:
+    return re.findall(r"<(?:del|ins)>(.*?)</", html)
+
+
+def list_answers(html: str) -> list[str]:
+    return re.findall(r'name="choice" value="(\w+)"', html)
+
+
+async def test_vote_titled_nothing_changes_shows_its_change_first_everywhere(paint: Paint, tmp_path: Path) -> None:
+    ballot = paint.open(effect=paint.enact(), title="Nothing changes")
+    address, cyd = f"/b/{format_operation_id(ballot)}", format_operation_id(membership(paint.world, CYD))
+    async with open_pages(tmp_path, paint.world) as hall:
+        paper = (await hall.page(BEN, f"/paper/{cyd}")).split('<section class="board poster')[1]
+        forms = [(await hall.page(BEN, path)).split("<main")[1] for path in (address, f"{address}/for/{cyd}")]
+        for page in (*forms, paper, await hall.page(BEN)):
+            first = re.split('Nothing changes|name="choice"|class="box"', page)[0]
+            assert "This vote would change Paint in 1 place" in first
+            assert list_marked(first)[:2] == ["20", "2000"]
+        for who in PEOPLE:
+            cast_in_ballot(paint.world, ballot, who, "yes")
+        run_tellers(paint.world, paint.tellers, 700)
+        paint.world.epoch()
+        await hall.hears()
+        result = await hall.page(BEN, address)
+        assert (list_marked(result), "Paint: Nothing changes" in result) == (["20", "2000"], True)
+
+
+async def test_motion_and_vote_between_texts_compare_with_the_text_in_force(paint: Paint, tmp_path: Path) -> None:
+    motion = paint.world.say(CYD, "motion.move", {"effect": paint.enact()}, (paint.dear,))
+    question, pins = {"rule": "approval/1", "options": ["Old", "New"]}, (paint.cheap, paint.dear)
+    ballot = open_ballot(paint.world, paint.tellers, question, pins, pins=sorted(pins))
+    async with open_pages(tmp_path, paint.world) as hall:
+        for path in (f"/m/{format_operation_id(motion)}", f"/b/{format_operation_id(ballot)}"):
+            assert list_marked((await hall.page(BEN, path)).split('name="choice"')[0]) == ["20", "2000"]
+
+
+@pytest.mark.parametrize("fault", ["missing file", "too long"])
+async def test_text_that_cannot_be_read_in_full_gets_a_no_but_no_yes(paint: Paint, fault: str, tmp_path: Path) -> None:
+    world, text = paint.world, "x" * (MAX_TEXT_LENGTH + 1) if fault == "too long" else "See the offer."
+    id = world.say(BEN, "proposal.open", {"title": 0, "text": 1, "files": [2]}, texts=("Roof", text, "19,000 euros"))
+    if fault == "missing file":
+        world.said[-1] = Envelope(world.said[-1].operation, (*world.said[-1].contents[:2], None))
+    effect = {"kind": "adopt", "proposal": id, "version": id}
+    ballot = open_ballot(world, paint.tellers, {"rule": "majority-simple/1"}, (id,), effect=effect)
+    async with open_pages(tmp_path, world) as hall:
+        assert list_answers(await hall.page(CYD, f"/b/{format_operation_id(ballot)}")) == ["no", "abstain"]
+        papers = parse_page(await hall.page(BEN, f"/paper/{format_operation_id(membership(world, CYD))}"))
+        boxes = [box.closest("li").read() for box in papers.select(".poster")[0].select(".box")]
+        assert boxes == [["No"], ["Either is fine"]]
+
+
+async def test_now_shows_a_message_before_the_buttons_of_a_plain_question(paint: Paint, tmp_path: Path) -> None:
+    ballot = paint.open()
+    paint.world.say(CYD, "comment.write", {"on": ballot, "text": 0}, (ballot,), texts=("Please wait.",))
+    async with open_pages(tmp_path, paint.world) as hall:
+        page = await hall.page(BEN)
+        assert page.index("Please wait.") < page.index("voteHere")
+
+
+async def test_stopped_vote_shows_its_blocks_and_leads_to_the_editor(paint: Paint, tmp_path: Path) -> None:
+    ballot = paint.open("consent/1", effect=paint.enact())
+    block = {"ballot": ballot, "revision": 0, "choice": "block", "reason": 0}
+    paint.world.say(BEN, "ballot.cast", block, (ballot,), texts=("Too dear.",))
+    cast_in_ballot(paint.world, ballot, ADA, "block")
+    cast_in_ballot(paint.world, ballot, CYD, "agree")
+    run_tellers(paint.world, paint.tellers, 700)
+    async with open_pages(tmp_path, paint.world) as hall:
+        page = await hall.page(CYD, f"/b/{format_operation_id(ballot)}")
+        blocks = " ".join(parse_page(page).select("#voices")[0].read())
+        assert re.search("Ben cannot live with it Too dear.*Ada cannot live with it", blocks)
+        (editor,) = re.findall(r'href="/c/\w+([^"]+)">Change the text', page)
+        assert DEAR in await hall.page(CYD, editor)
+
+
+async def test_hidden_vote_by_consent_asks_for_no_reason(paint: Paint, tmp_path: Path) -> None:
+    ballots = {hidden: paint.open("consent/1", hidden=hidden) for hidden in (True, False)}
+    async with open_pages(tmp_path, paint.world) as hall:
+        for hidden, ballot in ballots.items():
+            page = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
+            assert ("Your answer stops this." in page, 'name="reason"' in page) == (True, not hidden)
