@@ -155,7 +155,7 @@ class _PageReader:
             if ballot.adopts not in c.council.talk.proposal_of:
                 continue
             page = await self._open(f"/b/{format_operation_id(ballot.id)}")
-            shown = [one for one in page.select(".said") if tuple(one.read()) in texts]
+            shown = [one for one in page.select(".doc") if tuple(one.read()) in texts]
             can_vote = any(form.attributes.get("data-act") == "vote" for form in page.select("form"))
             for text in shown:
                 self._compare_frame("a vote's page", ballot.adopts, text.closest("section") or text.closest("details"))
@@ -178,7 +178,7 @@ class _PageReader:
     def _compare_frame(self, where: str, version: bytes, frame: Element) -> None:
         """Compare the first heading and the first text within an element with a version, and look for its author."""
         title = next((one for tag in ("h1", "h2", "summary") for one in frame.select(tag)), None)
-        self._compare(where, version, title, frame.select(".said")[:1])
+        self._compare(where, version, title, frame.select(".doc")[:1])
         author = get_version(self._c, version).author
         if author != self.me and self._c.shown_as(author) not in " ".join(frame.read()):
             self.problems.append(f"{where} does not name the author of a version")

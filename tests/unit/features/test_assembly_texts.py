@@ -12,7 +12,7 @@ from tests.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.small_councils import Person
 from tests.unit.features.test_assembly_pages import build_assembly_path
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
-from tests.vectors.council_histories import cast_in_ballot
+from tests.vectors.council_histories import cast_in_ballot, decide
 
 pytestmark = pytest.mark.trio
 
@@ -50,7 +50,7 @@ async def test_agenda_and_vote_keep_the_announced_text_when_its_author_changes_i
     vote = us.open(call, 0)
     async with open_pages(tmp_path, us.world) as hall:
         for address in (build_assembly_path(call), f"/b/{format_operation_id(vote)}"):
-            page = await hall.page(CYD, address)
+            page = (await hall.page(CYD, address)).split('id="talk"')[0]
             assert "Everyone pays 50 euros." in page
             assert "Everyone pays 5 euros." not in page
             assert set(re.findall(r'/p/\w+\?text=(\w+)"', page)) == {format_operation_id(text)}
@@ -75,7 +75,7 @@ async def test_chair_puts_one_version_after_another_to_the_vote_until_one_is_ado
         assert await list_choices(hall, call) == {}
         page = await hall.page(DOV, address)
         assert f'data-ballots="{format_operation_id(vote)}"' in page
-        assert re.search(r"<del>50\s*</del>\s*<ins>60\s*</ins>", page)
+        assert re.search(r"<del>50\s*</del>.*?<ins>60\s*</ins>", page)
         assert re.search("Text by Cyd.*This is not the text in the invitation", plain_page_text(page))
         assert "Text by Cyd" in await hall.page(DOV, f"{address}/wall")
         finish(us, vote, "yes")
@@ -123,3 +123,19 @@ async def test_a_change_to_a_decided_text_can_be_put_on_an_agenda(tmp_path: Path
         ):
             page = await hall.page(ADA, f"/assembly/new?{name}={format_operation_id(id)}")
             assert f'value="{format_operation_id(chosen)}" data-text selected>The text “Dues” by {author}' in page
+
+
+async def test_invitation_phones_and_wall_show_how_an_item_changes_the_text_in_force(tmp_path: Path) -> None:
+    us = AssemblyCouncil("coop-at")
+    text = us.world.proposal(BEN, "Dues", "Everyone pays 50 euros.")
+    decide(us.world, [ADA, BEN, CYD, DOV], {"kind": "adopt", "proposal": text, "version": text}, (text,))
+    us.world.epoch()
+    call = us.call(("Nothing changes", "ordinary", amend(us, CYD, text, "Everyone pays 60 euros."), None, False))
+    address = build_assembly_path(call)
+    async with open_pages(tmp_path, us.world) as hall:
+        pages = [await hall.page(DOV, address)]
+        us.reach(call)
+        us.open(call, 0)
+        await hall.hears()
+        pages += [(await hall.page(DOV, address)).split("answerItem")[0], await hall.page(DOV, f"{address}/wall")]
+        assert [re.findall(r"<(?:del|ins)>(\d+)", page) for page in pages] == [["50", "60"]] * 3
