@@ -74,7 +74,7 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     )
     texts = [build_quick_change(visit, ballot.adopts, ballot)] if ballot.adopts and details.texts else []
     if headline := describe_voted_change(visit, texts):
-        return AnswerForm("answer_ballot.html", {"it": details, "amendment": texts[0]}, headline, details.deadline)
+        return AnswerForm("answer_ballot.html", {"it": details, "changed": texts[0]}, headline, details.deadline)
     has_more = (
         details.texts or details.effect or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
     )

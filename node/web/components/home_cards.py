@@ -145,7 +145,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     return HomeCard(
         item=item.id,
         key=get_item_key(item),
-        title=item.title or text,
+        title=(form.title if form and form.template == "answer_ballot.html" else item.title) or text,
         words=text if item.title else "",
         until=item.until,
         address=get_answer_path(item_visit, item),

@@ -22,6 +22,7 @@ from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
 from node.web.components.change import ChangeView, build_change
 from node.web.components.pending_items import describe_pending
+from node.web.components.proposal_editing import get_version
 from node.web.components.voted_texts import can_vote_yes, describe_voted_change, list_voted_texts, make_impersonal
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -106,7 +107,7 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
         papers=papers,
         voter_has_no_shares=not visit.council.head.members[member].has_vote,
         yeses=[
-            await _build_paper_assent(visit, item, member)
+            await _build_paper_assent(visit, item)
             for item in list_inbox_items(
                 visit.service, visit.council, member, reader.now - _RECENT_MS, zone=reader.language.zone
             )
@@ -138,20 +139,14 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
     )
 
 
-async def _build_paper_assent(visit: Visit, item: TurnAnswer, member: Membership) -> _PaperAssent:
+async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
     council, id = visit.council, parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
         return _PaperAssent(item.id, describe_pending(visit, item, get_reader(visit)).words, None, item.id, None)
     statuses = ProposalStatuses(visit.service, council, visit.names)
     asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
-    if item.kind == "alternative":
-        named = [
-            one
-            for one in statuses.list_open_alternatives(proposal)
-            if visit.names.person(one.version.author) == item.who
-        ]
-        asked = min(named, key=lambda one: member in one.yes).version
+    asked = get_version(proposal, item.page.partition("?text=")[2]) or asked
     in_force = "" if adopted is None else format_operation_id(adopted.version)
     change = make_impersonal(await build_change(visit, asked.id))
     return _PaperAssent(item.id, change.title, change, change.text.version, in_force)

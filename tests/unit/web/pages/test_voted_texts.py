@@ -139,12 +139,18 @@ async def test_communes_read_the_version_that_they_endorse_and_not_what_was_atta
     tmp_path: Path,
 ) -> None:
     valley = DelegateFederation("Barn")
-    proposal, _ = valley.adopt()
+    proposal, first = valley.adopt()
+    valley.endorse(first)
     _, version = valley.adopt(proposal)
     ballot = valley.ask(version, text=0)
     async with open_commune_pages(tmp_path, valley) as hall:
         page = await hall.page(valley.below[0].people[1], f"/asked/{format_operation_id(ballot)}")
         assert ("Another stove." in page, "Text by" in page, "Do you endorse it?" in page) == (True, True, False)
+        assert re.search('This vote would change.*<ins>Another.*name="choice"', page, re.DOTALL)
+        barn, effect = valley.below[0], {"kind": "instruct", "parent": valley.id, "ballot": ballot}
+        motion = barn.world.say(barn.people[0], "motion.move", {"effect": {**effect, "split": [[1, 1, "yes"]]}})
+        await hall.hears()
+        assert "<ins>Another" in await hall.page(barn.people[1], f"/m/{format_operation_id(motion)}")
 
 
 def list_marked(html: str) -> list[str]:
