@@ -83,7 +83,7 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
     ada.get_by_role("radio", name="As Ben has it").check()
     assert find_barriers(ada) == []
     button(ada, "See the new text").click()
-    expect(ada.locator("#preview ins")).to_contain_text("21")
+    expect(ada.locator("#preview ins").first).to_contain_text("21")
 
     # Files that are chosen one by one survive a newer text from another phone.
     button(ada, "Write").click()
@@ -103,7 +103,7 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
     version = load_versions(hall, address)[-1]
     assert (version["text"], version["agree"]) == (newer.replace("14", "21") + "\n• No smoking", [])
     assert [file["name"] for file in version["files"]] == ["keys.txt", "rota.txt"]
-    assert "Ben: I need 21." in version["note"]
+    assert version["note"] == "Ben: I need 21."
 
     ada.goto(f"{address}/change")
     sign_text(ada)

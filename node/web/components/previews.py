@@ -70,7 +70,7 @@ class Preview(NamedTuple):
     """A text as it would be signed, or the questions that come first.
 
     differences: from the proposal's text. None for a new one.
-    reason: the reasons of the sources, with their authors.
+    me: the name of the member who writes.
     lost: how many of the wanted sources cannot be read.
     is_outdated: whether the proposal's text changed while the member was writing.
     """
@@ -80,7 +80,7 @@ class Preview(NamedTuple):
     draft: Draft
     differences: Differences | None = None
     sources: Sequence[Source] = ()
-    reason: str = ""
+    me: str = ""
     lost: int = 0
     is_outdated: bool = False
 
@@ -100,10 +100,22 @@ class Preview(NamedTuple):
         request = msgspec.to_builtins(self.request)
         return {"request": request, "title": self.title, "text": self.draft.text, "asks": self.asks}
 
-    def list_rivals(self, question: Question) -> list[str]:
-        """Return the names of those whose changes led to `question.ours`. Empty if that is the text's own wording."""
+    @property
+    def reason(self) -> str:
+        """The sources' reasons with their authors, except where another wording was preferred."""
+        rejected = set[Source]()
+        for question in self.draft.questions:
+            if question.answer == question.ours:
+                rejected.add(self.sources[question.change])
+            elif question.answer == question.theirs:
+                rejected.update(self.list_rivals(question))
+        used = (one for one in self.sources if one.note and one not in rejected)
+        return "\n".join(("" if one.name == self.me else f"{one.name}: ") + one.note[:_MAX_REASON] for one in used)
+
+    def list_rivals(self, question: Question) -> list[Source]:
+        """Return the sources that led to `question.ours`. Empty if that is the text's own wording."""
         return [
-            source.name
+            source
             for source in self.sources[: question.change]
             if any(
                 words and source.text.count(words) != (source.base or "").count(words)
@@ -132,9 +144,8 @@ async def build_preview(visit: Visit, proposal: Proposal, base: Version, request
     differences = await trio.to_thread.run_sync(compare_texts, before, draft.text, *titles)
     files = list_attached_files(service, council, base.id, base.body.files or ())
     removed = request.removed + [file.name or "" for file in files if file.state != "here"]
-    reasons = (("" if one.name == me else f"{one.name}: ") + one.note[:_MAX_REASON] for one in sources if one.note)
     differences = differences._replace(added=request.added, removed=removed)
-    return Preview(request, title, draft, differences, sources, "\n".join(reasons), lost, origin is not base)
+    return Preview(request, title, draft, differences, sources, me, lost, origin is not base)
 
 
 async def list_unused_suggestions(

@@ -21,6 +21,7 @@ export function readFields({ elements: { title, text }, dataset }) {
 // Return the title, text and files in the preview, or null if there is no finished one on the screen.
 export async function readPreview(form) {
   if (form.dataset.view !== "preview" || !shown || shown.asks) return null;
+  if (!shown.files && form.querySelector("#kept input:not(:checked), [name=added]")) return null;  // the browser restored them
   return { ...shown, files: shown.files ?? (await chosen(form, form.dataset.large)) };
 }
 
@@ -119,6 +120,8 @@ function openEditor(form) {
   collectFiles(files);
   files.addEventListener("change", () => collectFiles(files));
   for (const type of ["input", "invalid"]) form.addEventListener(type, ({ target }) => target.closest(".in-write") && showView(form, "write"), true);
+  // Enter on a box would press the first button, even that of the other view.
+  form.addEventListener("keydown", (event) => event.key === "Enter" && event.target.matches("[type=radio], [type=checkbox]") && event.preventDefault());
   form.addEventListener("reset", () => showView(form, "write"));
   form.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-show]"), tell = (words) => (form.querySelector("[role=status]").textContent = words);

@@ -176,7 +176,7 @@ export function convertHtml(html) {
   if (body.querySelector("ol")) notes.push({ kind: "numbers", text: "" });
   const lines = blocks.map(({ text, plain, sign, heading, isBold }, index) => {
     // Many people make a heading by setting a short line in bold.
-    const next = blocks[index + 1], level = heading || Number(Boolean(isBold && !sign && next && /^.{0,60}[\p{L}\p{M}]$/u.test(plain)));
+    const next = blocks[index + 1], level = heading || Number(Boolean(isBold && !sign && next && /^(?!\p{Ll}).{0,60}[\p{L}\p{M}]$/u.test(plain)));
     if (level) return `${"#".repeat(Math.min(level, 3))} ${sign.trimStart()}${plain}\n`;
     return sign + text + (next?.sign && !next.heading && (sign || plain.endsWith(":")) ? "\n" : "\n\n");
   });

@@ -280,6 +280,19 @@ async def test_a_title_that_is_the_text_hides_no_character(garden: Garden) -> No
     assert f'data-what="{proposal}"' not in home
 
 
+async def test_anyone_can_choose_a_wording_for_an_overlapping_amendment(garden: Garden) -> None:
+    garden.agree(garden.first, *PEOPLE[:5])
+    late = garden.amend(DAN, FIRST.replace("30", "35"))
+    garden.agree(garden.amend(BEN, FIRST.replace("30", "40")), *PEOPLE[:5], replaces=garden.first)
+    address = f"/change?take={format_operation_id(late)}"
+    asking = await garden.read(JO, "preview", address)
+    assert "As it is so far The fee is 40 euros. As Dan has it The fee is 35 euros." in asking
+    (key,) = set(re.findall(r'name="(q\w+)"', await garden.html(JO, address)))
+    above, _ = (await garden.html(JO, f"{address}&{key}=theirs")).split("Propose and agree")
+    assert re.findall(r"<(del|ins)>(\d+)", above) == [("del", "40"), ("ins", "35")]
+    assert ">Dan: A note.</textarea>" in above
+
+
 async def test_a_preview_never_stands_for_more_than_it_shows(garden: Garden) -> None:
     rules = ("Dogs stay outside.", "The fee is due in May.", "We share the tools.", "No fires at night.")
     text = "\n\n".join(rules)
