@@ -68,26 +68,12 @@ class Differences(NamedTuple):
         return self.is_known and self.total <= _MAX_SHORT_CHANGES and self.size <= MAX_SHORT_LENGTH
 
 
-class Difference(NamedTuple):
-    """Paragraphs that differ between two versions, with their exact characters.
-
-    old, new: as in `Change`.
-    start: the offset in the later version at which `parts` begin.
-    """
-
-    old: range
-    new: range
-    start: int
-    parts: list[DiffPart]
-
-
 def list_changes(before: str, after: str) -> list[Change]:
     """Return all differences in reading order. The list is empty only if the texts are equal once normalized."""
     before, after = normalize_line_breaks(before), normalize_line_breaks(after)
     if before == after:
         return []
-    differences = list_differences(before, after, list_paragraphs(before), list_paragraphs(after))
-    return [Change(one.old, one.new, _reveal(_keep_changed(one.parts))) for one in differences]
+    return list(_list_differences(before, after, list_paragraphs(before), list_paragraphs(after)))
 
 
 def compare_titles(old: str, new: str) -> list[DiffPart]:
@@ -190,7 +176,7 @@ def format_changes(before: str, after: str) -> list[str]:
     return [line for change in list_changes(before, after) for line in format_parts(change.parts).split("\n")]
 
 
-def list_differences(before: str, after: str, old: list[Paragraph], new: list[Paragraph]) -> Iterator[Difference]:
+def _list_differences(before: str, after: str, old: list[Paragraph], new: list[Paragraph]) -> Iterator[Change]:
     """Yield the differences between two normalized texts, whose paragraphs are `old` and `new`.
 
     The blank lines around added or removed paragraphs are part of that change, and are not listed.
@@ -204,7 +190,7 @@ def list_differences(before: str, after: str, old: list[Paragraph], new: list[Pa
         if is_pair and (left.stop, right.stop) == (len(old), len(new)) and before[end:] != after[new_end:]:
             end, new_end = len(before), len(after)
         if before[start:end] != after[new_start:new_end]:
-            yield Difference(left, right, new_start, diff_texts(before[start:end], after[new_start:new_end]))
+            yield Change(left, right, _reveal(_keep_changed(diff_texts(before[start:end], after[new_start:new_end]))))
 
 
 def _list_stretches(

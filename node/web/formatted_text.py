@@ -2,23 +2,15 @@
 
 import contextlib
 import re
-from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
-from typing import Final, Literal, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import Final, Literal
 from unicodedata import bidirectional, category, normalize
 from urllib.parse import unquote, urlsplit
 
 import nh3
 from markupsafe import Markup, escape
 
-from node.texts.changes import Difference, list_differences
-from node.texts.invisible import (
-    build_revealer,
-    differs_only_in_joiners,
-    reveal_controls,
-    reveal_invisible,
-    reveal_passage,
-)
+from node.texts.invisible import build_revealer, reveal_controls
 from node.texts.paragraphs import Paragraph, find_style, list_paragraphs, normalize_line_breaks
 from node.texts.places import shorten
 from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
@@ -29,7 +21,6 @@ __all__ = [
     "find_direction",
     "link_addresses",
     "list_headings",
-    "render_comparison",
     "render_marked",
     "render_member_text",
     "render_paragraphs",
@@ -63,21 +54,6 @@ _MAX_SWAP: Final = 20
 _BRACKETS: Final = {")": "(", "]": "[", "}": "{"}
 
 
-class _Mark(NamedTuple):
-    """A difference that is shown in a text.
-
-    kind: added words, or a sign that is not part of the text: removed words, or changed white space.
-    start, end: the offsets of added words. They are equal for a sign, which shows `html` at that place.
-    joiners: whether joiners in the added words are made visible.
-    """
-
-    kind: Literal["words", "sign"]
-    start: int
-    end: int
-    html: str = ""
-    joiners: bool = False
-
-
 def render_member_text(text: str | None, *own_origins: str) -> Markup:
     """Render up to `MAX_TEXT_LENGTH` characters of a member's text as HTML, without scripts, pictures and forms.
 
@@ -95,7 +71,7 @@ def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False
     anchors: whether its headings are headings of the page, with the id `s` and their index.
     """
     normalized = normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH])
-    blocks = [_render_paragraph(normalized, one, [], own_origins) for one in list_paragraphs(normalized)]
+    blocks = [_render_paragraph(normalized, one, own_origins) for one in list_paragraphs(normalized)]
     for index, block in enumerate(blocks if anchors else ()):
         if block.startswith('<p class="heading'):
             blocks[index] = Markup(f'<p id="s{index}" role="heading" aria-level="2"') + block[2:]
@@ -139,27 +115,6 @@ def render_marked(parts: Sequence[DiffPart], labels: tuple[str, str] = ("removed
     return Markup("".join(html))
 
 
-def render_comparison(before: str | None, after: str | None, *own_origins: str) -> Markup:
-    """Render `after` like `render_member_text`, and mark what was removed from `before` and what was added."""
-    before, after = (normalize_line_breaks((text or "")[:MAX_TEXT_LENGTH]) for text in (before, after))
-    old, new = list_paragraphs(before), list_paragraphs(after)
-    marks, removed = deque[_Mark](), dict[int, range]()
-    for difference in list_differences(before, after, old, new):
-        if difference.old and not difference.new:
-            removed[difference.new.start] = difference.old
-        else:
-            marks += _list_marks(difference)
-    blocks = list[Markup]()
-    for index in range(len(new) + 1):
-        blocks += [_render_removed(before, old[number]) for number in removed.get(index, ())]
-        if index < len(new):
-            own = _take_marks(marks, new[index], len(after) if index == len(new) - 1 else new[index].end)
-            blocks.append(_render_paragraph(after, new[index], own, own_origins))
-    if not new and marks:
-        blocks.append(Markup(f"<p>{''.join(mark.html for mark in marks)}</p>"))
-    return Markup("\n").join(blocks)
-
-
 def link_addresses(text: str, *own_origins: str) -> Markup:
     """Escape a text as HTML and turn the addresses in it into links, without any other formatting.
 
@@ -170,68 +125,29 @@ def link_addresses(text: str, *own_origins: str) -> Markup:
     return Markup(_sanitize_html(html, own_origins) if len(pieces) > 1 else html)
 
 
-def _list_marks(difference: Difference) -> Iterator[_Mark]:
-    offset = difference.start
-    for index, (kind, text) in enumerate(difference.parts):
-        if kind != "same":
-            joiners = differs_only_in_joiners(difference.parts, index)
-            if kind == "new" and not text.isspace():
-                yield _Mark("words", offset, offset + len(text), joiners=joiners)
-            else:
-                tag = "<del>{}</del>" if kind == "gone" else '<ins class="blank">{}</ins>'
-                yield _Mark("sign", offset, offset, tag.format(_escape_lines(reveal_passage(text, joiners=joiners))))
-        offset += 0 if kind == "gone" else len(text)
+def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str]) -> Markup:
+    """Render one paragraph of the normalized `text`."""
+    (style, sign), reveal = find_style(paragraph.text), build_revealer(paragraph.text)
 
+    def write(piece: str) -> str:
+        return _escape_lines(reveal(piece))
 
-def _take_marks(marks: deque[_Mark], paragraph: Paragraph, until: int) -> list[_Mark]:
-    """Remove the marks that start at or before `until`, and return them with offsets within the paragraph.
-
-    The part of a mark that goes on in the next paragraph stays in `marks`.
-    """
-    taken = list[_Mark]()
-    while marks and marks[0].start <= until:
-        mark = marks.popleft()
-        start, end = (min(max(at - paragraph.start, 0), len(paragraph.text)) for at in (mark.start, mark.end))
-        if mark.kind == "sign" or start < end:
-            taken.append(mark._replace(start=start, end=end))
-        if mark.end > until:
-            marks.appendleft(mark._replace(start=until + 1))
-    return taken
-
-
-def _render_removed(text: str, paragraph: Paragraph) -> Markup:
-    html = f"<del>{_escape_lines(reveal_invisible(paragraph.text))}</del>"
-    return _wrap_paragraph(text, paragraph, html, "removed", has_marks=True)
-
-
-def _render_paragraph(text: str, paragraph: Paragraph, marks: list[_Mark], own_origins: Iterable[str]) -> Markup:
-    """Render one paragraph of the normalized `text`. marks: in reading order, with offsets within the paragraph."""
-    (style, sign), writer = find_style(paragraph.text), _Writer(paragraph.text, marks)
-    is_quotation = style == "quote" and paragraph.text[len(sign) :].startswith(_QUOTATION_MARKS)
-    hidden = " hidden" if (style == "heading" or is_quotation) and not marks else ""
-    html = (
-        [writer.write_signs(), f'<span class="sign"{hidden}>{_WORD_BULLET.sub("•", writer.write(len(sign)))}</span>']
-        if sign
-        else []
-    )
-    pieces = _split_links(paragraph.text[len(sign) :], _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
+    rest = paragraph.text[len(sign) :]
+    hidden = " hidden" if style == "heading" or (style == "quote" and rest.startswith(_QUOTATION_MARKS)) else ""
+    html = [f'<span class="sign"{hidden}>{write(_WORD_BULLET.sub("•", sign))}</span>'] if sign else []
+    pieces = _split_links(rest, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
     for piece, target in pieces:
-        start = writer.offset
         if target is not None:
-            html += [writer.write_signs(), _format_link(target, writer.write(start + len(piece)))]
+            html.append(_format_link(target, write(piece)))
             continue
+        offset = 0
         for match in _EMPHASIS.finditer(piece):
-            tag = _TAGS[match[1]]
-            html.append(writer.write(start + match.start()))
-            words = writer.write(start + match.end())
-            if _is_around_words(match) and not marks:
-                words = f"<span hidden>{match[1]}</span>{words.strip('*')}<span hidden>{match[1]}</span>"
-            html.append(f"<{tag}>{words}</{tag}>")
-        html.append(writer.write(start + len(piece)))
-    content = "".join(html) + writer.write_signs()
-    return _wrap_paragraph(
-        text, paragraph, _sanitize_html(content, own_origins) if len(pieces) > 1 else content, has_marks=bool(marks)
-    )
+            tag, stars = _TAGS[match[1]], f"<span hidden>{match[1]}</span>" if _is_around_words(match) else match[1]
+            html += [write(piece[offset : match.start()]), f"<{tag}>{stars}{write(match[0].strip('*'))}{stars}</{tag}>"]
+            offset = match.end()
+        html.append(write(piece[offset:]))
+    content = "".join(html)
+    return _wrap_paragraph(text, paragraph, _sanitize_html(content, own_origins) if len(pieces) > 1 else content)
 
 
 def _is_around_words(match: re.Match[str]) -> bool:
@@ -242,50 +158,15 @@ def _is_around_words(match: re.Match[str]) -> bool:
     return any(map(str.isalpha, match[0])) and not is_formula and not joins_digits
 
 
-def _wrap_paragraph(text: str, paragraph: Paragraph, html: str, *classes: str, has_marks: bool) -> Markup:
+def _wrap_paragraph(text: str, paragraph: Paragraph, html: str) -> Markup:
     """Put a paragraph's HTML into its element. The class `close` means that no blank line precedes it."""
     style, start = find_style(paragraph.text)[0], paragraph.start
     is_close = start > 0 and bool(text[text.rfind("\n", 0, start - 1) + 1 : start].strip())
-    names = " ".join([*[style] * (style != "prose"), *["close"] * is_close, *classes])
+    names = " ".join([*[style] * (style != "prose"), *["close"] * is_close])
     names += " minor" if style == "heading" and paragraph.text.startswith("##") else ""
     attributes, direction = f' class="{names}"' if names else "", find_direction(paragraph.text)
-    attributes += f' dir="{direction}"' if has_marks or style != "prose" or direction != "auto" else ""
+    attributes += f' dir="{direction}"' if style != "prose" or direction != "auto" else ""
     return Markup(f"<p{attributes}>{html}</p>")  # Every character of the text in `html` was escaped.
-
-
-class _Writer:
-    """Escapes a paragraph piece by piece, from its start to its end, and inserts the marks of a comparison."""
-
-    def __init__(self, text: str, marks: Iterable[_Mark]) -> None:
-        self.offset = 0
-        self._text = text
-        self._marks = deque(marks)
-        self._reveal = build_revealer(text)
-
-    def write_signs(self) -> str:
-        """Return the HTML for what was removed at the current place, and for changed white space."""
-        html = ""
-        while self._marks and self._marks[0].kind == "sign" and self._marks[0].start <= self.offset:
-            html += self._marks.popleft().html
-        return html
-
-    def write(self, end: int) -> str:
-        """Return the HTML for the text from the current place to `end`."""
-        html = list[str]()
-        while self.offset < end:
-            html.append(self.write_signs())
-            mark = self._marks[0] if self._marks else None
-            if mark is not None and mark.start <= self.offset:
-                stop = min(mark.end, end)
-                words = reveal_invisible(self._text[self.offset : stop], joiners=mark.joiners)
-                html.append(f"<ins>{_escape_lines(words)}</ins>")
-                if stop == mark.end:
-                    self._marks.popleft()
-            else:
-                stop = end if mark is None else min(mark.start, end)
-                html.append(_escape_lines(self._reveal(self._text[self.offset : stop])))
-            self.offset = stop
-        return "".join(html)
 
 
 def _escape_lines(text: str) -> str:

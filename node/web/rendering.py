@@ -34,7 +34,6 @@ from node.web.formatted_text import (
     find_direction,
     link_addresses,
     list_headings,
-    render_comparison,
     render_marked,
     render_member_text,
     render_paragraphs,
@@ -345,11 +344,6 @@ def _render_paragraphs(context: jinja2.runtime.Context, text: str | None, anchor
 
 
 @jinja2.pass_context
-def _render_comparison(context: jinja2.runtime.Context, before: str | None, after: str | None) -> Markup:
-    return render_comparison(before, after, *context["halls"])
-
-
-@jinja2.pass_context
 def _render_part(context: jinja2.runtime.Context, template: str, **values: Any) -> Markup:
     """Render a part of the page with the page's own variables and with `values`. Leave it out if it fails."""
     faults: FaultCounter = context["faults"]
@@ -403,7 +397,6 @@ def _build_environment(language: Language) -> jinja2.Environment:
         "direction": find_direction,
         "visible": reveal_controls,
         "revealed": reveal_invisible,
-        "compared": _render_comparison,
         "begun": partial(capitalize, language=language),
     }
     environment.globals |= {

@@ -12,6 +12,7 @@ from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
 from node.api.queries.text_changes import list_assents, locate_version
 from node.api.schemas import PersonAnswer
+from node.web.components.discussion import MAX_COMMENTS
 from node.web.components.unread_comments import find_muted
 from node.web.visits import Visit
 from protocol.council.voting.ballot import Ballot
@@ -57,7 +58,9 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
         reason = parse_objection(words)
         words = (words or "") if reason is None else reason
         if (words or kind != "message") and member in council.head.members:
-            voice = Voice(visit.names.person(member), kind, words, f"{page}#{format_operation_id(said)}")
+            name = format_operation_id(said)
+            around = f"{'&' if '?' in page else '?'}around={name}" if len(messages) > MAX_COMMENTS else ""
+            voice = Voice(visit.names.person(member), kind, words, f"{page}{around}#{name}")
             first = found.setdefault(member, voice)
             found[member] = first if first.words or not words else voice._replace(kind=first.kind)
 

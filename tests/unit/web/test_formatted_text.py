@@ -7,9 +7,9 @@ import pytest
 from hypothesis import given
 
 from node.texts.changes import list_changes
-from node.texts.paragraphs import list_paragraphs, normalize_line_breaks
-from node.web.formatted_text import render_comparison, render_marked, render_member_text, render_paragraphs
-from tests.unit.texts.samples import ODD_TEXTS, draw_odd_versions
+from node.texts.paragraphs import list_paragraphs
+from node.web.formatted_text import render_marked, render_member_text, render_paragraphs
+from tests.unit.texts.samples import ODD_TEXTS
 
 
 def read_text(html: str) -> str:
@@ -99,34 +99,3 @@ def test_changed_passages_are_escaped_and_marked() -> None:
         re.sub("</?span.*?>", "", render_marked(change.parts))
         == "Use <del>&lt;b&gt;</del><ins>&lt;i&gt;</ins> for<br>names."
     )
-
-
-def test_a_comparison_keeps_the_formatting() -> None:
-    html = render_comparison(
-        "# Plots\nPay **30 euros**.\n- No dogs\n- fires", "# Beds\nPay **just 30 euros**.\n  - fires"
-    )
-    assert html.split("\n") == [
-        '<p class="heading" dir="auto"><span class="sign"># </span><del>Plots</del><ins>Beds</ins></p>',
-        '<p class="close" dir="auto">Pay <strong><del>**30</del><ins>**just 30</ins> euros**</strong>.</p>',
-        '<p class="item close removed" dir="auto"><del>- No dogs</del></p>',
-        '<p class="item close" dir="auto"><ins class="blank">··</ins><span class="sign">  - </span>fires</p>',
-    ]
-
-
-def test_a_comparison_links_only_the_new_address_and_never_the_hall() -> None:
-    html = render_comparison("See https://a.test now", "See https://b.test now https://hall.test", "https://hall.test")
-    assert re.findall(r'href="([^"]*)"', html) == ["https://b.test"]
-    assert "<del>https://a.test now</del><a " in html
-
-
-@given(draw_odd_versions(1))
-def test_a_comparison_shows_the_whole_new_text_and_marks_any_difference(texts: tuple[str, str]) -> None:
-    before, after = texts
-    html = str(render_comparison(before, after))
-    assert bool(re.search("<ins|<del", html)) == (normalize_line_breaks(before) != normalize_line_breaks(after))
-    without_signs = re.sub(r'<del>.*?</del>|<ins class="blank">.*?</ins>', "", html).split("\n")
-    shown = [text for block in without_signs if (text := read_text(block))]
-    assert shown == [paragraph.text for paragraph in list_paragraphs(after)]
-    unmarked = iter(read_text(re.sub(r"<ins.*?</ins>", "", html)))
-    assert all(char in unmarked for char in "".join(before.split()))
-    assert render_comparison(after, after) == render_member_text(after)
