@@ -122,3 +122,15 @@ async def test_a_text_that_has_not_arrived_has_no_button(house):
     page = await house.open(house.amend("a " * 100_000 + "Ana gets it all."))  # Too long to travel with its operation.
     assert "once the text has arrived" in page
     assert 'data-act="agree"' not in page
+
+
+async def test_many_changes_to_a_long_text_are_all_on_its_page_and_have_no_button_on_now(house):
+    text = "".join(f"# Part {number}\nPay 1.\n" for number in range(30)) + "\n" * 800
+    first = house.amend(text)
+    house.agree(first, BEN)
+    second = house.amend(text.replace("Pay 1", "Pay 9"), first)
+    house.agree(second, ANA)
+    assert (await house.read(second)).count("[9]") == 30
+    now = await house.pages.page(BEN)
+    assert "30 changes" in now
+    assert 'data-act="agree"' not in now
