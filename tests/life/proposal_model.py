@@ -22,6 +22,8 @@ __all__ = [
     "get_proposal",
     "get_version",
     "is_draft",
+    "is_overtaken",
+    "list_authors",
     "list_choices",
     "list_past",
     "list_replaced",
@@ -121,6 +123,24 @@ def is_draft(c, proposal):
     said = [one for one in list_said(c, "motion.move") if one.body["effect"]["kind"] == "adopt"]
     said += [one for kind in ("ballot.open", "assembly.call", "assembly.convene") for one in list_said(c, kind)]
     return not any(repr(id) in repr(one.body) for one in said for id in proposal.versions)
+
+
+def is_overtaken(c, version):
+    """Return whether another version was adopted after this one was written."""
+    adopted, dag = c.council.head.adopted.get(get_proposal(c, version).id), c.council.dag
+    return adopted is not None and adopted.version != version and dag.epoch[dag.rows[version]] < adopted.epoch
+
+
+def list_authors(c, id):
+    """List those whose change a version may be called: its author, and those of overtaken ones with all its new lines."""
+
+    def list_new(version):
+        new, old = (read_words(c, one) for one in (version.id, version.replaces or version.id))
+        return {new.title, *(new.text or "").split("\n")} - {old.title, *(old.text or "").split("\n")}
+
+    own = get_version(c, id)
+    overtaken = [one for one in get_proposal(c, id).versions.values() if is_overtaken(c, one.id)]
+    return [own.author, *(one.author for one in overtaken if list_new(own) <= list_new(one))]
 
 
 def find_text(c: Commune, proposal: Proposal) -> Version:

@@ -1,5 +1,6 @@
 """Compare what the real pages call decided, or offer for signing, with what was or would be signed."""
 
+import json
 import re
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -16,7 +17,16 @@ from tests.life.commune import Commune
 from tests.life.life_events import has_phone
 from tests.life.page_elements import Element, parse_page
 from tests.life.page_links import serve_pages
-from tests.life.proposal_model import find_text, get_version, list_choices, list_replaced, read_words
+from tests.life.proposal_model import (
+    find_text,
+    get_version,
+    is_draft,
+    is_overtaken,
+    list_authors,
+    list_choices,
+    list_replaced,
+    read_words,
+)
 from tests.life.signed_texts import CALLED_DECIDED, is_decided, list_lines, list_plan_versions
 from tests.life.text_signing import list_signed
 from tests.page_client import PageClient
@@ -92,8 +102,18 @@ class _PageReader:
         page = await self._open(f"/p/{format_operation_id(proposal.id)}{query}")
         (head,), (answer,) = page.select("#head"), page.select("#answer")
         texts = [one for one in page.select("#text")[0].select(".said") if "changed" not in one.classes]
+        if merges := [one for one in page.select("form") if "data-merge" in one.attributes]:
+            text, title = json.loads(merges[0].attributes["data-merge"])["texts"]
+            if (texts[0].read() if texts else [title], head.select("h1")[0].read()) != (list_lines(text), [title]):
+                self.problems.append(f"the button of {where} signs another merge than it shows")
+            return page
+        if is_overtaken(c, id):  # Its page shows it merged into the new text, or shows a signed merge.
+            shown = parse_operation_id(page.select("#text")[0].attributes["data-on"])
+            if shown == id and not self._list_forms(page) and page.select(".settled"):
+                return page
+            id = shown
         self._compare(where, id, head.select("h1")[0], texts)
-        if c.shown_as(get_version(c, id).author) not in head.select(".above")[0].read()[0]:
+        if not (is_decided(c, id) or self._names_author(id, head.select(".above")[0])):
             self.problems.append(f"{where} shows a version under another name")
         if CALLED_DECIDED.search(" ".join(head.read() + answer.read())) and not is_decided(c, id):
             self.problems.append(f"{where} calls a version decided that is not")
@@ -106,7 +126,7 @@ class _PageReader:
                 self.problems.append(f"the button of {where} signs or withdraws other versions than the rules say")
         is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)
         is_asked = any(id in one.ids and self.me not in one.yes for one in list_choices(c, proposal))
-        if is_asked and not (forms or is_settled):
+        if is_asked and not (forms or is_settled or is_draft(c, proposal)):
             self.problems.append(f"{where} has no button for an open version")
         return page
 
@@ -197,6 +217,9 @@ class _PageReader:
             words.text
         ):
             self.problems.append(f"{where} shows another text than that of the version")
+
+    def _names_author(self, version, element):
+        return any(self._c.shown_as(who) in " ".join(element.read()) for who in list_authors(self._c, version))
 
     def _list_forms(self, page: Element) -> list[Element]:
         """List the forms that agree to a version, or to a motion that would adopt one."""

@@ -199,3 +199,14 @@ def test_a_draft_asks_no_one_until_any_motion_or_vote_ends_it_for_good(by_vote, 
         rules.say(BEN, "motion.withdraw", {"assent": motion}, motion)
     assert not mark(ANA, True)
     assert by_vote or EVA in rules.asked("proposal")
+
+
+@pytest.mark.parametrize("late", [0, 1], ids=["text", "title"])
+def test_an_amendment_is_merged_once_all_of_it_has_arrived(rules, late):
+    dans = rules.amend((23, 200, 3), DAN, title="Laws")
+    rules.amend((22, 150, 3), BEN, ANA, CLEO)
+    service = MemoryService(rules.world)
+    find = service.find_attachment
+    service.find_attachment = service.open_attachment = lambda *key: None if key[1:] == (dans, late) else find(*key)
+    assert not ProposalStatuses(service, rules.council, rules.statuses.names).list_carried(rules.proposal)
+    assert [one.title for one in rules.carried] == ["Laws"]
