@@ -19,6 +19,7 @@ from tests.life.page_elements import Element, parse_page
 from tests.life.page_links import serve_pages
 from tests.life.proposal_model import (
     find_text,
+    get_proposal,
     get_version,
     is_draft,
     is_overtaken,
@@ -165,7 +166,9 @@ class _PageReader:
             version = parse_operation_id(match[2]) if match[2] else find_text(c, proposal).id
             if version not in adopted:
                 self.problems.append("Decided leads to a version that was not adopted")
-            self._compare("Decided", version, link, row.select(".said") or None)
+            self._compare("Decided", version, link, None if row.select(".diff") else row.select(".said") or None)
+            if row.select(".diff"):
+                self._compare_change("Decided", version, row)
 
     async def read_ballots(self) -> None:
         """Read the pages of the votes that would adopt a text. They must show that version and no other."""
@@ -198,9 +201,14 @@ class _PageReader:
     def _compare_frame(self, where: str, version: bytes, frame: Element) -> None:
         """Compare the first heading and the first text within an element with a version, and look for its author."""
         title = next((one for tag in ("h1", "h2", "summary") for one in frame.select(tag)), None)
-        self._compare(where, version, title, frame.select(".doc")[:1])
+        renamed = [row for row in frame.select("li") if row.read()[:1] == ["Title:"] and "settled" not in row.classes]
+        title = renamed[0].select(".said")[0] if renamed else title
+        is_change = frame.select(".diff") and not frame.select(".doc")
+        self._compare(where, version, title, None if is_change else frame.select(".doc")[:1])
+        if is_change:
+            self._compare_change(where, version, frame)
         author = get_version(self._c, version).author
-        if author != self.me and self._c.shown_as(author) not in " ".join(frame.read()):
+        if author != self.me and not self._names_author(version, frame):
             self.problems.append(f"{where} does not name the author of a version")
 
     def _compare(self, where: str, version: bytes, title: Element | None, texts: list[Element] | None) -> None:
@@ -212,11 +220,27 @@ class _PageReader:
         if self._c.council.erased(version):
             return
         if heading not in ([words.title] if words.title else _NO_TITLE):
-            self.problems.append(f"{where} shows a version under a title that was not signed with it")
+            self.problems.append(f"{where} shows a version under a title that was not signed with it: {heading}")
         if texts is not None and ([line for one in texts for line in one.read()] or [heading]) != list_lines(
             words.text
         ):
             self.problems.append(f"{where} shows another text than that of the version")
+
+    def _compare_change(self, where, version, frame):
+        """A change shows only the version's words as added, and every word that an amendment brings into force."""
+        c, proposal = self._c, get_proposal(self._c, version)
+        rows = [row for row in frame.select(".diff")[0].select("li") if "settled" not in row.classes]
+        added = set(
+            re.findall(r"\w+", " ".join(line for row in rows for one in row.select("ins") for line in one.read()))
+        )
+        new, old = (
+            set(re.findall(r"\w+", " ".join(map(str, read_words(c, id)))))
+            for id in (version, find_text(c, proposal).id)
+        )
+        if added - new:
+            self.problems.append(f"{where} shows a change that the version does not make")
+        if where != "Decided" and c.council.head.in_force(proposal.id) and new - old - added - {"None"}:
+            self.problems.append(f"{where} does not show all that an amendment changes")
 
     def _names_author(self, version, element):
         return any(self._c.shown_as(who) in " ".join(element.read()) for who in list_authors(self._c, version))
