@@ -1,6 +1,7 @@
 """Put their changes into the messages that are suggestions or new versions of a proposal."""
 
 from node.api.messages.current_text import is_version_erased
+from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.suggestions import is_base_erased
 from node.api.queries.text_changes import compare_in_thread
 from node.web.components.discussion import Discussion
@@ -10,9 +11,11 @@ from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 
 
-async def add_changes(visit: Visit, discussion: Discussion, proposal: Proposal, text: Version) -> None:
-    """Give each suggestion and version in `discussion` its differences, and its state with respect to `text`."""
+async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalStatuses, proposal: Proposal) -> None:
+    """Give each suggestion and version in `discussion` its differences, and its state with respect to the text."""
     service, council, wanted = visit.service, visit.council, dict[bytes, Compared]()
+    text = statuses.arrange(proposal).current.version
+    waiting = {one.origin.id for one in statuses.list_carried(proposal) if one.wording is None}
     adopted, lineage = council.head.adopted.get(proposal.id), _find_lineage(proposal, text)
     for id, message in discussion.messages.items():
         if message.kind not in ("suggestion", "version"):
@@ -21,8 +24,8 @@ async def add_changes(visit: Visit, discussion: Discussion, proposal: Proposal, 
             message.state = "erased"
             continue
         is_old = adopted is not None and council.dag.epoch[council.dag.rows[id]] < adopted.epoch
-        message.state = "history" if id in lineage else "old" if is_old else "open"
-        if message.kind == "version" and message.state == "open":
+        message.state = "history" if id in lineage else "old" if is_old and id not in waiting else "open"
+        if message.kind == "version" and not is_old and id not in lineage:
             base = text.id  # It would replace the text, whichever version its author began with.
         message.differences = await compare_in_thread(service, council, base, id)
         if id not in lineage and text.body.text not in council.erased(text.id):

@@ -1,5 +1,6 @@
 """The messages below a proposal, a vote or a talk, for the template `discussion.html`."""
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from heapq import nlargest
 from typing import Final, NamedTuple
@@ -144,7 +145,8 @@ def _select_messages(
 ) -> Sequence[bytes]:
     """Return the messages to show: the latest, the new ones, and those around the one that the address names.
 
-    Comments push no suggestions off the page. If too many are new, mentions and replies to the reader come first.
+    Suggestions and versions have as many places again, in which their authors take turns, so that no flood hides one.
+    If too many are new, mentions and replies to the reader come first.
 
     opened: the first row that arrived after the page was opened. Such messages push no others off it.
     """
@@ -154,10 +156,15 @@ def _select_messages(
         is_mention = bool(new[id]) and visit.mentions.is_mentioned(visit.me, new[id])
         return is_mention, id in remarks and get_writer(council, remarks[id].on) == visit.me, rows[id]
 
+    def take_turn(id: bytes) -> int:
+        turns[author := get_writer(council, id)] += 1
+        return turns[author]
+
+    turns = Counter[bytes | None]()
     early = [id for id in ids if rows[id] < opened]
     shown = [
         *early[-limit:],
-        *[id for id in early if id in council.beside.said][-limit:],
+        *sorted((id for id in reversed(early) if id not in remarks), key=take_turn)[:limit],
         *nlargest(_MAX_NEW, (id for id in early if id in new), key=get_priority),
         *ids[len(early) :][-_OLDER_COMMENTS:],
     ]

@@ -111,7 +111,7 @@ async def show_proposal(
         discussion = build_discussion(
             visit, record.id, view.version.id, words=words, supporters=stances, affected=view.is_open
         )
-        await add_changes(visit, discussion, record, current)
+        await add_changes(visit, discussion, statuses, record)
         notes = (
             build_paragraph_notes(visit, record, shown.text, discussion.messages.values())
             if view.role == "text"

@@ -286,12 +286,12 @@ async def test_reply_leads_to_an_old_message_and_never_quotes_a_hidden_one(tmp_p
         assert "Point 0." not in await ben.open(path)
 
 
-async def test_chatter_does_not_bury_a_suggestion_or_its_old_address(tmp_path: Path) -> None:
+async def test_flood_does_not_bury_a_suggestion_or_its_old_address(tmp_path: Path) -> None:
     world = Street()
     proposal = world.proposal(ADA, "Rules", RULES)
     suggestion = world.suggest(BEN, proposal, RULES.replace("30", "20"))
     for number in range(55):
-        world.comment(CLEO, proposal, f"Point {number}.")
+        world.suggest(CLEO, proposal, f"{RULES} Point {number}.")
     async with open_pages(tmp_path, world) as house:
         ada, path, id = Phone(house, ADA), f"/p/{text_id(proposal)}", text_id(suggestion)
         assert re.search(rf"(?s)30</del>.*20</ins>.*Why not.*take={id}", read_message(await ada.open(path), suggestion))
