@@ -78,12 +78,13 @@ addEventListener("reset", ({ target }) => {
 });
 addEventListener("mousedown", (event) => event.target.closest(".talking .composer .do") && event.preventDefault());  // a phone's keyboard stays open
 
-// Whoever has just written, or is reading the last message of a list that fills the screen, sees the next one.
+// Whoever has just written, or is reading the last message, sees the next one.
 let [isFollowing, hasWritten] = [false, false];
-addEventListener("reset", ({ target }) => (hasWritten ||= Boolean(target.closest(".writing"))));
+addEventListener("reset", ({ target }) => (hasWritten ||= Boolean(target.closest(".dock.writing"))));
 document.addEventListener("renewing", () => {
-  const list = byId("talk"), end = list?.lastElementChild?.getBoundingClientRect().bottom;
-  isFollowing = Boolean(list?.closest(".talking, .desk aside")) && Math.abs(end - byId("composer").getBoundingClientRect().top) < NEAR_END && (list.closest(".talking") || list.scrollTop > 0);
+  const [list, composer] = [byId("talk"), byId("composer")];
+  const isInUse = composer && (list.closest(".talking") || list.scrollTop > 0 || document.activeElement.id === "word");
+  isFollowing = isInUse && Math.abs(list.lastElementChild.getBoundingClientRect().bottom - composer.getBoundingClientRect().top) < NEAR_END;
 });
 document.addEventListener("renewed", () => {
   if (isFollowing || hasWritten) byId("talk").lastElementChild.scrollIntoView({ block: "nearest", behavior: "instant" });

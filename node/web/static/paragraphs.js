@@ -33,7 +33,7 @@ export async function suggestForParagraph({ say }, { on, titled, address }, form
 function showStep(box, name) {
   for (const button of box.querySelectorAll("[data-opens]")) button.setAttribute("aria-pressed", button.dataset.opens === name);
   for (const step of box.querySelectorAll("[data-step]")) step.hidden = step.dataset.step !== name;
-  box.querySelector("[data-step]:not([hidden]) textarea").focus();
+  box.querySelector("[data-step]:not([hidden]) textarea").focus({ preventScroll: true });
 }
 
 // A comment that was typed stays. A wording stays until another paragraph is quoted.
@@ -44,7 +44,7 @@ function quoteParagraph(box, { paragraph, quote, place }) {
   quoted = { pieces, at, quote: JSON.parse(quote) };
   showQuotation(box.querySelector(".quoting"), place, pieces[at]);
   if (!box.parentElement.offsetWidth) document.getElementById("main").append(box);  // the messages are in another tab
-  if (!box.open) box.show();
+  box.open = true;  // show() would scroll away from the paragraph
   showStep(box, "comment");
 }
 
@@ -62,5 +62,8 @@ addEventListener("click", (event) => {
   else quoteParagraph(box, pressed.dataset);
 });
 addEventListener("keydown", ({ key, target, defaultPrevented }) => key === "Escape" && !defaultPrevented && target.closest("#paragraph")?.close());
+addEventListener("close", ({ target }) => {
+  if (target.id === "paragraph" && document.activeElement.matches("body, #paragraph *")) document.getElementById(`at-${(quoted.at - 1) / 2}`)?.focus({ preventScroll: true });
+}, true);
 // A form is reset once it was sent, or stored for later.
 addEventListener("reset", ({ target }) => target.closest("#paragraph")?.close());

@@ -276,6 +276,7 @@ async def test_reply_leads_to_an_old_message_and_never_quotes_a_hidden_one(tmp_p
     reply = world.comment(ADA, old, "Quite.")
     async with open_pages(tmp_path, world) as house:
         ben, path = Phone(house, BEN), f"/t/{text_id(talk)}"
+        await ben.open(path)  # Afterwards nothing is new.
         page = await ben.open(path)
         assert page.count('<li class="msg') == 51
         (query,) = re.findall(r'class="cited" href="([^#]+)#.*Point 0', read_message(page, reply))
