@@ -88,6 +88,8 @@ def find_basis(
     if (in_force := council.head.in_force(proposal.id)) is not None:
         return None if in_force.version == id else Basis(in_force.version, "in_force")
     answers = [one for _, one in sorted(_list_answers(service, council, proposal, me))]
+    # A yes to this version replaces one to its author's earlier text, so that comes before an answer to a rival.
+    answers.sort(key=lambda one: proposal.versions[one.id].author == proposal.versions[id].author)
     basis = next((one for one in reversed(answers) if one.id != id), None)
     if seen is not None and seen != (id, "opened"):
         is_later = basis is not None and council.dag.rows[seen.id] > council.dag.rows[basis.id]

@@ -221,7 +221,7 @@ async def test_a_changed_subject_is_listed_and_a_rivals_subject_is_not_inherited
         await hall.hears()
         answer = (await hall.page(BEN, page)).partition('id="answer"')[2].partition('id="text"')[0]
         assert "2 things changed since you agreed" in answer
-        assert '>roads</del><ins dir="auto">heat<' in answer
+        assert answer.index("<del>roads<") < answer.index("<ins>heat<")
         assert 'data-matter="heat"' in answer
         council = hall.node.service.councils[valley.id]
         proposal = build_proposal_answer(hall.node.service, council, council.talk.proposals[text])
