@@ -66,7 +66,7 @@ def test_a_rewrite_never_takes_the_place_of_the_text(
             rewrite(cleo, proposal, "The fee rises to 400 euros.")
             ben.goto(proposal)
             expect(ben.locator("#head")).to_contain_text("Ana proposes a rule")
-            expect(ben.locator("#text .said > p:not(.beneath)")).to_have_text(FIRST.split("\n\n"))
+            expect(ben.locator("#text .said > p:not(.beneath)")).to_have_text(FIRST)
             expect(ben.locator("#rivals")).to_contain_text("Cleo proposes a different text")
             press(ben, "Yes, I agree")
             expect(ben.get_by_text("We decided this")).to_be_visible()

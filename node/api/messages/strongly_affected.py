@@ -7,10 +7,9 @@ before voting, and everyone still has one vote.
 from collections.abc import Sequence
 from typing import Final
 
-from node.api.messages.reader_context import Reader, StatusText, join_names
+from node.api.messages.reader_context import Reader, join_names
 from node.api.schemas.annotations import TouchAnswer
 from node.api.schemas.ballots import BallotAnswer
-from node.api.schemas.decisions import ProposalAnswer
 from node.i18n.languages import gettext_noop
 
 QUESTION: Final = gettext_noop("Does this strongly affect you? Say how, and what would help.")
@@ -38,18 +37,6 @@ def describe_affected(declarations: Sequence[TouchAnswer], reader: Reader) -> st
     if others:
         sentences.append(language.gettext("This strongly affects %(people)s.", people=join_names(others, language)))
     return " ".join(sentences)
-
-
-def describe_affected_to_author(answer: ProposalAnswer, reader: Reader) -> StatusText | None:
-    """Tell the authors of an open proposal which members say it strongly affects them, and what the authors can do.
-
-    None if the reader is not an author, or if no other member has said so.
-    """
-    is_author = reader.me == answer.get_text().author.membership
-    others = [item for item in answer.touched if item.member.membership != reader.me and not item.earlier]
-    if not is_author or not others or answer.state != "open":
-        return None
-    return StatusText("touches", describe_affected(others, reader), ("change-text", "reply"))
 
 
 def describe_affected_votes(ballot: BallotAnswer, reader: Reader) -> str:

@@ -4,7 +4,7 @@ import pytest
 
 from node.api.messages import status
 from node.api.messages.reader_context import Reader
-from node.api.messages.strongly_affected import describe_affected, describe_affected_to_author, describe_affected_votes
+from node.api.messages.strongly_affected import describe_affected, describe_affected_votes
 from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
@@ -49,16 +49,10 @@ async def test_affected_members_are_shown_with_the_proposal_and_its_ballot(hall:
     assert describe_affected([annotation], Reader(hall.clock[0])) == "This strongly affects Cleo."
     assert describe_affected([], reader) == ""
 
-    author = Reader(hall.clock[0], format_operation_id(membership(hall, BEN)))
-    card = describe_affected_to_author(proposal_answer(hall, bins), author)
-    assert card is not None
-    assert (card.words, card.can) == ("This strongly affects Cleo.", ("change-text", "reply"))
-    assert describe_affected_to_author(proposal_answer(hall, bins), reader) is None
-
     body = {"proposal": bins, "replaces": bins, "text": 0}
     shed = hall.world.say(BEN, "proposal.amend", body, (bins,), texts=("Behind the shed.",))
     await hall.settle()
-    assert describe_affected_to_author(proposal_answer(hall, bins), author) is None, "it was said of the text before"
+    assert proposal_answer(hall, bins).touched[0].earlier, "it was said of the text before"
     ballot = await hall.open(pins=[shed])
     mark_strongly_affected(hall, ADA, ballot)
     await hall.settle()

@@ -281,9 +281,9 @@ async def test_a_title_that_is_the_text_hides_no_character(garden: Garden) -> No
 
 
 async def test_anyone_can_choose_a_wording_for_an_overlapping_amendment(garden: Garden) -> None:
-    garden.agree(garden.first, *PEOPLE[:5])
+    garden.agree(garden.first, CLEO, HUGO, ANA, BEN, DAN)
     late = garden.amend(DAN, FIRST.replace("30", "35"))
-    garden.agree(garden.amend(BEN, FIRST.replace("30", "40")), *PEOPLE[:5], replaces=garden.first)
+    garden.agree(garden.amend(BEN, FIRST.replace("30", "40")), CLEO, HUGO, ANA, BEN, DAN, replaces=garden.first)
     address = f"/change?take={format_operation_id(late)}"
     asking = await garden.read(JO, "preview", address)
     assert "As it is so far The fee is 40 euros. As Dan has it The fee is 35 euros." in asking
