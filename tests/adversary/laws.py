@@ -52,6 +52,7 @@ class EpochAudit:
         self.before, self.after = before, _ = diary.states[number - 1 : number + 1]
         self.roll, self.offices, self.charter = dict(before.members), dict(before.offices), before.charter.data()
         self.tellers = {one.key for one in before.tellers}
+        self.shareless = {who for who, number in before.shares.items() if not number}
         self.texts = {id: text.version for id in before.adopted if (text := before.in_force(id))}
         self.matters = {text.version: text.matter for text in (*before.adopted.values(), *self.after.adopted.values())}
 
@@ -262,6 +263,7 @@ class EpochAudit:
                 roll[who] = replace(roll[who], seat=replace(roll[who].seat, suspended=entry["suspended"]))
             case "shares":
                 roll |= {who: replace(roll[who], shares=number) for who, number in entry["shares"]}
+                self.shareless -= {who for who, _ in entry["shares"]}
             case "referred":
                 self.diary.referred[digest(encode(entry["effect"]))] = entry["effect"]
             case "office":
@@ -277,8 +279,11 @@ class EpochAudit:
 
     def _list_unexplained(self, entries: tuple[Entry, ...]) -> Iterator[str]:
         after, kinds = self.after, {entry["kind"] for entry in entries}
+        # Members without shares vote only for as long as no one has any.
+        shareless = self.shareless if "shares" in self.charter else ()
+        roll = {who: replace(one, shares=0) if who in shareless else one for who, one in self.roll.items()}
         pairs = {
-            "members": (_describe_roll(self.roll), _describe_roll(after.members)),
+            "members": (_describe_roll(roll), _describe_roll(after.members)),
             "charter": (self.charter, after.charter.data()),
             "tellers": (self.tellers, {one.key for one in after.tellers}),
             "texts": (self.texts, {id: text.version for id in after.adopted if (text := after.in_force(id))}),

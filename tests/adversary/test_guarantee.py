@@ -30,6 +30,10 @@ def test_no_plot_breaks_a_law(seeds):
     assert not broken, "\n".join(broken)
 
 
+def test_laws_follow_a_council_whose_last_shareholder_leaves():
+    assert not play(4027).broken
+
+
 @pytest.mark.long
 def test_the_faults_of_the_rules_without_a_door_are_found():
     missing = {"tellers in term", "most were asked", "signatures", "quorum", "delegates only propose"}
