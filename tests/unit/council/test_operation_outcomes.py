@@ -58,6 +58,7 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
     dropping = insert_into_limbo("proposal.withdraw", {"proposal": proposal}, proposal)
     moved = insert_into_limbo("motion.move", {"effect": {"kind": "remove", "membership": world.council.id}})
     assented = insert_into_limbo("motion.assent", {"motion": moved}, moved)
+    retracted = insert_into_limbo("motion.withdraw", {"assent": assented}, assented)
     above = insert_into_limbo("trace.bring", {"ballot": seed("a ballot above"), "trace": 0}, parts=(b"a trace",))
     adopting = {"kind": "adopt", "proposal": proposal, "version": proposal}
     question = {"epoch": world.council.branch.links[-2].digest, "question": {"rule": "majority-simple/1"}, "title": 0}
@@ -74,7 +75,7 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
         erasing,
         again_erasing,
         dropping,
-        assented,
+        retracted,
         above,
         vote,
         unknown_kind,
@@ -92,6 +93,7 @@ def test_operations_that_return_from_limbo_have_the_same_effect() -> None:
     assert talk.proposals[proposal].withdrawn == {dropping}
     assert talk.erased(proposal) == {0, 1}
     assert set(world.council.pending().motions[moved].assents) == {moved, assented}
+    assert world.council.fold.withdrawals == {assented: {retracted}}
     assert world.council.without_effect[bad].rule == "assent"
     assert world.council.fold.brought == {above: seed("a ballot above")}
     assert world.council.box.adopting == {proposal: {vote}}
