@@ -28,6 +28,8 @@ def check_majority(scene: Scene) -> Iterator[str]:
         way = "motion"
     if way != "motion":
         size = max(size, count_needed(head.charter.data()["ballots"]["quorum"], len(actors)))
+        if head.charter.secret:
+            size = max(size, 3)  # Fewer secret votes are never opened.
     yes, no = actors[:size], actors[size:]
     is_heard = not scene.seen["event: commune loses its teller"]
     admits = way != "election" and (not head.seats or (is_heard and scene.chance(0.15)))

@@ -582,7 +582,7 @@ def test_an_ended_assent_reports_why_it_ended(street: V3World) -> None:
     pending = world.council.pending().motions
     ended = {id: world.council.ended(pending[motion], id) for motion, id in ((eves, eves), (removal, removal))}
     assert ended == {eves: "decided", removal: "voted"}
-    assert world.council.ended(pending[eves], yes) == "decided"
+    assert world.council.ended(pending[eves], yes) is None, "Dov withdrew it before that decision"
     assert taken not in pending
     fresh = world.move(ben, cashier_effect(street, "Ben"))
     assert world.council.ended(world.council.pending().motions[fresh], fresh) is None
