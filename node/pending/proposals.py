@@ -164,7 +164,7 @@ class _QuietProposals:
             return None
         if id in self._known:
             return self._known[id]
-        asked = self._voters_except(proposal.author)
+        asked = self._voters_except(None if _is_from_lost_device(council, proposal.versions[id]) else proposal.author)
         if not asked:
             return None
         time = proposal.versions[id].time
@@ -345,7 +345,16 @@ def _is_author_silent(council: Council, statuses: ProposalStatuses, proposal: Pr
     signers = {member for fact in adoptions if fact.id in pending for member, _ in pending[fact.id].assents.values()}
     signers |= {fact.membership for fact in adoptions if fact.membership and _is_motion_void(council, fact)}
     # The author of a draft has to learn that someone else has ended it.
-    return version.author not in signers and proposal.id not in council.beside.drafted
+    if proposal.id in council.beside.drafted:
+        return False
+    return version.author not in signers and not _is_from_lost_device(council, version)
+
+
+def _is_from_lost_device(council: Council, version: Version) -> bool:
+    """Return whether the device that signed a version was revoked. Its author's consent may have been lost with it."""
+    author = council.head.members.get(version.author)
+    device = council.standings.all[council.dag.standing[council.dag.rows[version.id]]].key
+    return author is not None and device not in author.devices
 
 
 def _is_motion_void(council: Council, fact: GoverningOperation) -> bool:
