@@ -231,7 +231,7 @@ class ParentCouncilFeature(Feature):
             if ballot.current.deadline <= c.world.clock or own_instruction(c.council, parent.id, ballot.id) is not None:
                 continue
             yes = {who for one in list_proposed_instructions(c.council, ballot.id) if not one.idle for who in one.yes}
-            answered = [name for name in members if c.member(name) in yes]
+            answered = [name for name in members if c.member(name) in yes or not c.has_vote(name)]
             # Our delegates are asked in the valley itself, by a vote.
             answered += [name for name in members if any(list_delegate_seats(c.shelf, c.council, c.member(name)))]
             yield ExpectedItem(frozenset({ballot.id}), "what the valley asks us", tell_the_same, frozenset(answered))
