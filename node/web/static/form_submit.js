@@ -29,6 +29,7 @@ addEventListener("reset", ({ target }) => setTimeout(() => target.querySelectorA
 
 // The original labels of buttons whose forms are being sent.
 const labels = new WeakMap();
+export const isBusy = (button) => labels.has(button);
 export const labelOf = (button) => labels.get(button) ?? button.textContent;
 
 // Show on a button that its form is being sent. It keeps the focus, which a disabled button would lose. Return the

@@ -1,4 +1,4 @@
-import { labelOf } from "./form_submit.js";
+import { isBusy, labelOf } from "./form_submit.js";
 
 // A page can change just as a user is about to tap. Buttons and answers that have just moved or appeared therefore
 // ignore presses for a second, and are dimmed.
@@ -7,7 +7,6 @@ const heldSince = new Map();  // element -> time at which it began to ignore pre
 const questions = new Set();
 // Those of the composer only send what was typed there, and those of a message are hidden until it is pressed.
 const controls = () => [...document.querySelectorAll("#main form[data-act] :is(button:not([type]), fieldset)")].filter((control) => !control.closest(".msg:not(.pressed), .writing"));
-const isBusy = ({ tagName, form }) => tagName === "BUTTON" && form?.getAttribute("aria-busy") === "true";
 
 function hold(control, since) {
   heldSince.set(control, since);
