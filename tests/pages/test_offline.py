@@ -166,7 +166,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ben.locator("#keeps")).to_have_text("Yes")
         ben.goto(own.path)
         expect(ben.locator("#main").get_by_text("You have voted on this phone.")).to_be_visible()
-        ben.get_by_role("link", name="Decided").click()
+        ben.get_by_role("link", name="Decided", exact=True).click()
         expect(ben.get_by_role("heading", name="Decided")).to_be_visible()
         ben.goto(f"{own.path}/letters")
         expect(ben.get_by_role("heading", name="The hall cannot be reached.")).to_be_visible()
@@ -436,7 +436,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ forget }) => forget('words'))")
     ben.goto(f"{hall.path}/me")
     ben.context.set_offline(False)
-    expect(ben.get_by_role("link", name="Decided")).to_be_visible()  # the page loads by itself
+    expect(ben.get_by_role("link", name="Decided", exact=True)).to_be_visible()  # the page loads by itself
     ben.context.set_offline(True)
     ben.goto(vote)
     ben.get_by_text("Yes", exact=True).click()
