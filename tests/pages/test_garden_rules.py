@@ -163,13 +163,13 @@ def test_agreeing_to_an_amendment_and_agreeing_again_take_one_press_each(browser
         dogs = write(
             "Dan", "proposal.amend", RULES.replace("outside", "leashed"), "Mine howls at the gate.", **amendment
         )
-        fee = write("Bo", "proposal.amend", RULES.replace("30", "20"), "We have enough.", **amendment)
+        plots = write("Bo", "proposal.amend", RULES.replace("2 weeks", "20 weeks", 1), "Too often.", **amendment)
         agree(dogs, rules, "Dan", "Ana")
         say("Eva", "comment.write", "✗ My children are afraid of them.", needs=dogs, on=dogs, text=0)
         ines.reload()
         press_on_first_screen(ines, "I agree", "leashed")
 
-        agree(fee, rules, *NAMES[:5])
+        agree(plots, rules, *NAMES[:5])
         expect(dan.get_by_text("The text has changed since you opened this page.")).to_be_visible()
         ines.reload()
         press_on_first_screen(ines, "I still agree", "leashed", "20")
