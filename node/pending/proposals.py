@@ -92,13 +92,16 @@ def _add_carried(
         if one.text is None:
             first.append(request)
             continue
-        first.append(request._replace(kind="carried", members=told & one.supporters & snapshot.voters, fresh=False))
+        again = request._replace(kind="carried", members=told & one.supporters & snapshot.voters, fresh=False)
+        # Only a member's first request is shown, and no one can sign a merge on paper.
+        (last if one.wording is None else first).append(again)
         if one.wording is None:
             last.append(
                 request._replace(kind="new-alternative", members=awaited & snapshot.voters, says=_PROPOSES_CHANGE)
             )
             item = item._replace(can={**item.can, "motion.assent": snapshot.voters})
-    return item._replace(requests=(*first, *item.requests, *last))
+    requests = sorted((*first, *item.requests, *last), key=lambda request: request.kind == "new-alternative")
+    return item._replace(requests=tuple(requests))
 
 
 def _build_reserved_item(snapshot: CouncilSnapshot, proposal: Proposal) -> PendingItem:

@@ -71,7 +71,7 @@ _RECENT_MS: Final = 30 * 86_400_000
 """The age in ms up to which a proposal that few members support is printed for someone who has not answered it."""
 _MAX_QUESTIONS: Final = 20
 """The highest number of questions, apart from votes and motions, that are printed for someone at a time."""
-_ASSENT_KINDS: Final = ("join", "motion", "proposal", "changed", "alternative")
+_ASSENT_KINDS: Final = ("join", "motion", "proposal", "changed", "alternative", "carried")
 """The kinds of questions that a member answers only by agreeing, such as `motion`."""
 
 
@@ -107,11 +107,11 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
         papers=papers,
         voter_has_no_shares=not visit.council.head.members[member].has_vote,
         yeses=[
-            await _build_paper_assent(visit, item)
+            assent
             for item in list_inbox_items(
                 visit.service, visit.council, member, reader.now - _RECENT_MS, zone=reader.language.zone
             )
-            if item.kind in _ASSENT_KINDS
+            if item.kind in _ASSENT_KINDS and (assent := await _build_paper_assent(visit, item))
         ],
         asked=[
             (
@@ -139,7 +139,7 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
     )
 
 
-async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
+async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent | None:
     council, id = visit.council, parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
@@ -147,6 +147,8 @@ async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent:
     statuses = ProposalStatuses(visit.service, council, visit.names)
     asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
     asked = get_version(proposal, item.page.partition("?text=")[2]) or asked
+    if (carried := statuses.find_carried(proposal, asked.id)) is not None and carried.wording is None:
+        return None  # No one has signed the merge yet, and the old version would undo the last decision.
     in_force = "" if adopted is None else format_operation_id(adopted.version)
     change = make_impersonal(await build_change(visit, asked.id))
     return _PaperAssent(item.id, change.title, change, change.text.version, in_force)

@@ -14,6 +14,7 @@ from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.life.commune import MemoryService
+from tests.page_client import open_pages
 from tests.real_charters import PLAIN, Street, build_setup_charter
 
 RULES = "# Quiet\nIt is quiet from {}:00.\n\n# Money\nWe spend {} euros.\n\n# Guests\nThey stay {} nights."
@@ -210,3 +211,15 @@ def test_an_amendment_is_merged_once_all_of_it_has_arrived(rules, late):
     service.find_attachment = service.open_attachment = lambda *key: None if key[1:] == (dans, late) else find(*key)
     assert not ProposalStatuses(service, rules.council, rules.statuses.names).list_carried(rules.proposal)
     assert [one.title for one in rules.carried] == ["Laws"]
+
+
+@pytest.mark.trio
+async def test_a_supporter_gets_a_voting_paper_only_for_a_signed_merge(rules, tmp_path):
+    rules.amend((23, 200, 3), DAN, CLEO)
+    rules.amend((22, 150, 3), BEN, ANA, CLEO)
+    path = f"/paper/{format_operation_id(membership(rules.world, rules.people[CLEO]))}"
+    async with open_pages(tmp_path / "home", rules.world) as pages:
+        assert "data-what=" not in await pages.page(rules.people[ANA], path)
+        merged = rules.amend((23, 150, 3), DAN)
+        await pages.hears()
+        assert f'data-what="{format_operation_id(merged)}"' in await pages.page(rules.people[ANA], path)
