@@ -68,6 +68,8 @@ def give_points(phone: Page) -> None:
 
 def choose_block(phone: Page) -> None:
     phone.get_by_role("radio", name="I can’t live with it").check()
+    for reason in phone.locator("#reason").all():  # Secret votes have no such field.
+        reason.fill("It is too loud.")
 
 
 @pytest.mark.parametrize(

@@ -71,7 +71,7 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     expect(ben.locator("#turns")).to_contain_text("Since you voted, Cleo has said that this strongly affects them.")
     ben.goto(address)
     ben.get_by_role("link", name="Look again").click()
-    expect(ben.get_by_text("They wake me at six.")).to_be_visible()
+    expect(ben.locator("#voices")).to_contain_text("They wake me at six.")
     ben.goto(address)
     ben.get_by_role("button", name="Keep my vote").click()
     expect(again).to_have_count(0)

@@ -109,14 +109,13 @@ def quote_effect(service: CouncilSource, council: Council, effect: Mapping[str, 
 def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
     """Return the title of the effect that a ballot asks about, or else its opener's title, if that is here.
 
-    If the opener's title does not name the text that the ballot would adopt or replace, that text's title precedes it.
+    On the pages, the title of the text that it would adopt or replace comes first, unless the opener's contains it.
+    Commands and programs find a ballot by the opener's title, so they get that alone.
     """
     asked, language = find_asked_effect(service, council, ballot), audience_language(service)
     if asked is None:
-        own, text = (
-            load_title(service, council, ballot.id, ballot.body.title),
-            _find_text_title(service, council, ballot),
-        )
+        own = load_title(service, council, ballot.id, ballot.body.title)
+        text = None if language.is_precise else _find_text_title(service, council, ballot)
         return f"{text}: {own}" if own and text and text.casefold() not in own.casefold() else own
     title = format_effect_title(asked.sheet, language)
     return f"Do we endorse '{title}'?" if language.is_precise else title

@@ -92,7 +92,7 @@ async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
     visit: Any = SimpleNamespace(
         council=hall.council, service=hall.service, names=PeopleNames(hall.service, hall.council)
     )
-    (paper,) = paper_votes.show_paper_ballots.fn(visit, format_operation_id(membership(hall, BEN)))["papers"]
+    (paper,) = (await paper_votes.show_paper_ballots.fn(visit, format_operation_id(membership(hall, BEN))))["papers"]
     assert list_inbox_kinds(hall, BEN) == ["vote-again"]
     assert not paper.voted
 
