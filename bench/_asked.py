@@ -116,6 +116,8 @@ def _asked(
     placeholder = "app" if re.search(r"/(a|apps)/\{proposal\}", route) else "proposal"
     if "{suggestion}" in route or "{line}" in route:
         placeholder = "revised"
+    if "/changes/" in route or "/comments/" in route:
+        values = {**values, "version": values["revision"], "operation": values["word"]}
     file = "order.csv" if "{order}" in route else "money.csv"
     named = "shopping" if "/list/" in route else "hall.css"
     path = address.replace("{proposal}", f"{{{placeholder}}}").format(**values, file=file, name=named)
@@ -140,6 +142,7 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
         "council": council.id,
         "proposal": proposals[-1],
         "revised": revised.id,
+        "revision": revised.ordered()[-1].id,
         "suggestion": council.beside.suggestions(*revised.versions)[-1][0].id,
         "talk": list(council.talks.said)[-1],
         "app": next(
