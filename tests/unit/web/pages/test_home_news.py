@@ -6,9 +6,12 @@ import pytest
 
 from node.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
 from node.web.pages import home_news
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id as text_id
 from tests.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street, list_lines
 from tests.page_client import open_pages
+from tests.small_councils import small_charter
+from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -36,6 +39,25 @@ async def test_returning_member_learns_what_changed_until_it_is_opened(tmp_path)
         await cleo.open(f"/p/{text_id(rules)}")
         await cleo.open(f"/t/{text_id(talk)}")
         assert await cleo.news() == [talked]
+
+
+@pytest.mark.parametrize("choice", ["yes", "no"])
+async def test_vote_is_listed_with_its_change_only_if_it_passed(tmp_path, choice):
+    world = Street(charter=small_charter(durations={"notice": 0, "discussion": 0}))
+    rules = world.proposal(ADA, "Rules", RULES)
+    world.adopt(rules)
+    version = world.amend(rules, rules, RULES.replace("30", "300"))
+    ballot = world.vote(effect={"kind": "adopt", "proposal": rules, "version": version, "replaces": rules})
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+    run_tellers(world, tellers, 0, "teller.accept")
+    for who in (ADA, BEN):
+        cast_in_ballot(world, ballot, who, choice)
+    world.clock += 5 * DAY
+    run_tellers(world, tellers, 0)
+    world.epoch(world.clock)
+    async with open_pages(tmp_path, world) as house:
+        vote, *_ = await Phone(house, CLEO).news()
+        assert ("The fee is 30 300 euros. A change by Ada." in vote) == (choice == "yes")
 
 
 async def test_adding_a_phone_does_not_count_as_having_been_here(tmp_path):
