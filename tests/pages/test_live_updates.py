@@ -124,7 +124,7 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Running
     ben.clock.pause_at(ben.evaluate("Date.now() + 60_000") / 1000)
     touched = {"on": parse_operation_id(version), "touched": True, "text": 0}
     hall.node.say(ADA, hall.world.council.id, "talk.touch", touched, ["I sleep below it."], [version])
-    expect(ben.get_by_text("I sleep below it.")).to_be_visible()
+    expect(ben.locator("#answer").get_by_text("I sleep below it.")).to_be_visible()
     expect(button).to_be_disabled()
     button.evaluate("(button) => button.scrollIntoView({ block: 'center' })")
     while (box := button.bounding_box()) is None:

@@ -28,7 +28,7 @@ def propose(phone: Page, title: str, text: str) -> None:
 
 
 @pytest.mark.long
-def test_unanswered_question_is_listed_first_in_the_discussion(phones: Phones, hall: RunningHall) -> None:
+def test_objection_and_reply_appear_in_the_discussion(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
     cleo.goto(ben.url)

@@ -58,3 +58,8 @@ def test_old_comments_can_be_opened(phones: Phones) -> None:
     eve.get_by_role("link", name="Show earlier ones").click()
     expect(eve.locator(".msg")).to_have_count(60)
     expect(eve.get_by_text("earlier comments")).to_have_count(0)
+    oldest = eve.locator(".msg").first.get_attribute("id")
+    eve.goto(eve.url.partition("?")[0])
+    wait_until_interactive(eve)
+    eve.evaluate("(id) => { location.hash = id; }", oldest)
+    expect(eve.locator(f"#{oldest}")).to_be_in_viewport()

@@ -20,7 +20,6 @@ from node.api.queries.discussions import (
     find_comment_target,
     find_discussion,
     find_known,
-    find_topic,
     get_writer,
     list_contributions,
     list_roots,
@@ -225,8 +224,8 @@ def _select_unknown(
     """Yield the events of one discussion that `me` does not know. Other comments only concern its followers."""
     if is_withdrawn_question(council, subject):
         return
-    topic, written = find_topic(council, subject), list_written(council, me, subject)
-    follows = written or topic in followed or (topic != subject and list_written(council, me, topic))
+    written = list_written(council, me, subject)
+    follows = written or subject in followed
     own = [id for id in written if id in council.talk.remarks and not keep_known]
     known = find_known(council, list_contributions(council, subject), own)
     for event in events:
@@ -282,7 +281,7 @@ def summarize_events(
     """
     by_topic = defaultdict[bytes, list[DiscussionEvent]](list)
     for event in sorted(events, key=lambda event: (DISCUSSION_KINDS.index(event.kind), -event.time, event.id)):
-        found = by_topic[find_topic(council, event.subject)]
+        found = by_topic[event.subject]
         if not found or found[0].kind == event.kind:
             found.append(event)
     by_authors = defaultdict[frozenset[bytes | None], list[list[DiscussionEvent]]](list)
@@ -301,7 +300,7 @@ def _build_item(
     service: CouncilSource, council: Council, names: PeopleNames, events: list[DiscussionEvent]
 ) -> NewsAnswer:
     latest = events[0]
-    topic = find_topic(council, latest.subject)
+    topic = latest.subject
     return NewsAnswer(
         kind=latest.kind,
         time=latest.time,

@@ -102,12 +102,6 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
     return council.talk.proposal_of.get(operation, operation)
 
 
-def find_topic(council: Council, subject: bytes) -> bytes:
-    """Return the proposal if the subject of a discussion is one of its suggestions, and otherwise that subject."""
-    suggestion = council.beside.suggestion(subject)
-    return subject if suggestion is None else council.talk.proposal_of[suggestion.on]
-
-
 def list_roots(council: Council, subject: bytes) -> list[bytes]:
     """List the operations whose comments form a discussion: for a proposal, its versions, motions and ballots."""
     proposal = council.talk.proposals.get(subject)

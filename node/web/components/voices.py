@@ -7,6 +7,7 @@ from node.api.messages.attachments import attachment_text
 from node.api.messages.comment_texts import comment_text, is_editable
 from node.api.messages.objections import list_objections, parse_objection
 from node.api.queries.alternatives import compute_wording_digest, list_bases
+from node.api.queries.discussion_news import read_words
 from node.api.queries.discussions import find_discussion, get_writer, list_contributions
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
@@ -70,8 +71,8 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     for one in sorted(messages, key=council.dag.rows.__getitem__, reverse=True):
         if found:
             break
-        if remarks[one].author != proposer and is_editable(text := comment_text(visit.service, council, one)):
-            add(remarks[one].author, "message", one, text)
+        if remarks[one].author != proposer and is_editable(comment_text(visit.service, council, one)):
+            add(remarks[one].author, "message", one, read_words(visit.service, council, one))
     voices = sorted(found.values(), key=lambda voice: (voice.kind != "block", not voice.words))
     return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], len(messages))
 

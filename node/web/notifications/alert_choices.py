@@ -6,7 +6,7 @@ from typing import Final, Literal, NamedTuple
 from msgspec.structs import replace
 
 from node.api.queries.discussion_news import list_written
-from node.api.queries.discussions import find_discussion, find_topic
+from node.api.queries.discussions import find_discussion
 from node.web.delegate_roles import find_represented_council
 from node.web.notifications.alert_state import AlertSettings
 from node.web.notifications.email_delivery import Mailbox
@@ -62,7 +62,7 @@ class AlertChoices(NamedTuple):
                 self.save(channel, muted=tuple(suffixes))
 
     def _find_topic(self, id: str) -> bytes:
-        return find_topic(self.visit.council, find_discussion(self.visit.council, parse_operation_id(id)))
+        return find_discussion(self.visit.council, parse_operation_id(id))
 
     def save_topic(self, id: str, is_followed: bool) -> None:
         """Follow or silence the topic of an operation. The oldest choices are dropped if there are too many."""

@@ -14,7 +14,6 @@ from node.api.messages.attachments import content_state
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.queries.discussion_news import DiscussionEvent, list_discussion_events, read_words, summarize_events
-from node.api.queries.discussions import find_topic
 from node.api.queries.hidden_comments import is_hidden
 from node.api.schemas.news import NewsAnswer
 from node.councils.visitor_view import VisitorView
@@ -80,7 +79,7 @@ class TalkAlert:
         ):
             author = event.author or b""
             is_heard = author in council.head.members and not format_operation_id(author).endswith(self._settings.muted)
-            if is_heard and topics.get(find_topic(council, event.subject), True):
+            if is_heard and topics.get(event.subject, True):
                 is_prompt = event.is_personal or event.kind == "talk"
                 due = self._add_pause(progress.senders.get(author, 0), _SENDER_PAUSE_MS)
                 due = max(due, self._add_pause(progress.sent, 0 if is_prompt else HOUR_MS))
@@ -132,7 +131,7 @@ class TalkAlert:
         """
         seen = set[tuple[bytes, bytes | None]]()
         for council, event, is_prompt, _ in sorted(self._waiting, key=_rank):
-            topic = find_topic(council, event.subject)
+            topic = event.subject
             if (topic, event.author if event.is_personal else None) in seen:
                 continue
             seen |= {(topic, event.author), (topic, None)}

@@ -48,7 +48,15 @@ function press(message) {
   document.querySelector(".msg.pressed")?.classList.remove("pressed");
   message?.classList.add("pressed");
 }
-const pressTarget = () => press(byId(location.hash.slice(1))?.closest(".msg"));
+
+// A link may name a message that is too old for this page, such as an early objection. Then ask for it.
+function pressTarget() {
+  const address = new URL(location.href), id = address.hash.slice(1);
+  const isLeftOut = /^b[a-z2-7]{58}$/.test(id) && !byId(id) && document.querySelector("#talk > [id^=before-]");
+  if (!isLeftOut || address.searchParams.get("around") === id) return press(byId(id)?.closest(".msg"));
+  address.searchParams.set("around", id);
+  location.replace(address);
+}
 
 addEventListener("click", (event) => {
   const { target } = event, message = target.closest(".bubble")?.parentElement, reply = target.closest("[data-reply]");
