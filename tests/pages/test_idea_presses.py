@@ -127,7 +127,6 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(
 
         # The last one to answer turns the best idea into a proposal, and the others agree until it is decided.
         hugo.press(find_answer(hugo.phone).get_by_role("link", name="Ask everyone to agree to “Felt under all chairs”"))
-        hugo.press(hugo.button("Preview").last)
         hugo.press(hugo.button("Propose and agree"))
         hugo.phone.wait_for_url("**/p/*")
         for one in (ada, ben, cleo, dora):

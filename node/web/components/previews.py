@@ -124,6 +124,11 @@ class Preview(NamedTuple):
         ]
 
 
+def build_first_preview(request: PreviewRequest) -> Preview:
+    """Return the preview of a new text. Without a text, the title is used as the text."""
+    return Preview(request, request.title, Draft(request.text or request.title, [], renumbered=False))
+
+
 async def build_preview(visit: Visit, proposal: Proposal, base: Version, request: PreviewRequest) -> Preview:
     """Apply the member's edits, and then what they take in, to the version `base`."""
     service, council, me = visit.service, visit.council, visit.names.person(visit.me).name

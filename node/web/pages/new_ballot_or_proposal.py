@@ -24,6 +24,7 @@ from node.pending.ballots import list_allowed_openers
 from node.web.components.matters import describe_scope
 from node.web.components.offices import list_office_choices
 from node.web.components.pledge_rounds import FollowUpDraft, build_follow_up
+from node.web.components.previews import PreviewRequest, build_first_preview
 from node.web.components.repetitions import RepeatedFiles, find_repeated_files, prefill_again
 from node.web.components.result_reasons import prefill_rest
 from node.web.components.secret_votes import get_secrecy_options
@@ -117,7 +118,12 @@ def show_form(
         defaults, files = _prefill_from_talk(visit, talk)
     if voted is None and (what != "vote" or obstacle):
         filled, is_task = defaults or FormDefaults(""), bool(quick or after)
-        return render_new_proposal(visit, filled=filled, text=files, talk=talk, is_task=is_task, instead=obstacle)
+        # An idea that people have answered is finished, so it opens with the preview.
+        written = PreviewRequest(" ".join(filled.title.split()), filled.text.strip())
+        preview = build_first_preview(written) if quick and written.title and not obstacle else None
+        return render_new_proposal(
+            visit, preview=preview, filled=filled, text=files, talk=talk, is_task=is_task, instead=obstacle
+        )
     is_new_vote = voted is None and defaults is None
     return render_page(
         visit,

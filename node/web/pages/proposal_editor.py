@@ -14,11 +14,10 @@ from node.api.queries.councils import count_voters
 from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses, map_proposed_matters
 from node.hooks import FormDefaults
-from node.texts.merge import Draft
 from node.texts.paragraphs import normalize_line_breaks
 from node.web.components.matters import build_matter_field
 from node.web.components.own_answer import format_ids
-from node.web.components.previews import Preview, PreviewRequest, build_preview, list_unused_suggestions
+from node.web.components.previews import PreviewRequest, build_first_preview, build_preview, list_unused_suggestions
 from node.web.components.proposal_editing import build_editing, get_proposal, get_version
 from node.web.components.text_comparisons import read_text
 from node.web.rendering import render_page
@@ -96,7 +95,7 @@ async def preview_version(
 @post("/c/{council:str}/preview", status_code=200, request_max_body_size=_MAX_PREVIEW_BYTES, sync_to_thread=False)
 def preview_new_text(visit: VisitDependency, data: JSONBody[PreviewRequest]) -> Response[str]:
     """Show the plainest editor with the preview of a new talk or proposal. Nothing is stored."""
-    preview = Preview(data, data.title, Draft(data.text or data.title, [], renumbered=False))
+    preview = build_first_preview(data)
     return render_page(visit, "editor.html", act="openTalk", filled=FormDefaults(""), preview=preview)
 
 
@@ -109,8 +108,8 @@ def show_talk_editor(visit: VisitDependency) -> Response[str]:
 def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
     """Render the editor for a new proposal.
 
-    values: `filled` and `text` as editor.html takes them; `talk`, the id of the talk from which it is made; `is_task`;
-        and `instead`, why the member cannot have the vote that they asked for.
+    values: `filled`, `text` and `preview` as editor.html takes them; `talk`, the id of the talk from which it is made;
+        `is_task`; and `instead`, why the member cannot have the vote that they asked for.
     """
     charter = visit.council.charter
     return render_page(
