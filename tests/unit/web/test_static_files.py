@@ -38,7 +38,9 @@ def test_all_static_files_and_no_others_are_served() -> None:
     assert len(read_served_file("english.txt").split()) == 2048
     assert len(read_served_file("languages.txt").splitlines()) == 2048 * (len(LANGUAGES) - 1)
     for path in STATIC.rglob("*"):
-        if path.suffix not in ("", ".md", ".js") or (path.parent.name == "vendor" and path.suffix == ".js"):
+        if path.suffix == ".css":
+            assert path.read_bytes() in read_served_file("hall.css")
+        elif path.suffix not in ("", ".md", ".js") or (path.parent.name == "vendor" and path.suffix == ".js"):
             assert read_served_file(str(path.relative_to(STATIC))) == path.read_bytes()
     assert (
         find_static_file("vendor/README.md") is find_static_file("../app.py") is find_static_file("nothing.js") is None
