@@ -3,6 +3,7 @@
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
+from functools import cached_property
 from itertools import accumulate
 from typing import Final, NamedTuple
 
@@ -68,12 +69,15 @@ class Differences(NamedTuple):
         return self.is_known and self.total <= _MAX_SHORT_CHANGES and self.size <= MAX_SHORT_LENGTH
 
 
-def list_changes(before: str, after: str) -> list[Change]:
-    """Return all differences in reading order. The list is empty only if the texts are equal once normalized."""
+def list_changes(before: str, after: str, *, words: bool = True) -> list[Change]:
+    """Return all differences in reading order. The list is empty only if the texts are equal once normalized.
+
+    words: False leaves their `parts` empty, which take the most time.
+    """
     before, after = normalize_line_breaks(before), normalize_line_breaks(after)
     if before == after:
         return []
-    return list(_list_differences(before, after, list_paragraphs(before), list_paragraphs(after)))
+    return list(_list_differences(before, after, list_paragraphs(before), list_paragraphs(after), words))
 
 
 def compare_titles(old: str, new: str) -> list[DiffPart]:
@@ -104,8 +108,11 @@ class _Placer:
         paragraphs = list_paragraphs(before), list_paragraphs(after)
         self._old, self._new = ([one.text for one in side] for side in paragraphs)
         self._was, self._now = map(list_places, paragraphs)
-        self._sentences = Counter(text[start:end] for text in self._old for start, end in list_sentence_spans(text))
         self._copies = Counter(zip(self._old, (place.key for place in self._was), strict=True))
+
+    @cached_property
+    def _sentences(self) -> Counter[str]:
+        return Counter(text[start:end] for text in self._old for start, end in list_sentence_spans(text))
 
     def place(self, changes: Sequence[Change]) -> list[Change]:
         """Return the result of `list_changes` with places and moves, in the order of the later text."""
@@ -176,7 +183,9 @@ def format_changes(before: str, after: str) -> list[str]:
     return [line for change in list_changes(before, after) for line in format_parts(change.parts).split("\n")]
 
 
-def _list_differences(before: str, after: str, old: list[Paragraph], new: list[Paragraph]) -> Iterator[Change]:
+def _list_differences(
+    before: str, after: str, old: list[Paragraph], new: list[Paragraph], words: bool
+) -> Iterator[Change]:
     """Yield the differences between two normalized texts, whose paragraphs are `old` and `new`.
 
     The blank lines around added or removed paragraphs are part of that change, and are not listed.
@@ -190,7 +199,8 @@ def _list_differences(before: str, after: str, old: list[Paragraph], new: list[P
         if is_pair and (left.stop, right.stop) == (len(old), len(new)) and before[end:] != after[new_end:]:
             end, new_end = len(before), len(after)
         if before[start:end] != after[new_start:new_end]:
-            yield Change(left, right, _reveal(_keep_changed(diff_texts(before[start:end], after[new_start:new_end]))))
+            parts = _reveal(_keep_changed(diff_texts(before[start:end], after[new_start:new_end]))) if words else []
+            yield Change(left, right, parts)
 
 
 def _list_stretches(

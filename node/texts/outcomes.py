@@ -59,7 +59,7 @@ class OutcomeFinder:
         draft = merge_changes(self._text, [(self._base, changed)])
         if questions := draft.questions:
             draft = merge_changes(self._text, [(self._base, changed)], {one.key: one.theirs for one in questions})
-        return Outcome(_list_places(list_changes(self._text, draft.text)), bool(questions))
+        return Outcome(_list_places(list_changes(self._text, draft.text, words=False)), bool(questions))
 
 
 def _list_places(changes: Sequence[Change]) -> frozenset[int]:

@@ -3,12 +3,15 @@
 import re
 from collections import Counter
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Final, NamedTuple
 
 from node.texts.invisible import reveal_invisible
 from node.texts.paragraphs import Paragraph, find_style
 
 _MAX_LABEL: Final = 120
+_MAX_CACHED: Final = 2_000
+"""The longest paragraph that is parsed only once for all versions of a text, in characters."""
 _MAX_DEPTH: Final = 6
 """The most levels of a list that count. Deeper items belong to the last of them."""
 _COLONS: Final = (":", "：")
@@ -51,14 +54,10 @@ class _Parent(NamedTuple):
 
 def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
     """Return the place of each paragraph of a text."""
-    styles = [("heading", "") if _SECTION_TITLE.fullmatch(one.text) else find_style(one.text) for one in paragraphs]
-    words = [one.text[len(sign) :].strip() for one, (_, sign) in zip(paragraphs, styles, strict=True)]
-    counts = Counter(_SECTION_NUMBER.sub("", one) for one in words)
+    parsed = [(_parse_cached if len(one.text) <= _MAX_CACHED else _parse)(one.text) for one in paragraphs]
+    counts = Counter(name for *_, name in parsed)
     places, headings, intros, after, unique = list[Place](), list[_Parent](), list[_Parent](), "", ""
-    for index, (paragraph, (style, sign)) in enumerate(zip(paragraphs, styles, strict=True)):
-        level = re.sub(r"\d+", "1", re.sub(r"[^\W\d]+", "a", sign.rstrip()))
-        name = _SECTION_NUMBER.sub("", words[index])
-        label = shorten(words[index] if style == "heading" else paragraph.text)
+    for paragraph, (style, level, label, words, name) in zip(paragraphs, parsed, strict=True):
         if style == "heading":
             level = level or "####"
             headings, intros = [one for one in headings if len(one.level) < len(level)], []
@@ -70,10 +69,20 @@ def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
         heading, intro = (" › ".join(one.label for one in parents) for parents in (headings, intros))
         places.append(Place(heading, intro, after, tuple(one.key for one in (*headings, *intros))))
         is_unique = counts[name] == 1
-        key = name if is_unique or (style == "heading" and name == words[index]) else paragraph.text.strip()
+        key = name if is_unique or (style == "heading" and name == words) else paragraph.text.strip()
         (headings if style == "heading" else intros).append(_Parent(level, label, key))
         after, unique = (label, label) if is_unique else (f"{unique} … {label}".lstrip(), unique)
     return places
+
+
+def _parse(text: str) -> tuple[str, str, str, str, str]:
+    """Return a paragraph's style, level and label, and its words with and without a section number."""
+    style, sign = ("heading", "") if _SECTION_TITLE.fullmatch(text) else find_style(text)
+    words, level = text[len(sign) :].strip(), re.sub(r"\d+", "1", re.sub(r"[^\W\d]+", "a", sign.rstrip()))
+    return style, level, shorten(words if style == "heading" else text), words, _SECTION_NUMBER.sub("", words)
+
+
+_parse_cached = lru_cache(maxsize=512)(_parse)
 
 
 def _list_parents(candidates: Sequence[_Parent], level: str) -> list[_Parent]:

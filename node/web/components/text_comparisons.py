@@ -73,7 +73,7 @@ def _compare_all(wanted: Sequence[Compared], texts: Mapping[bytes, str]) -> dict
     finders = {pair: OutcomeFinder(texts[pair[0]], texts[pair[1]]) for pair in {ids[:2] for ids in wanted}}
     results = dict[Compared, Comparison]()
     for ids in wanted:
-        changes = list_changes(texts[ids.base], texts[ids.changed])
+        changes = list_changes(texts[ids.base], texts[ids.changed], words=False)
         outcome = finders[ids[:2]].find(texts[ids.changed], changes)
         results[ids] = Comparison(outcome.places, outcome.is_contained, outcome.has_conflict)
     return results

@@ -11,6 +11,7 @@ import trio
 from node import hooks
 from node.api.messages.attachments import proposal_title
 from node.api.queries.cache import warm_caches
+from node.api.queries.text_changes import compare_versions
 from node.councils.visitor_view import CouncilSource
 from node.pending.registry import list_pending_items
 from node.web.search_index import SearchIndex
@@ -20,6 +21,7 @@ _STEP_PAUSE_SECONDS: Final = 0.02
 """The pause between two steps in seconds, in which requests are answered. Most steps take less time than that."""
 _CHANGE_PAUSE_SECONDS: Final = 2.0
 """The pause after a change in seconds, in which open pages reload."""
+_MAX_SUGGESTIONS: Final = 100
 _TITLES_PER_STEP: Final = 200
 """The number of titles that are read in one step."""
 
@@ -49,7 +51,7 @@ async def keep_caches_warm(service: CouncilSource, index: SearchIndex) -> None:
 def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
     """Preload what the home page needs, such as titles, which it would otherwise read from disk one by one.
 
-    Yields after each small step.
+    Then compare the latest suggestions with their texts. Yields after each small step.
     """
     for number, proposal in enumerate(list(council.talk.proposals.values())):
         proposal_title(service, council, proposal)
@@ -60,6 +62,10 @@ def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
             yield from preload_data(service, council)
     list_pending_items(service, council)
     yield
+    suggestions = sorted(council.beside.suggestions(*council.beside.suggested), key=lambda one: -one[0].depth)
+    for annotation, suggestion in suggestions[:_MAX_SUGGESTIONS]:
+        compare_versions(service, council, suggestion.on, annotation.id, quick=True)
+        yield
 
 
 def refresh_caches(service: CouncilSource, council: Council, index: SearchIndex) -> Iterator[None]:
