@@ -75,7 +75,10 @@ async def test_every_text_is_found_and_is_on_the_page_that_its_result_links_to(t
         for kind, (id, line) in {kind: (id, line) for id, kind, line in written}.items():
             page = await hall.page(reader, f"/search?q={quote(line)}")
             link = re.search(rf'href="(/c/\w+/{re.escape(find_page(c.council, id))}(/\d+)?)"', page)
-            if link is None or get_words(escape(line)) not in get_words(await hall.page(reader, f"/{link[1]}")):
+            page = await hall.page(reader, f"/{link[1]}") if link else ""
+            if target := hall.headers.get("location"):
+                page = await hall.page(reader, f"/{target.partition('#')[0]}")
+            if get_words(escape(line)) not in get_words(page):
                 problems.append(("not on its page", kind, line))
     assert problems == [], "\n".join(map(str, problems))
 
