@@ -118,8 +118,7 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Running
     ben = phones.of(BEN, fresh=True, hasty=False)
     ben.clock.install()
     ben.goto(address)
-    ben.get_by_label("Your comment").fill("It creaks.")
-    button = ben.get_by_role("button", name="Send")
+    button = ben.get_by_role("button", name="Yes, I agree")
     expect(button).to_be_enabled()
     ben.clock.pause_at(ben.evaluate("Date.now() + 60_000") / 1000)
     touched = {"on": parse_operation_id(version), "touched": True, "text": 0}
@@ -135,7 +134,8 @@ def test_moved_button_ignores_presses_for_a_second(phones: Phones, hall: Running
     expect(button).to_be_disabled()
     ben.clock.run_for(1)
     button.click()
-    expect(ben.locator("#talk")).to_contain_text("It creaks.")
+    ben.clock.resume()
+    expect(ben.get_by_text("We decided this today")).to_be_visible()
 
 
 def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: RunningHall) -> None:

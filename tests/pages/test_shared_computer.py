@@ -49,7 +49,7 @@ def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall
     wait_until_interactive(computer)  # the script has loaded, and knows that the page is Ben's
     computer.evaluate(SIGN_IN, list(CLEO.device_seed()))  # in another window
     computer.get_by_role("button", name="Send").last.click()
-    expect(computer.get_by_role("link", name="Cleo", exact=True)).to_be_visible()
+    expect(computer.locator(".me")).to_have_text("Cleo")
     expect(computer.get_by_text("No comments yet.")).to_be_visible()
 
 
