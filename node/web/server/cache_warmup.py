@@ -10,6 +10,7 @@ import trio
 
 from node import hooks
 from node.api.messages.attachments import proposal_title
+from node.api.messages.paper_votes import is_paper_vote_comment
 from node.api.queries.cache import warm_caches
 from node.api.queries.text_changes import compare_versions
 from node.councils.visitor_view import CouncilSource
@@ -62,6 +63,9 @@ def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
             yield from preload_data(service, council)
     list_pending_items(service, council)
     yield
+    if council.talk.remarks:
+        is_paper_vote_comment("")  # Its first call loads the catalogues of all languages.
+        yield
     suggestions = sorted(council.beside.suggestions(*council.beside.suggested), key=lambda one: -one[0].depth)
     for annotation, suggestion in suggestions[:_MAX_SUGGESTIONS]:
         compare_versions(service, council, suggestion.on, annotation.id, quick=True)
