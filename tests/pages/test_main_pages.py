@@ -17,6 +17,8 @@ HOSTILE = (
 
 
 def open_tab(phone: Page, name: str) -> None:
+    if (back := phone.locator("#bar").get_by_role("link", name="Back", exact=True)).is_visible():
+        back.click()
     phone.get_by_role("navigation", name="Mill Lane").get_by_role("link", name=name, exact=True).click()
 
 

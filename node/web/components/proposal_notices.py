@@ -15,7 +15,8 @@ from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
-_MAX_RIVALS: Final = 6
+_MAX_RIVALS: Final = 60
+"""The most alternatives, and earlier texts, that have a line. The history has all."""
 
 
 class Notice(NamedTuple):
@@ -88,7 +89,8 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
         return f"{words} {language.ngettext('%(number)s agrees.', '%(number)s agree.', wording.agree, number=wording.agree)}"
 
     unsigned = [Wording(one.origin) for one in statuses.list_carried(proposal) if one.wording is None]
-    rivals = [*versions.earlier[:_MAX_RIVALS], *sorted([*versions.alternatives, *unsigned], key=get_rank)[:_MAX_RIVALS]]
+    alternatives = sorted([*versions.alternatives, *unsigned], key=get_rank)
+    rivals = [*versions.earlier[:1], *alternatives[:_MAX_RIVALS], *versions.earlier[1:_MAX_RIVALS]]
     return [
         Notice(describe(one), language.gettext("Read it"), visit.get_version_path(one.version.id))
         for one in rivals

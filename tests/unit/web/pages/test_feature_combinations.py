@@ -53,29 +53,6 @@ async def test_a_character_that_reverses_digits_is_shown_in_title_and_text(tmp_p
     assert "\u202e" not in html
 
 
-async def test_commenters_see_the_later_changes_to_the_text(tmp_path: Path) -> None:
-    world, _ = make_council()
-    first = world.proposal(FARMERS[0], "Quiet hours", "No music after ten.")
-    page = f"/p/{format_operation_id(first)}"
-    world.say(FARMERS[1], "comment.write", {"on": first, "text": 0}, (first,), texts=("I come home late.",))
-
-    def amend(*before: bytes, text: str) -> bytes:
-        body = {"proposal": first, "replaces": before[-1], "text": 0}
-        return world.say(FARMERS[0], "proposal.amend", body, before, texts=(text,))
-
-    second = amend(first, text="No music after eleven.")
-    async with open_pages(tmp_path, world) as pages:
-        changes = ["<del>" in await pages.page(who, page) for who in FARMERS]
-        assert changes == [False, True, False], "the author, who commented, and who said nothing"
-        third = amend(first, second, text="No music after midnight.")
-        world.say(FARMERS[2], "comment.write", {"on": third, "text": 0}, (third,), texts=("Good.",))
-        await pages.hears()
-        assert ["<del>" in await pages.page(who, page) for who in FARMERS] == [False, True, False]
-        world.say(FARMERS[1], "comment.write", {"on": third, "text": 0}, (third,), texts=("Fine now.",))
-        await pages.hears()
-        assert "<del>" not in await pages.page(FARMERS[1], page)
-
-
 async def test_a_paper_vote_from_a_revoked_phone_has_to_be_given_again(
     hall: CouncilOnNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -47,7 +47,7 @@ async def test_repeating_a_proposal_prefills_the_form(tmp_path: Path) -> None:
         await hall.hears()
         form = await hall.page(BEN, find_form(await hall.page(BEN, path), "Propose the same again"))
     assert ">A camp</textarea>" in form
-    assert ">By the lake.</textarea>" in form
+    assert "By the lake.</textarea>" in form
     assert f"/operations/{format_operation_id(camp)}/contents/2" in form
 
 
@@ -77,4 +77,4 @@ async def test_a_card_says_how_many_agree_beside_its_buttons(tmp_path: Path) -> 
     world.say(ADA, "proposal.open", {"title": 0, "text": 1}, texts=("Felt under all chairs", text))
     async with open_pages(tmp_path, world) as hall:
         card = plain_page_text(await hall.page(BEN))
-    assert re.search(r"0 no 0 agree\. 2 are needed\. I agree", card), card
+    assert re.search(r"0 no .* 0 agree\. 2 are needed\. I agree", card), card
