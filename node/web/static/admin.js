@@ -1,8 +1,8 @@
 // The administrator's page, and the page that restores a backup. The node recognises the administrator's browser
 // itself.
-import { once } from "./form_submit.js";
+import { onSubmit } from "./form_submit.js";
 import { answerable } from "./restored_backup.js";
-import { Away, call, inWords } from "./submit_operation.js";
+import { Away, call } from "./submit_operation.js";
 import "./page_loaded.js";
 
 const format = (text, values) => text.replace(/\{(\w+)\}/g, (_, name) => values[name]);
@@ -106,12 +106,10 @@ const actions = {
   },
 };
 for (const [id, act] of Object.entries(actions)) {
-  const form = byId(id), statusLine = form?.querySelector("[role=status]");
-  form?.addEventListener("submit", (event) => {
-    event.preventDefault();
-    once(form, form.querySelector("button"), () => act(form, statusLine).catch((error) => (statusLine.textContent = inWords(form, error))));
-  });
-  if (form) form.querySelector("button").disabled = false;
+  const form = byId(id);
+  if (!form) continue;
+  onSubmit(form, (statusLine) => act(form, statusLine));
+  form.querySelector("button").disabled = false;
 }
 answerable();
 if (byId("lead")) {

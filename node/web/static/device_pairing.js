@@ -3,9 +3,9 @@
 import { join } from "./codec.js";
 import { ownDevice } from "./browser_storage.js";
 import { hex, parseOperation, parsePerson, personText } from "./ids.js";
-import { once } from "./form_submit.js";
+import { onSubmit } from "./form_submit.js";
 import { possession } from "./proofs.js";
-import { call, inWords } from "./submit_operation.js";
+import { call } from "./submit_operation.js";
 import { pause, wait } from "./admission_pending.js";
 
 const form = document.getElementById("owned");
@@ -64,8 +64,5 @@ async function prove(device, publicKey, memberships) {
 }
 
 let next = showDigits;
-form.addEventListener("submit", async (event) => {
-  event.preventDefault();
-  await once(form, button, () => next().catch((error) => (statusLine.textContent = inWords(form, error))));
-});
+onSubmit(form, () => next());
 export const offer = () => (button.disabled = false);

@@ -1,3 +1,5 @@
+import { inWords } from "./submit_operation.js";
+
 // Treat a field that only contains spaces or invisible characters as empty, so that the browser asks for a value. Enter
 // also triggers this click.
 // data-needed: a selector for the answers that make a field required.
@@ -58,6 +60,15 @@ export async function once(form, button, work) {
   } finally {
     end();
   }
+}
+
+// Run `work` once whenever a form is submitted. It gets the form's status line, in which its errors are also shown.
+export function onSubmit(form, work) {
+  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    once(form, button, () => work(statusLine)).catch((error) => (statusLine.textContent = inWords(form, error)));
+  });
 }
 
 // Open another page. A form that waits for this stays busy until the browser has left the present page, also on a slow

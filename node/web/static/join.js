@@ -6,10 +6,10 @@ import { keyOf } from "./key.js";
 import { hex, parseOperation, personText, unhex } from "./ids.js";
 import { envelope } from "./operation.js";
 import { prepareEnd } from "./person_key.js";
-import { leaveFor, once } from "./form_submit.js";
+import { leaveFor, onSubmit } from "./form_submit.js";
 import { proofs } from "./proofs.js";
 import { askFigures, sharedDevice } from "./pin_lock.js";
-import { call, inWords } from "./submit_operation.js";
+import { call } from "./submit_operation.js";
 import { arrived } from "./admission_pending.js";
 import { seedOf } from "./recovery_words.js";
 import { adviseBrowser, inApp } from "./app_browser.js";
@@ -95,12 +95,9 @@ async function submitRequest(isRevoked, name) {
   await leaveFor((!inApp && form.dataset.next) || "/words#begun");
 }
 
-form.addEventListener("submit", async (event) => {
-  event.preventDefault();
-  await once(form, form.querySelector("button"), async () => {
-    const name = await chooseName();
-    if (name) await submitRequest(false, name);
-  }).catch((error) => (statusLine.textContent = inWords(form, error)));
+onSubmit(form, async () => {
+  const name = await chooseName();
+  if (name) await submitRequest(false, name);
 });
 arrived();
 tellForgetful();

@@ -1,6 +1,6 @@
 // Someone has asked to join from this computer, and waits here for the council's data.
 import { kept } from "./browser_storage.js";
-import { once } from "./form_submit.js";
+import { onSubmit } from "./form_submit.js";
 import { call, inWords } from "./submit_operation.js";
 import { pause } from "./admission_pending.js";
 import "./page_loaded.js";
@@ -8,13 +8,9 @@ import "./page_loaded.js";
 const SILENCE_MS = 60000;
 const [progress, withdrawForm] = ["stands", "back"].map((id) => document.getElementById(id));
 
-withdrawForm.addEventListener("submit", (event) => {
-  event.preventDefault();
-  const statusLine = withdrawForm.querySelector("[role=status]");
-  once(withdrawForm, withdrawForm.querySelector("button"), async () => {
-    await call("/begin/taken-back", {});
-    location.reload();
-  }).catch((error) => (statusLine.textContent = inWords(withdrawForm, error)));
+onSubmit(withdrawForm, async () => {
+  await call("/begin/taken-back", {});
+  location.reload();
 });
 withdrawForm.querySelector("button").disabled = false;
 document.querySelector("[data-unwritten]").hidden = !(await kept("words"));

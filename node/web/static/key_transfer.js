@@ -1,8 +1,8 @@
 // Browsers store keys per origin. When the hall's address changes, a window at the old address transfers what is stored
 // there. Keys that scripts cannot read stay unreadable.
 import { keep, kept, names } from "./browser_storage.js";
-import { once } from "./form_submit.js";
-import { inWords, signIn } from "./submit_operation.js";
+import { onSubmit } from "./form_submit.js";
+import { signIn } from "./submit_operation.js";
 import { go } from "./admission_pending.js";
 import "./page_loaded.js";
 
@@ -42,10 +42,6 @@ if (sender && opener) {
   close();
 }
 if (form) {
-  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    once(form, button, () => importEntries(form)).catch((error) => (statusLine.textContent = inWords(form, error)));
-  });
-  button.disabled = false;
+  onSubmit(form, () => importEntries(form));
+  form.querySelector("button").disabled = false;
 }

@@ -7,9 +7,9 @@ import { hex, parseOperation, unhex } from "./ids.js";
 import { lasting, nameIn, newKeys } from "./new_member_keys.js";
 import { envelope } from "./operation.js";
 import { prepareEnd } from "./person_key.js";
-import { once } from "./form_submit.js";
+import { onSubmit } from "./form_submit.js";
 import { proofs } from "./proofs.js";
-import { call, inWords } from "./submit_operation.js";
+import { call } from "./submit_operation.js";
 import "./page_loaded.js";
 
 const [foundForm, joinForm, quorumHint] = ["begin", "join", "enough"].map((id) => document.getElementById(id));
@@ -30,16 +30,12 @@ async function requestToJoin() {
 }
 
 for (const [form, work] of [[foundForm, submitFounding], [joinForm, requestToJoin]]) {
-  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    once(form, button, async () => {
-      await lasting();
-      await work();
-      location.replace("/words");
-    }).catch((error) => (statusLine.textContent = inWords(form, error)));
+  onSubmit(form, async () => {
+    await lasting();
+    await work();
+    location.replace("/words");
   });
-  button.disabled = false;
+  form.querySelector("button").disabled = false;
 }
 
 // Show how many members are needed for a decision. `data-least` has that number for each possible size of the council.

@@ -1,20 +1,16 @@
 // The page on which a computer's user begins a rescue, and watches it.
-import { once } from "./form_submit.js";
-import { call, inWords } from "./submit_operation.js";
+import { onSubmit } from "./form_submit.js";
+import { call } from "./submit_operation.js";
 import "./page_loaded.js";
 
 const POLL_MS = 3000;
 for (const form of document.querySelectorAll("form[data-post]")) {
-  const [button, statusLine] = ["button", "[role=status]"].map((selector) => form.querySelector(selector));
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    once(form, button, async () => {
-      statusLine.textContent = statusLine.dataset.wait ?? "";
-      await call(form.dataset.post, Object.fromEntries(new FormData(form)));
-      location.reload();
-    }).catch((error) => (statusLine.textContent = inWords(form, error)));
+  onSubmit(form, async (statusLine) => {
+    statusLine.textContent = statusLine.dataset.wait ?? "";
+    await call(form.dataset.post, Object.fromEntries(new FormData(form)));
+    location.reload();
   });
-  button.disabled = false;
+  form.querySelector("button").disabled = false;
 }
 
 const { progress } = document.getElementById("rescue-progress")?.dataset ?? {};

@@ -4,7 +4,7 @@ import { encode } from "./codec.js";
 import { kept, ownDevice } from "./browser_storage.js";
 import { sign } from "./key.js";
 import { hex, parseOperation, parsePerson, personText } from "./ids.js";
-import { busy, once } from "./form_submit.js";
+import { busy, onSubmit } from "./form_submit.js";
 import { Away, call, inWords, signIn } from "./submit_operation.js";
 import { come, people } from "./pin_lock.js";
 import { tellForgetful } from "./storage_warning.js";
@@ -57,20 +57,16 @@ async function knock(digits, { name, person, memberships }) {
     return home();
   }
   let isRevoked = refusal?.rule === "standing";  // a revoked key can never be used again, so a new one is created
-  const statusLine = knockForm.querySelector("[role=status]");
   const question = document.getElementById("awaited");
   question.textContent = question.dataset.you.replace("{name}", () => name);
   for (const part of document.querySelectorAll("main > header, #letter, #already")) part.hidden = part.id !== "welcome";
   knockForm.hidden = false;
   show();
-  knockForm.addEventListener("submit", async (event) => {
-    event.preventDefault();
-    await once(knockForm, knockForm.querySelector("button"), async () => {
-      const device = await ownDevice(isRevoked);
-      isRevoked = false;
-      await sendProofs(device);
-      await wait(device, statusLine, knockForm.dataset.sign);
-    }).catch((error) => (statusLine.textContent = inWords(knockForm, error)));
+  onSubmit(knockForm, async (statusLine) => {
+    const device = await ownDevice(isRevoked);
+    isRevoked = false;
+    await sendProofs(device);
+    await wait(device, statusLine, knockForm.dataset.sign);
   });
   knockForm.querySelector("button").disabled = false;
 }
@@ -79,16 +75,13 @@ async function knock(digits, { name, person, memberships }) {
 async function offerPinSignIn() {
   const known = (await people()).sort((a, b) => a.called.localeCompare(b.called));
   if (!known.length) return;
-  const [who, statusLine, button] = ["select", "[role=status]", "button"].map((selector) => pinForm.querySelector(selector));
+  const [who, button] = ["select", "button"].map((selector) => pinForm.querySelector(selector));
   who.replaceChildren(...known.map(({ name, called }) => new Option(called, name)));
-  pinForm.addEventListener("submit", async (event) => {
-    event.preventDefault();
+  onSubmit(pinForm, async (statusLine) => {
     const formData = new FormData(pinForm);
-    await once(pinForm, button, async () => {
-      const device = await come(formData.get("who"), formData.get("figures"));
-      statusLine.textContent = "";
-      await wait(device, statusLine, codeForm.dataset.asked);
-    }).catch((error) => (statusLine.textContent = inWords(pinForm, error)));
+    const device = await come(formData.get("who"), formData.get("figures"));
+    statusLine.textContent = "";
+    await wait(device, statusLine, codeForm.dataset.asked);
   });
   button.disabled = false;
   pinForm.hidden = false;
