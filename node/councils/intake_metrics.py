@@ -4,16 +4,15 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
-from node.councils.operation_observers import StoredOperation
+from node.councils.operation_observers import OperationObserver, StoredOperation
 from node.councils.submission_result import Outcome, WaitingForDependencies
-from node.storage.metadata import PendingJoin
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council
 
 _MAX_WAITING: Final = 4096
 
 
-class ArrivalCounts:
+class ArrivalCounts(OperationObserver):
     """Counters for monitoring: how many operations were saved, or arrived incomplete, since the node started."""
 
     def __init__(self) -> None:
@@ -52,12 +51,6 @@ class ArrivalCounts:
             self.saved_from["here" if arrival.source is None else "peer"] += 1
             self._waiting.pop(arrival.id, None)
 
-    def handle_missing(self, _council: bytes, _source: bytes | None) -> None:
+    def handle_missing(self, council: bytes, source: bytes | None) -> None:
         """Count, for monitoring, that operations arrived without their attachments or the operations they build on."""
         self.missing_count += 1
-
-    def handle_attachment(self, _council: bytes, _operation: bytes, _source: bytes | None) -> None:
-        """Ignore attachments, which are not counted."""
-
-    def handle_pending_join(self, _pending: PendingJoin) -> None:
-        """Ignore requests to join, which are not counted."""

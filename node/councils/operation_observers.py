@@ -25,7 +25,7 @@ class StoredOperation(msgspec.Struct, frozen=True, gc=False):
 class OperationObserver(Protocol):
     """A part of the node that reacts to new operations.
 
-    Its methods are called after saving. They must return at once and not raise.
+    Its methods are called after saving. They must return at once and not raise. Subclasses only need `handle_saved`.
     """
 
     def handle_saved(self, arrivals: Sequence[StoredOperation]) -> None:
@@ -36,12 +36,14 @@ class OperationObserver(Protocol):
 
         source: the key of the peer that sent it. None for a local user, and always if only attachments are missing.
         """
+        return
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Handle an attachment that arrived for an operation that this node already had.
 
         source: the key of the peer that sent it, or None for a local user.
         """
+        return
 
     def handle_pending_join(self, pending: PendingJoin) -> None:
         """React when this node starts trying to get a council's log from other nodes.
@@ -49,3 +51,4 @@ class OperationObserver(Protocol):
         pending: a local user's request to join the council, or a council to fetch without such a request, because it is
             public or already lists this node.
         """
+        return

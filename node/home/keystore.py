@@ -198,16 +198,12 @@ class Keystore:
         file = self._load_file(name)
         return Person(name, file.person, file.device)
 
-    def check_new(self, name: str) -> None:
-        """Raise `Refused` if `name` cannot be used for a new person. Call this before asking for a passphrase."""
-        self._check_new_name(name)
-
     def create(self, name: str, passphrase: bytes, person_seed: bytes | None = None) -> Secrets:
         """Create a person's key file with a new device key, and return the secrets. They are then encrypted on disk.
 
         person_seed: the 32-byte secret of an existing person (from `node.home.recovery_words`); None for a new person.
         """
-        name = self._check_new_name(name)
+        name = self.check_new(name)
         keys = Secrets(person_seed or self._entropy(32), self._entropy(32))
         try:
             private_files.create(self._get_path(name), self._seal_secrets(keys, passphrase))
@@ -284,7 +280,8 @@ class Keystore:
     def _get_path(self, name: str) -> Path:
         return self.directory / f"{name}.key"
 
-    def _check_new_name(self, name: str) -> str:
+    def check_new(self, name: str) -> str:
+        """Return `name` in NFC. Raise `Refused` if a new person cannot use it: check before asking for a passphrase."""
         name = unicodedata.normalize("NFC", name)
         if not _is_valid_name(name):
             raise Refused(

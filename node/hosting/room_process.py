@@ -16,7 +16,7 @@ from typing import Final
 import msgspec
 import trio
 
-from node.councils.operation_observers import StoredOperation
+from node.councils.operation_observers import OperationObserver, StoredOperation
 from node.gateway.client_tokens import TOKEN_LENGTH
 from node.gateway.phone_connection import PhoneConnection
 from node.gateway.tls_client_hello import ClientHelloParser
@@ -42,7 +42,6 @@ from node.hosting.wake_record import WakeRecord, save_wake_record
 from node.hosting.wake_schedule import MAX_LEAD_SECONDS
 from node.p2p.retry_interval import RetryIntervals
 from node.run import Node, open_node
-from node.storage.metadata import PendingJoin
 from node.support.isolated_tasks import IsolatedNursery
 from node.transport.gateway_dial import NODE_PROTOCOL
 
@@ -149,7 +148,7 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
         await trio.lowlevel.checkpoint()
 
 
-class DeadlineObserver:
+class DeadlineObserver(OperationObserver):
     """Saves the next deadline of a hosted council's votes whenever new operations arrive.
 
     With that time, the host can start the council's process before the vote ends. The deadline is on disk before anyone
@@ -173,15 +172,6 @@ class DeadlineObserver:
         if next_end != self._saved_end:
             save_wake_record(self._home, WakeRecord(running=True, count=next_end))
             self._saved_end = next_end
-
-    def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Ignore a report of missing operations or attachments, since only saved operations change a vote's end."""
-
-    def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
-        """Ignore an attachment that arrives after its operation, since only saved operations change a vote's end."""
-
-    def handle_pending_join(self, pending: PendingJoin) -> None:
-        """Ignore a new request to join or fetch a council, since only saved operations change a vote's end."""
 
 
 def load_room_config(home: Path, room: HostedRoom) -> Config:

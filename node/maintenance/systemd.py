@@ -19,9 +19,9 @@ from pathlib import Path
 from typing import Final
 
 from node.errors import Refused
-from node.home.config import HALL_PORT
 from node.support import private_files
 from node.support.system import sync_file
+from node.support.systemd_notify import HALL_PORT
 
 UNIT_NAME: Final = "folkmoot.service"
 _SYSTEM: Final = Path("/etc/systemd/system")

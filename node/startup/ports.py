@@ -9,9 +9,9 @@ from typing import Final
 from msgspec import UNSET
 
 from node.errors import Refused
-from node.home.config import API_PORT, HALL_PORT, PORT, SAVED_PORT_NAMES, STABLE_PORTS, Settings
+from node.home.config import API_PORT, PORT, SAVED_PORT_NAMES, STABLE_PORTS, Settings
 from node.storage.store import Store
-from node.support.systemd_notify import list_inherited_sockets
+from node.support.systemd_notify import HALL_PORT, list_inherited_sockets
 
 log = logging.getLogger("folkmoot")
 

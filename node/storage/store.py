@@ -23,8 +23,9 @@ from typing import Final, NamedTuple, TypeVar
 
 import msgspec
 
+from node.errors import StoreFailed
 from node.storage.attachment_reader import AttachmentReader
-from node.storage.database import StoreFailed, as_bytes, as_int, read_previous_digest
+from node.storage.database import as_bytes, as_int, read_previous_digest
 from node.storage.metadata import NodeMetadata
 from protocol.log.operation import MAX_INLINE, Content
 

@@ -42,18 +42,10 @@ def list_objections(service: CouncilSource, council: Council, operations: Iterab
     return {talk.remarks[id].author: id for _, id in comments}
 
 
-def list_objected_proposals(service: CouncilSource, council: Council, membership: bytes | None = None) -> set[bytes]:
-    """Return the proposals to which a member ever objected, in any version.
-
-    membership: None for any member.
-    """
+def list_objected_proposals(service: CouncilSource, council: Council) -> set[bytes]:
+    """Return the proposals to which any member ever objected, in any version."""
     talk = council.talk
-    return {
-        talk.proposal_of[version]
-        for version, comments in _load_objections(service, council).items()
-        if version in talk.proposal_of
-        and (membership is None or any(talk.remarks[id].author == membership for id in comments))
-    }
+    return {talk.proposal_of[version] for version in _load_objections(service, council) if version in talk.proposal_of}
 
 
 def _load_objections(service: CouncilSource, council: Council) -> dict[bytes, list[bytes]]:

@@ -33,23 +33,6 @@ from protocol.errors import Malformed, Refusal
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ATTACHMENT, MAX_ENVELOPE, Content, decode_envelope
 
-__all__ = [
-    "CBOR",
-    "ROUTES",
-    "CborOperation",
-    "build_outcome",
-    "content",
-    "envelope",
-    "events",
-    "export",
-    "get_cbor_body",
-    "one",
-    "put_content",
-    "resolve",
-    "stream_in_chunks",
-    "submit",
-]
-
 CBOR = "application/cbor"
 _OCTET_STREAM = "application/octet-stream"
 _SEQUENCE = "application/cbor-seq"

@@ -12,7 +12,6 @@ from node.councils.operation_observers import OperationObserver, StoredOperation
 from node.errors import Refused
 from node.features.accounts.receipt_files import list_saved_receipts, save_receipt, zip_receipts
 from node.home.config import Config
-from node.storage.metadata import PendingJoin
 from node.support import private_files
 from protocol.council.accounting.accounts import PLACE_ACCOUNT
 from protocol.council.council import Council
@@ -86,14 +85,6 @@ class ReceiptCopier(OperationObserver):
         """Copy a newly arrived receipt if its entry is confirmed and this node copies the council's receipts."""
         if self._is_copying(council):
             self._copy_if_confirmed(council, operation)
-
-    def handle_missing(self, council: bytes, source: bytes | None) -> None:
-        """Do nothing when the node reports that operations of a council are missing, since there is nothing to copy."""
-        return
-
-    def handle_pending_join(self, pending: PendingJoin) -> None:
-        """Do nothing when the node reports on a request to join a council, since its log is not here yet."""
-        return
 
     def _is_copying(self, council_id: bytes) -> bool:
         council = self._service.councils.get(council_id)

@@ -82,7 +82,6 @@ def show_archive(visit: VisitDependency, archive: FromPath[str], after: FromQuer
         ],
         years=[(year, index) for year, index in years.items() if year],
         next=start + ENTRIES_PER_PAGE if start + ENTRIES_PER_PAGE < len(numbers) else None,
-        entries=len(numbers),
     )
 
 

@@ -129,7 +129,6 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         else rules.second.quorum.needed(sum(member.has_vote for member in visit.council.head.members.values())),
         second_ends=max((item.after for item in ready), default=0),
         winners={item.place: _list_winners(visit, item) for item in ready},
-        states={item.place: item.state for item in items},
         is_chair=is_chair,
         present_chairs=sorted(visit.names.person(chair).name for chair in queries.list_chairs(visit.council, called)),
         is_done=not ready and all(item.state == "decided" for item in items),

@@ -45,14 +45,14 @@ def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[
 
     The result is that of a vote, of an assembly, or of a decision by a council whose members are other councils.
     """
-    return render_public_page(hall, request, "check_proof.html", script=_SCRIPT, alone=False)
+    return render_public_page(hall, request, "check_proof.html", script=_SCRIPT)
 
 
 @get("/check/page", sync_to_thread=False)
 def download_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[str]:
     """Return the page that verifies proofs of votes as a self-contained HTML download that works offline."""
     style, program = (Markup(load_static_text(name)) for name in ("hall.css", f"{_SCRIPT}.js"))  # trusted files
-    page = render_public_page(hall, request, "check_proof_file.html", alone=True, style=style, program=program)
+    page = render_public_page(hall, request, "check_proof_file.html", style=style, program=program)
     page.headers["content-disposition"] = 'attachment; filename="folkmoot-check.html"'
     return page
 

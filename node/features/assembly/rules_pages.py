@@ -23,7 +23,6 @@ from protocol.council.assembly.charter_rules import AssemblyRules, MajoritySetti
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES, VERSIONS
 from protocol.council.charter_thresholds import Threshold
 
-_DAY: Final = 86_400
 _MAX_DAYS: Final = 365
 _MAX_PROXIES: Final = 20
 _NO_SECOND_VOTE: Final = "no"

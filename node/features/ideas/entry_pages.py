@@ -59,7 +59,6 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         before=[],
         unread=visit.hall.list_muted_suffixes(visit.browser),
         address=f"{visit.path}/ideas/{question.ask}#{idea.idea}",
-        anew=None,
         ask=question.ask,
         title=idea.title if idea.state in ("shown", "more") else None,
     )

@@ -106,13 +106,3 @@ def _build_note(
         time=operation.time,
         folding=build_hiding_answer(service, council, names, operation.id),
     )
-
-
-def list_notes(service: CouncilSource, council: Council, meeting: Meeting, about: bytes | None) -> list[NoteAnswer]:
-    """Return a meeting's notes on the agenda item with the id `about`, or its general notes if `about` is None."""
-    names = PeopleNames(service, council)
-    return [
-        _build_note(service, council, names, operation, body.text)
-        for operation in meeting.notes
-        if (body := cast("Note", operation.body)).about == about and body.text is not None
-    ]

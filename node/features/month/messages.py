@@ -9,24 +9,8 @@ from node.api.messages.pledges import describe_pledge_result
 from node.api.messages.reader_context import Reader
 from node.api.schemas.ballots import GivenLine
 from node.features.accounts.amounts_messages import format_duration
-from node.features.hours.messages import MAX_ENTRY_MINUTES
 from node.features.month.schemas import GivesAnswer, MonthPlanAnswer, OthersAnswer
-from node.features.rota.messages import describe_done_task
 from node.i18n.languages import Language, gettext_noop, list_month_names
-
-__all__ = [
-    "MAX_ENTRY_MINUTES",
-    "NEXT_STEPS",
-    "REFUSED",
-    "STEPS",
-    "describe_done_task",
-    "describe_plan",
-    "describe_tasks",
-    "describe_work_of_member",
-    "format_hours",
-    "format_hours_by_member",
-    "name_month",
-]
 
 STEPS: Final = {
     "tasks": gettext_noop("What needs doing"),

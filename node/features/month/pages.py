@@ -12,7 +12,7 @@ from node.errors import Refused
 from node.features.accounts.amounts_messages import format_duration
 from node.features.month import messages
 from node.features.month import queries as given
-from node.features.rota.messages import format_span
+from node.features.rota.messages import describe_done_task, format_span
 from node.parsing.dates import today
 from node.web import error_messages
 from node.web.pages.new_ballot_or_proposal import suggest_deadlines
@@ -61,7 +61,7 @@ async def show_month(visit: VisitDependency, of: FromQuery[str] = "", again: Fro
         hours=lambda number: messages.format_hours(number, language),
         long=lambda minutes: format_duration(minutes, language),
         about=messages.describe_tasks(plan, language),
-        did=lambda task: messages.describe_done_task(task, reader),
+        did=lambda task: describe_done_task(task, reader),
         others=lambda work: messages.describe_work_of_member(work, reader),
         said=None if plan.next is None else msgspec.json.encode(plan.next).decode(),
         months=_list_months(visit, current_day, first),

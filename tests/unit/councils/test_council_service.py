@@ -10,8 +10,7 @@ from node.councils.event_feed import MissedEvents
 from node.councils.operation_observers import StoredOperation
 from node.councils.stored_council import StoredCouncil
 from node.councils.submission_result import Accepted, AlreadyStored, OnOtherBranch, Rejected, WaitingForDependencies
-from node.errors import Refused
-from node.storage.database import StoreFailed
+from node.errors import Refused, StoreFailed
 from node.storage.metadata import PendingJoin
 from node.storage.store import Store
 from node.support.isolated_tasks import FaultCounter

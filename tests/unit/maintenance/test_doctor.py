@@ -22,12 +22,12 @@ from node.api.schemas import Outcome, TellerAnswer
 from node.api.schemas.maintenance import Finding
 from node.api.token_auth import read_token
 from node.client import process_of
+from node.errors import StoreFailed
 from node.home.config import PORT
 from node.home.keystore import NodeKeys
 from node.i18n.languages import load_language
 from node.maintenance.council_doctor import examine_teller
 from node.maintenance.doctor import examine_home
-from node.storage.database import StoreFailed
 from node.storage.store import Store
 from node.support.build import COMMIT, COMMIT_FILE, get_version
 from node.tellers.clock import Clock

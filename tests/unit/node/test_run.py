@@ -11,10 +11,9 @@ import pytest
 import trio
 
 from node.client import process_of
-from node.errors import Refused
+from node.errors import Refused, StoreFailed
 from node.home.config import PORT, Config, Settings
 from node.run import Node, lock_home, open_node, serve
-from node.storage.database import StoreFailed
 from node.support.isolated_tasks import flatten_exceptions
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of

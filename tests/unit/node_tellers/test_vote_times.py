@@ -9,8 +9,7 @@ from trio.testing import MockClock
 
 from node.api.queries import ballots
 from node.councils.council_service import CouncilService
-from node.errors import Refused
-from node.storage.database import StoreFailed
+from node.errors import Refused, StoreFailed
 from node.storage.store import Store
 from node.tellers.clock import Clock
 from node.tellers.teller import Teller as NodeTeller

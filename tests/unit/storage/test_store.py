@@ -13,8 +13,8 @@ from shutil import which
 import pytest
 
 from node.councils.attachment_items import pack_attachment
-from node.errors import Refused
-from node.storage.database import StoreFailed, StoreGone, read_previous_digest
+from node.errors import Refused, StoreFailed
+from node.storage.database import StoreGone, read_previous_digest
 from node.storage.metadata import PendingJoin, SavedPeer
 from node.storage.salvage import SalvageReader
 from node.storage.store import AttachmentLocation, SavedAttachment, SavedOperation, Store, StoreBatch
