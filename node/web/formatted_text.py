@@ -13,18 +13,7 @@ from markupsafe import Markup, escape
 from node.texts.invisible import build_revealer, reveal_controls
 from node.texts.paragraphs import Paragraph, find_style, list_paragraphs, normalize_line_breaks
 from node.texts.places import shorten
-from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, diff_texts
-
-__all__ = [
-    "MAX_TEXT_LENGTH",
-    "diff_texts",
-    "find_direction",
-    "link_addresses",
-    "list_headings",
-    "render_marked",
-    "render_member_text",
-    "render_paragraphs",
-]
+from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart
 
 _EMPHASIS: Final = re.compile(r"(?<![\w*])(\*\*?)(?=[^\s*])[^*\n]*[^\s*]\1(?![\w*])")
 """Words between asterisks, which many people use for emphasis."""
@@ -113,16 +102,6 @@ def render_marked(parts: Sequence[DiffPart], labels: tuple[str, str] = ("removed
             piece = f'<span class="swap">{html.pop()}{piece}</span>'
         html.append(piece)
     return Markup("".join(html))
-
-
-def link_addresses(text: str, *own_origins: str) -> Markup:
-    """Escape a text as HTML and turn the addresses in it into links, without any other formatting.
-
-    own_origins: the web origins of the council's own pages, to which no link may lead.
-    """
-    pieces = _split_links(text, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
-    html = "".join(_format_link(target, escape(piece)) if target else escape(piece) for piece, target in pieces)
-    return Markup(_sanitize_html(html, own_origins) if len(pieces) > 1 else html)
 
 
 def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str]) -> Markup:

@@ -28,16 +28,9 @@ from node.support.hook_registry import feature_files
 from node.support.isolated_tasks import FaultCounter
 from node.texts.invisible import format_code_point, reveal_controls, reveal_invisible
 from node.texts.stacked_marks import limit_stacked_marks
+from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.delegate_roles import find_represented_council, list_parent_visits
-from node.web.formatted_text import (
-    MAX_TEXT_LENGTH,
-    find_direction,
-    link_addresses,
-    list_headings,
-    render_marked,
-    render_member_text,
-    render_paragraphs,
-)
+from node.web.formatted_text import find_direction, list_headings, render_marked, render_member_text, render_paragraphs
 from node.web.log_copies import is_copied
 from node.web.notifications.alert_choices import AlertChoices
 from node.web.replaced_server import find_replacement_notice
@@ -353,11 +346,6 @@ def _render_part(context: jinja2.runtime.Context, template: str, **values: Any) 
     return Markup(html)
 
 
-@jinja2.pass_context
-def _render_with_links(context: jinja2.runtime.Context, text: str) -> Markup:
-    return link_addresses(text, *context["halls"])
-
-
 @cache
 def _build_environment(language: Language) -> jinja2.Environment:
     """Return the environment with the templates in one language. Every text in them is translated with gettext."""
@@ -389,7 +377,6 @@ def _build_environment(language: Language) -> jinja2.Environment:
     environment.filters |= {
         "said": _render_text,
         "mentions": _mark_mentions,
-        "linked": _render_with_links,
         "against": parse_objection,
         "paragraphs": _render_paragraphs,
         "marked": partial(render_marked, labels=(language.gettext("removed:"), language.gettext("added:"))),

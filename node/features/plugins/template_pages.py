@@ -11,7 +11,8 @@ from markupsafe import Markup
 
 from node.features.plugins.queries import CouncilView
 from node.plugins.interface import Entry, Kind, Plugin
-from node.web.formatted_text import MAX_TEXT_LENGTH, render_member_text
+from node.texts.text_diff import MAX_TEXT_LENGTH
+from node.web.formatted_text import render_member_text
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import format_operation_id

@@ -10,13 +10,14 @@ from hypothesis import strategies as st
 
 from node.errors import Refused
 from node.serialization.phone_code import format_phone_code
+from node.texts.text_diff import diff_texts
 from node.web.auth.code_attempt_limit import AttemptLimit
 from node.web.auth.invitation_codes import InvitationCodes, parse_digits
 from node.web.auth.key_renewals import KeyRenewal, KeyRenewals
 from node.web.auth.new_phones import NewPhone, NewPhones
 from node.web.auth.pending_devices import PendingDevices
 from node.web.auth.sessions import Sessions
-from node.web.formatted_text import diff_texts, link_addresses, render_member_text
+from node.web.formatted_text import render_member_text
 from node.web.json_file import JsonFile
 from protocol.codec import encode
 from protocol.council.epoch.transition import revocation_message
@@ -281,17 +282,16 @@ def test_long_texts_are_rendered_in_full_up_to_a_limit() -> None:
     ],
 )
 def test_addresses_in_running_text_are_linked(text: str, address: str) -> None:
-    for shown in (render_member_text(text), link_addresses(text)):
-        assert f">{address}</a>" in shown
-        assert shown.count("href=") == 1
+    shown = render_member_text(text)
+    assert f">{address}</a>" in shown
+    assert shown.count("href=") == 1
     if "://" in address:
         assert "href" not in render_member_text(text, address)
-        assert "href" not in link_addresses(text, address)
 
 
 @pytest.mark.parametrize("text", ["http://", "https://.", "xhttps://a.test", "javascript://a.test", "a: b"])
 def test_text_that_is_not_an_address_is_not_linked(text: str) -> None:
-    assert "href" not in render_member_text(text) + link_addresses(text)
+    assert "href" not in render_member_text(text)
 
 
 def test_member_text_keeps_its_line_breaks_and_addresses() -> None:
@@ -341,9 +341,9 @@ def test_a_changed_text_is_marked_word_by_word() -> None:
     ],
 )
 def test_an_address_that_disguises_its_host_is_not_linked(address: str) -> None:
-    assert "href" not in render_member_text(address) + render_member_text(f"<{address}>") + link_addresses(address)
+    assert "href" not in render_member_text(address) + render_member_text(f"<{address}>")
 
 
 def test_a_host_with_lookalike_letters_is_shown_as_browsers_read_it() -> None:
-    for shown in (render_member_text("See https://аррle.test/x now"), link_addresses("See https://аррle.test/x now")):
-        assert "https://аррle.test/x</a> (xn--le-6kc8da.test) now" in shown
+    shown = render_member_text("See https://аррle.test/x now")
+    assert "https://аррle.test/x</a> (xn--le-6kc8da.test) now" in shown
