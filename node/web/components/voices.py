@@ -78,21 +78,21 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
 
 
 def _list_objections(
-    visit: Visit, id: bytes, vote: Ballot | None, also: Sequence[bytes]
+    visit: Visit, id: bytes, ballot: Ballot | None, also: Sequence[bytes]
 ) -> Iterator[tuple[bytes, Kind, bytes, str | None]]:
     """Yield `(member, kind, operation, words)`. Hidden and secret votes have no `choice`, so they never appear."""
     service, council = visit.service, visit.council
-    for cast in () if vote is None else vote.casts.values():
-        if vote and cast.choice in ("block", "disagree") and cast in vote.latest(Membership(cast.voter)):
+    for cast in () if ballot is None else ballot.casts.values():
+        if ballot and cast.choice in ("block", "disagree") and cast in ballot.latest(Membership(cast.voter)):
             envelope = service.find_envelope(council.id, cast.id)
             index = None if envelope is None else envelope.operation.body.get("reason")
             yield (
-                vote.now(Membership(cast.voter)),
+                ballot.now(Membership(cast.voter)),
                 cast.choice,
                 cast.id,
                 attachment_text(service, council, cast.id, index),
             )
-    statements = [] if vote is None else list_affected_by_ballot(service, council, visit.names, vote)
+    statements = [] if ballot is None else list_affected_by_ballot(service, council, visit.names, ballot)
     if id in council.talk.proposal_of:
         proposal = locate_version(council, id)[0]
         kinds = _map_related(visit, id) | dict.fromkeys(also, "disagree")
@@ -100,7 +100,7 @@ def _list_objections(
         for member, said in list_objections(service, council, kinds).items():
             if member not in agree:
                 yield member, kinds[council.talk.remarks[said].on], said, comment_text(service, council, said)
-        statements = statements if vote else list_affected_by_proposal(service, council, visit.names, proposal)
+        statements = statements if ballot else list_affected_by_proposal(service, council, visit.names, proposal)
     for one in statements:
         touch = parse_operation_id(one.touch)
         yield council.beside.said[touch].author, "affected", touch, one.text
