@@ -151,7 +151,7 @@ class Language:
             # Words that are isolated already, such as a name in a list, do not affect the direction.
             depth += (char == _ISOLATE_START) - (char == _ISOLATE_END)
             if not depth and unicodedata.bidirectional(char) in opposite_classes:
-                return f"{_ISOLATE_START}{text}{_ISOLATE_END}"
+                return _ISOLATE_START + text + _ISOLATE_END  # Unlike an f-string, this keeps `Markup` as it is.
         return text
 
     def _translate(self, message: str) -> str:

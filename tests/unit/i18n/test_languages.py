@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 from babel.messages.catalog import Catalog
 from babel.messages.pofile import write_po
+from markupsafe import Markup
 
 from node.api.messages import status
 from node.api.messages.paper_votes import is_paper_vote_comment
@@ -377,3 +378,8 @@ def test_comments_on_paper_votes_in_existing_logs_are_recognised() -> None:
     ):
         assert is_paper_vote_comment(words), words
     assert not is_paper_vote_comment("On paper it looks better, with Ana")
+
+
+def test_isolating_a_value_keeps_html_as_html_and_text_as_text() -> None:
+    values = load_language("ar").isolate_values({"html": Markup("<b>Yard</b>"), "text": "<b>"})
+    assert Markup("%(html)s %(text)s") % values == "\u2068<b>Yard</b>\u2069 \u2068&lt;b&gt;\u2069"
