@@ -39,6 +39,15 @@ def test_renaming_a_heading_lists_everything_below_it(text):
     assert list_moves(text, text.replace("Allowed", "Banned"))[0][1] == text.replace("\n\n", "\n").partition("\n")[2]
 
 
+@pytest.mark.parametrize(("between", "shown"), [("", ""), ("It is painted dark red. ", "… ")])
+def test_an_ellipsis_appears_only_where_a_sentence_is_left_out(between, shown):
+    text = f"We buy a stove. {between}It costs 900 euros."
+    (change,) = compare_texts(text, text.replace("900", "1200")).changes
+    assert (
+        "".join(words for kind, words in change.parts if kind != "new") == f"We buy a stove. {shown}It costs 900 euros."
+    )
+
+
 def test_renumbering_sections_moves_nothing_unless_only_numbers_tell_them_apart():
     assert not list_moves("# 1. Yard\n- dogs", "# 1. Hall\n- prams\n# 2. Yard\n- dogs")
     assert list_moves("# 1. Floor\n- dogs\n# 2. Floor\n- cats", "# 2. Floor\n- dogs\n# 1. Floor\n- cats")
