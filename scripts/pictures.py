@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from PIL import Image
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import Page, expect, sync_playwright
 
 from node.demo.mill_street import MillStreet
 from node.demo.village import DemoNetwork
@@ -18,10 +18,11 @@ __all__ = ["main"]
 
 _DOCS: Final = Path(__file__).resolve().parent.parent / "docs"
 _FOLDER: Final = _DOCS / "pictures"
-_PHONE: Final = {"width": 390, "height": 780}
-_DESK: Final = {"width": 1100, "height": 720}
-_GAP: Final = 24
-_COLOURS: Final = 64
+_PHONE: Final = {"width": 360, "height": 740}
+_DESK: Final = {"width": 1280, "height": 740}
+_SCALE: Final = 2
+_GAP: Final = 24 * _SCALE
+_COLOURS: Final = 128
 
 
 @dataclass(frozen=True)
@@ -29,12 +30,11 @@ class _Picture:
     """One screenshot to take.
 
     name: the name of its file.
-    address: the path of the page, or the text of the link on the first page (*Now*) that opens it.
+    address: the path of the page on which to start.
     words: its caption.
     desk: whether to take it in a wide window.
     dark: whether to use dark colours.
     steps: the selectors of what to press on the page first.
-    shows: the selector of what to scroll to.
     """
 
     name: str
@@ -43,46 +43,39 @@ class _Picture:
     desk: bool = False
     dark: bool = False
     steps: tuple[str, ...] = ()
-    shows: str = ""
 
 
-_CHOOSE: Final = (".card:has-text('Dan suggests') .use", ".card:has-text('Lena suggests') .use")
+_RULES: Final = "main a:has-text('House rules')"
+_TALK: Final = "main a:has-text('A cargo bike?')"
+_DRAFT: Final = "main a:has-text('Guest room rules')"
 _PICTURES: Final = (
-    _Picture("now", "", "**Now**, the first page: which day it is, who does what, and what is waiting for you."),
-    _Picture("proposals", "/proposals", "**Topics**: all that is open. Each dot is a person, and yellow is you."),
+    _Picture("now", "", "**Now**, the first page: what would change, why, and who objects."),
     _Picture(
-        "decided",
-        "/decided",
-        "**Decided**: the latest decisions, our rules, what is still to do, and who looks after what.",
+        "proposals", "/proposals", "**Topics**, with the last message of each. Yellow means that it is your turn."
     ),
-    _Picture("text", "House rules", "**A proposal** has one text. Press a paragraph to comment on it or to change it."),
-    _Picture(
-        "suggestions",
-        "House rules",
-        "**Suggestions**: the proposer chooses which ones to use.",
-        steps=_CHOOSE,
-        shows="#suggested",
-    ),
-    _Picture("merge", "House rules", "**The new text**, to read before signing it.", steps=(*_CHOOSE, "#take button")),
-    _Picture("proposal", "A bench in the square", "**A proposal** whose text was changed after you agreed to it."),
+    _Picture("proposal", "/proposals", "**An amendment**, with its discussion below it.", steps=(_RULES,)),
     _Picture(
         "vote",
         "/proposals",
-        "**A vote**: press your first choice, then your second.",
-        steps=("text=Who looks after our money?", "text=Change my vote"),
+        "**A vote by consent** on a changed text.",
+        steps=("text=Can we afford our stove?", "text=Change my vote"),
     ),
-    _Picture("night", "", "**Now** in dark mode.", dark=True),
-    _Picture("result", "When do we eat together?", "**A result**: the outcome in one sentence, then the count."),
-    _Picture("new", "/new", "**Ask everyone**: enter a question, the answers and the last day to vote."),
-    _Picture("us", "/us", "**Us**: all members by name, what they share, and how the council decides.", desk=True),
+    _Picture("talk", "/proposals", "**A talk** with a picture, a reply and a mention.", steps=(_TALK,)),
     _Picture(
-        "me",
-        "/me",
-        "**Your own page**: the phones and computers that sign for you, and what was signed in your name.",
-        desk=True,
+        "night", "/proposals", "**A pressed message**, in dark mode.", dark=True, steps=(_TALK, "text=New in spring.")
     ),
+    _Picture("draft", "/proposals", "**A draft** with suggestions, on a desktop.", desk=True, steps=(_DRAFT,)),
+    _Picture(
+        "merge", "/proposals", "**The preview** of a new text, before you sign it.", steps=(_DRAFT, "text=Use this")
+    ),
+    _Picture("decided", "/decided", "**Decided**: the latest decisions, our rules, and what is still to do."),
+    _Picture("text", "/decided", "**A text in force**. Press a paragraph to comment or change it.", steps=(_RULES,)),
+    _Picture(
+        "history", "/decided", "**Its history**: what was in force when.", steps=(_RULES, "#views >> text=History")
+    ),
+    _Picture("us", "/us", "**Us**: all members by name, what they share, and how the council decides.", desk=True),
 )
-_README: Final = ("text", "suggestions", "vote")
+_README: Final = ("now", "talk", "proposals")
 """The screenshots that the README shows side by side."""
 
 
@@ -110,7 +103,7 @@ def _take_screenshots(street: MillStreet) -> None:
     with sync_playwright() as playwright:
         installed = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         browser = playwright.chromium.launch(executable_path=installed, args=["--no-sandbox"])
-        page = browser.new_page(viewport={"width": 390, "height": 780})
+        page = browser.new_page(device_scale_factor=_SCALE, reduced_motion="reduce")
         door = street.create_sign_in()
         address = door.address()
         page.goto(address)
@@ -129,21 +122,14 @@ def _take(page: Page, home: str, picture: _Picture) -> None:
     size = _DESK if picture.desk else _PHONE
     page.set_viewport_size({"width": size["width"], "height": size["height"]})
     page.emulate_media(color_scheme="dark" if picture.dark else "light")
-    page.goto(home + (picture.address if picture.address.startswith("/") else ""))
-    if picture.address and not picture.address.startswith("/"):
-        item = page.locator(".turn", has_text=picture.address).first
-        if item.count():  # its page has more than the card
-            item.evaluate("(one) => { one.open = true; }")
-            item.get_by_role("link").last.click()
-        else:
-            page.get_by_role("link", name=picture.address).first.click()
-    page.wait_for_load_state("networkidle" if not picture.address else "load")
+    page.goto(home + picture.address)
     for selector in picture.steps:
         page.locator(selector).first.click()
         page.locator("form[aria-busy=true]").wait_for(state="detached")
         page.wait_for_load_state()
-    if picture.shows:
-        page.locator(picture.shows).evaluate("(one) => one.scrollIntoView({ behavior: 'instant' })")
+    expect(page.locator("form[data-act] button[disabled]:visible")).to_have_count(0, timeout=60_000)
+    page.evaluate("scrollTo(0, 0)")
+    page.mouse.move(0, 0)
     path = _FOLDER / f"{picture.name}.png"
     page.screenshot(path=path)
     _save_reduced(Image.open(path), path)
@@ -151,7 +137,9 @@ def _take(page: Page, home: str, picture: _Picture) -> None:
 
 def _save_reduced(image: Image.Image, path: Path) -> None:
     """Save an image with a limited number of colours. The pages have few, so the file is a third as large."""
-    image.convert("RGB").quantize(_COLOURS, dither=Image.Dither.NONE).save(path, optimize=True)
+    image.convert("RGB").quantize(_COLOURS, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE).save(
+        path, optimize=True
+    )
 
 
 def _join_side_by_side(names: tuple[str, ...]) -> None:

@@ -1,4 +1,4 @@
-"""The Mill Street demonstration: a council of 24 neighbours with past decisions and four open items for Nina."""
+"""The Mill Street demonstration: a council of 24 neighbours with past decisions and open items for Nina."""
 
 import secrets
 import time
@@ -8,11 +8,12 @@ from datetime import datetime, timedelta
 from typing import Any, Final
 
 from node import hooks
+from node.api.schemas import ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.hall import HallAnswer
-from node.demo.house_rules import propose_house_rules
 from node.demo.narration import Narrator
 from node.demo.people import HOUR_MS, BrowserSignIn, Neighbour, OperationBatch, found_council
+from node.demo.street_topics import StreetTopics
 from node.demo.village import DemoNetwork, Home
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.operations.ballots import OpenBallot
@@ -25,15 +26,7 @@ _FOUNDERS: Final = (
     "Ana", "Aiko", "Ali", "Ben", "Cleo", "Dan", "Eva", "Finn", "Grace", "Ines", "Ivo", "Jan", "Lena", "Mei", "Nina",
     "Noor", "Omar", "Pablo", "Priya", "Rosa", "Sara", "Tom", "Yusuf",
 )  # fmt: skip
-_OAK: Final = (
-    "Let us build a bench for the square, of oak, with a back to lean on.\n\n"
-    "The wood costs 340 euros. Finn and I build it on a Saturday in March."
-)
-_LARCH: Final = (
-    "Let us build a bench for the square, of larch, two metres long, with a back to lean on.\n\n"
-    "It goes under the old lime tree, facing the bakery.\n\n"
-    "The wood costs 180 euros. Finn and I build it on Saturday 6 March; whoever likes to saw is welcome."
-)
+_STOVE: Final = "# Cost\nWe spend up to 900 euros.\n# Work\nOmar puts it in the hall."
 _PATIENCE: Final = 60.0  # seconds
 _EVENING_HOUR: Final = 20
 
@@ -71,12 +64,12 @@ class MillStreet:
         narrator.say("Ana founds the council 'Mill Street', and lets in the 22 neighbours who asked to join.")
         supper = self._ask_about_supper(batch)
         self._admit_kofi(batch)
-        self._add_decisions(batch)
+        stove = self._add_decisions(batch)
         narrator.say("Kofi joins too. The neighbours decide to buy a stove, and who keeps the keys to the hall.")
-        self._add_ballots(batch)
+        self._add_ballots(batch, stove)
         self._add_discussions(batch)
         narrator.say(
-            "They vote on who looks after the money, and suggest changes to Nina's house rules. There is a meeting this evening, and Hana has asked to join."
+            "They vote on who looks after the money, and talk about a cargo bike. Dan wants to change the house rules."
         )
         self.village.wait_until(
             self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).is_final
@@ -101,7 +94,7 @@ class MillStreet:
             "16 flats, one hall, one square and one boiler: we decide together what becomes of them.",
             size=size,
             tellers="1",
-            durations={"notice": 0, "grace": 1},
+            durations={"discussion": 0, "notice": 0, "grace": 1},
             limits={"devices": 64},  # the number of browsers that Nina can have
             rules=[NEWEST_RULES],
         )
@@ -146,62 +139,39 @@ class MillStreet:
         self.people["Kofi"] = Neighbour("Kofi")
         (request,) = self._create_join_requests(batch, [self.people["Kofi"]])
         batch.load_draft(request)
-        self._sign_motion(batch, Move(Admit(request)).data(), [request], _FOUNDERS[:12], hours_ago=80)
+        StreetTopics(batch, self.people).agree(_FOUNDERS[:12], Move(Admit(request)), [request], 80)
         batch.submit()
         self._wait_for_members(batch, len(_FOUNDERS) + 1)
 
-    def _sign_motion(
-        self,
-        batch: OperationBatch,
-        motion_body: dict[str, Any],
-        needs: list[bytes],
-        names: tuple[str, ...],
-        hours_ago: float,
-    ) -> None:
-        """Let the first of the named members propose a motion, and the others sign in favour.
-
-        needs: the ids of the operations to which the motion refers.
-        """
-        first, *others = names
-        motion = batch.sign_operation(self.people[first], "motion.move", motion_body, needs=needs, ago=hours_ago)
-        for name in others:
-            batch.sign_operation(self.people[name], "motion.assent", {"motion": motion}, needs=[motion], ago=hours_ago)
-
     # Decisions
 
-    def _add_decisions(self, batch: OperationBatch) -> None:
-        memberships = batch.memberships()
+    def _add_decisions(self, batch: OperationBatch) -> Adopt:
+        """Fill two offices and decide to buy a stove. Return the decision on the stove."""
+        memberships, topics = batch.memberships(), StreetTopics(batch, self.people)
         batch.load_draft()
         for office, holder in (("treasurer", "Tom"), ("keys to the hall", "Sara")):
-            self._sign_motion(
-                batch, Move(Office(office, [memberships[holder]])).data(), [], _FOUNDERS[3:16], hours_ago=90
-            )
+            topics.agree(_FOUNDERS[3:16], Move(Office(office, [memberships[holder]])), [], 90)
         batch.submit()
         self.village.wait_until(self.hall, format_operation_id(self.council), lambda: self._count_offices() == 2)
         batch.load_draft()
-        text = "We buy a wood stove for the hall. It costs 900 euros, and Omar knows how to put it in."
-        stove = batch.sign_operation(
-            self.people["Omar"], "proposal.open", {"title": 0, "text": 1}, "A wood stove for the hall", text, ago=150
-        )
-        batch.sign_operation(self.people["Omar"], "talk.rule", {"on": stove, "rule": False}, needs=[stove], ago=149)
-        batch.sign_operation(
-            self.people["Eva"],
-            "comment.write",
-            {"on": stove, "text": 0},
-            "And who saws the wood?",
-            needs=[stove],
-            ago=148,
-        )
-        batch.sign_operation(
-            self.people["Nina"],
-            "comment.write",
-            {"on": stove, "text": 0},
-            "I do, on Saturdays.",
-            needs=[stove],
-            ago=147,
-        )
-        self._sign_motion(batch, Move(Adopt(stove, stove)).data(), [stove], _FOUNDERS[:15], hours_ago=100)
+        stove = topics.propose("Omar", "Our stove", _STOVE, 150, is_rule=False)
+        topics.say("Eva", stove, "And who saws the wood?", 148)
+        topics.say("Nina", stove, "I do, on Saturdays.", 147)
+        self._decide(batch, Adopt(stove, stove), 100)
+        return Adopt(stove, stove)
+
+    def _decide(self, batch: OperationBatch, effect: Adopt, ago: float) -> None:
+        """Let a majority agree to a text, and wait until it is in force."""
+        StreetTopics(batch, self.people).agree(_FOUNDERS[:15], Move(effect), [effect.version], ago)
         batch.submit()
+        path = f"{batch.path}/proposals/{format_operation_id(effect.proposal)}"
+
+        def is_in_force() -> bool:
+            adopted = batch.client.get(path, ProposalAnswer).adopted
+            return adopted is not None and adopted.version == format_operation_id(effect.version)
+
+        self.village.wait_until(self.hall, format_operation_id(self.council), is_in_force)
+        batch.load_draft()
 
     def _count_offices(self) -> int:
         return len(self.hall.council(format_operation_id(self.council)).offices)
@@ -259,7 +229,7 @@ class MillStreet:
         batch.submit()
         return ballot
 
-    def _add_ballots(self, batch: OperationBatch) -> None:
+    def _add_ballots(self, batch: OperationBatch, stove: Adopt) -> None:
         names = ["Ali", "Mei", "Rosa", "Tom", "None of them"]
         memberships = batch.memberships()
         question = BallotQuestion("schulze-winning/1", names, 1, {"status_quo": 4})
@@ -275,76 +245,40 @@ class MillStreet:
             effect=Elect("treasurer", [*(memberships[name] for name in names[:4]), None]).data(),
         )
         orders = [[[0], [1]], [[3]], [[1], [2], [0]], [[0], [2]], [[0], [3], [1]]]
-        # Nina has voted, so that the house rules are among the few things that wait for the visitor.
+        # Nina has voted, because an unanswered vote would come before the house rules on her first page.
         voters = ["Nina", *[name for name in _FOUNDERS if name != "Nina"][:17]]
         for index, name in enumerate(voters):
             order = orders[index % 5]
             rest = sorted(set(range(5)) - {option for tier in order for option in tier})
             self._cast_vote(batch, money, name, [*order, rest], ago=1 + index / 2)
         batch.submit()
-        door = self._open_ballot(
-            batch,
-            "Priya",
-            "Which colour for the front door?",
-            BallotQuestion("approval/1", ["Green", "Blue", "As it is"]),
-            get_next_evening(datetime.now().astimezone(), days=5),
+        topics, text = StreetTopics(batch, self.people), _STOVE.replace("900", "1200").replace("Omar", "A fitter")
+        dearer = topics.amend("Omar", stove, text, "The insurance insists on a fitter.", 31)
+        batch.submit()
+        deadline = get_next_evening(datetime.now().astimezone(), days=5)
+        vote = self._open_ballot(
+            batch, "Sara", "Can we afford our stove?", BallotQuestion("consent/1"), deadline, effect=dearer.data()
         )
         for index, name in enumerate(("Nina", "Priya", "Ben", "Lena", "Ivo", "Noor", "Jan")):
-            self._cast_vote(batch, door, name, [[0], [0, 1], [2]][index % 3], ago=index + 2)
+            self._cast_vote(batch, vote, name, "agree", ago=index + 9)
+        body = {"ballot": vote, "revision": 0, "choice": "block", "reason": 0}
+        batch.sign_operation(self.people["Tom"], "ballot.cast", body, "We only have 1000 left.", needs=[vote], ago=8)
         batch.submit()
 
     # Discussions
 
     def _add_discussions(self, batch: OperationBatch) -> None:
-        people = self.people
+        topics = StreetTopics(batch, self.people)
         batch.load_draft()
-        bench = batch.sign_operation(
-            people["Ben"], "proposal.open", {"title": 0, "text": 1}, "A bench in the square", _OAK, ago=170
-        )
-        self._sign_motion(batch, Move(Adopt(bench, bench)).data(), [bench], ("Finn", "Nina", "Tom"), hours_ago=160)
-
-        def remark(who: str, on: bytes, text: str, ago: float) -> bytes:
-            return batch.sign_operation(people[who], "comment.write", {"on": on, "text": 0}, text, needs=[on], ago=ago)
-
-        lime = remark("Nina", bench, "Does the lime tree have to go?", 140)
-        window = remark("Yusuf", bench, "People will sit there until two in the morning, under my window.", 70)
-        remark("Priya", window, "What if it faces the bakery and not the houses?", 55)
-        remark("Mei", lime, "The old lime tree stays where it is.", 52)
-        larch = batch.sign_operation(
-            people["Ben"],
-            "proposal.amend",
-            {"proposal": bench, "replaces": bench, "text": 0, "note": 1},
-            _LARCH,
-            "Larch, as Ana says. And where it goes.",
-            needs=[bench],
-            ago=50,
-        )
-        remark("Ben", window, "Done, it is in the text now. Yusuf, does that help?", 49)
-        remark(
-            "Ana",
-            larch,
-            "Oak would have been dear. Larch lasts as long if we oil it once a year, and I can do that.",
-            48,
-        )
-        names = ("Ana", "Ben", "Eva", "Finn", "Ines", "Mei", "Omar", "Priya", "Tom")
-        self._sign_motion(batch, Move(Adopt(bench, larch)).data(), [bench, larch], names, hours_ago=40)
-        arms = _LARCH.replace("a back to lean on", "a back and armrests")
-        body = {"on": larch, "text": 0, "note": 1}
-        batch.sign_operation(
-            people["Rosa"], "proposal.suggest", body, arms, "I need them to get up.", needs=[larch], ago=30
-        )
-        propose_house_rules(batch, people)
-        swing = batch.sign_operation(
-            people["Lena"], "proposal.open", {"title": 0, "text": 1}, "A swing in the yard",
-            "There is a strong branch on the walnut tree. I have the rope, and I would look after it.", ago=45,
-        )  # fmt: skip
-        self._sign_motion(
-            batch, Move(Adopt(swing, swing)).data(), [swing], ("Lena", "Nina", "Jan", "Sara"), hours_ago=20
-        )
         for add_demo_data in hooks.add_demo_data.functions:
-            add_demo_data(batch, people)
+            add_demo_data(batch, self.people)
+        topics.add_house_rules(lambda effect, ago: self._decide(batch, effect, ago))
+        text = "There is a strong branch on the walnut tree. I have the rope, and I would look after it."
+        swing = topics.propose("Lena", "A swing in the yard", text, 3.5, is_rule=False)
+        # One yes is missing, so that the visitor can decide something.
+        topics.agree(("Lena", *_FOUNDERS[:11]), Move(Adopt(swing, swing)), [swing], 3.5)
+        topics.add_draft_and_talk()
         batch.submit()
-        self._create_join_requests(batch, [Neighbour("Hana")])
 
 
 def get_next_evening(now: datetime, days: int = 0) -> int:

@@ -13,8 +13,9 @@ from playwright.sync_api import Browser, expect
 
 from node.demo.mill_street import get_next_evening
 from tests.child_processes import run_child
-from tests.pages.halls import PATIENCE, Phones, open_pending_item
+from tests.pages.halls import PATIENCE, Phones
 from tests.pages.test_phone_copies import wait_until
+from tests.pages.topics import find_topic
 from tests.table_tests import for_each_row
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -29,7 +30,7 @@ def test_demo_deadline_is_always_between_an_hour_and_a_day_away(hour: int) -> No
 
 
 @pytest.mark.long
-def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, browser: Browser) -> None:
+def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: Path, browser: Browser) -> None:
     homes = tmp_path / "homes"
     with run_child(
         [sys.executable, "-m", "cli", "demo", "--hall", "--json", "--keep", str(homes)],
@@ -44,10 +45,15 @@ def test_demo_visitor_acts_as_nina_and_has_four_open_items(tmp_path: Path, brows
                 phone.goto(url)
                 expect(phone.get_by_role("heading", level=1)).to_have_text("Welcome.")
                 phone.get_by_role("button", name="Yes, it’s me").click()
-                expect(phone.locator("#turns .turn[open]")).to_contain_text("Hana wants to join.")
-                expect(phone.locator("#turns .turn[data-item]")).to_have_count(4)
-            open_pending_item(phone, "House rules")
-            expect(phone.get_by_role("heading", name="4 suggestions")).to_be_visible()
+                card = phone.locator("#turns .turn[open]")
+                expect(card.locator("ins")).to_have_text("23:00")
+                expect(card).to_contain_text("In summer we are still eating in the yard at ten.")
+                expect(card).to_contain_text("My children sleep right above it.")
+                expect(card.get_by_role("button", name="I agree")).to_be_in_viewport()
+            expect(find_topic(phone, "Guest room rules")).to_contain_text("2 suggestions")
+            find_topic(phone, "A cargo bike?").click()
+            expect(phone.get_by_text("New for you")).to_be_visible()
+            expect(phone.get_by_alt_text("Photo by Ana")).to_have_js_property("naturalWidth", 512)
         demonstration.send_signal(signal.SIGTERM)
         assert demonstration.wait() == 0
     assert not (tmp_path / "own").exists()
