@@ -145,7 +145,7 @@ def _save_reduced(image: Image.Image, path: Path) -> None:
 def _join_side_by_side(names: tuple[str, ...]) -> None:
     images = [Image.open(_FOLDER / f"{name}.png").convert("RGB") for name in names]
     width = sum(image.width for image in images) + _GAP * (len(images) - 1)
-    combined = Image.new("RGB", (width, images[0].height), "white")
+    combined = Image.new("RGB", (width, images[0].height), "#d3dbd6")
     for index, image in enumerate(images):
         combined.paste(image, (index * (image.width + _GAP), 0))
     _save_reduced(combined, _FOLDER / "hall.png")
