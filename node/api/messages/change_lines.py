@@ -28,7 +28,7 @@ def format_differences(found: Differences, language: Language, *, marked: bool =
         (language.gettext("New file:"), found.added),
         (language.gettext("Removed file:"), found.removed),
     ):
-        lines += [f"{label} {name or language.gettext('without a name')}" for name in names]
+        lines += [f"{label} " + (name or language.gettext("without a name")) for name in names]
     if found.matters:
         old, new = (matter or language.gettext("No subject: for all communes") for matter in found.matters)
         lines += [

@@ -86,7 +86,8 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
         words = language.gettext("%(name)s proposes a different text.", name=name)
         if adopted is not None:
             words = language.gettext("%(name)s proposes a change to what we decided.", name=name)
-        return f"{words} {language.ngettext('%(number)s agrees.', '%(number)s agree.', wording.agree, number=wording.agree)}"
+        count = language.ngettext("%(number)s agrees.", "%(number)s agree.", wording.agree, number=wording.agree)
+        return f"{words} {count}"
 
     unsigned = [Wording(one.origin) for one in statuses.list_carried(proposal) if one.wording is None]
     alternatives = sorted([*versions.alternatives, *unsigned], key=get_rank)
