@@ -8,7 +8,6 @@ from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
 from tests.pages.secret_councils import UMA
 from tests.pages.test_keyboard import tab_to
 from tests.pages.test_voting import send_vote
-from tests.pages.topics import find_topic
 
 pytestmark = pytest.mark.engines
 
@@ -44,8 +43,11 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
     cleo.get_by_role("radio", name="Yes").check()
     send_vote(cleo, "Yes")
 
+    title = f"Firewood {address[-6:]}"  # Each engine has its own, at the top of the shared list.
+    hall.proposes(ADA, title, "Ash or oak.")
     for phone in (ada, cleo):
-        find_topic(phone, "Heat the hall").click()
+        phone.get_by_role("link", name="Topics").click()
+        phone.get_by_role("link", name=title).click()
     ada.get_by_label("Your comment").fill("Half a sent")
     cleo.get_by_label("Your comment").fill("Ash.")
     cleo.get_by_role("button", name="Send").last.click()
