@@ -360,6 +360,11 @@ def find_carried_data(service: CouncilSource, council: Council, version: bytes, 
     """
 
 
+@list_hook("queries")
+def list_adoption_effects(service: CouncilSource, council: Council, version: bytes, /) -> Iterable[str]:
+    """List sentences on what adopting a version does besides its words and files, which need not mention it."""
+
+
 @function_hook("queries")
 def warm_caches(council: Council, /) -> Iterator[None]:
     """Update the feature's cached values after a change, yielding after each small step."""

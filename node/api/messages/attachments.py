@@ -99,6 +99,23 @@ def list_operation_files(service: CouncilSource, council: Council, id: bytes) ->
     return [] if record is None else list_attached_files(service, council, id, record.body.files or ())
 
 
+def find_missing_part(service: CouncilSource, council: Council, id: bytes) -> Literal["text", "file"] | None:
+    """Return what has yet to arrive of a version or ballot. Its title counts as text, and file names as a file."""
+
+    def is_missing(operation: bytes, index: int | None) -> bool:
+        return index is not None and content_state(service, council, operation, index) == "fetching"
+
+    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    record = council.box.ballots[id] if proposal is None else proposal.versions[id]
+    titled = (proposal and proposal.titled(id)) or record
+    if is_missing(id, record.body.text) or is_missing(titled.id, titled.body.title):
+        return "text"
+    files = list_operation_files(service, council, id)
+    naming = find_file_naming(council, id) if files else None
+    lacks_names = naming and isinstance(naming.body, NameFiles) and is_missing(naming.id, naming.body.names)
+    return "file" if lacks_names or any(file.state == "fetching" for file in files) else None
+
+
 def proposal_title(
     service: CouncilSource, council: Council, proposal: Proposal, version: Version | None = None
 ) -> str | None:

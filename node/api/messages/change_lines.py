@@ -1,11 +1,14 @@
 """Put the differences between two texts into plain lines, for terminals and emails."""
 
 from collections.abc import Iterator, Sequence
+from typing import Final
 
 from node.i18n.languages import Language
 from node.texts.changes import Differences, format_parts
 from node.texts.places import Place
 from node.texts.text_diff import DiffPart
+
+NOT_ARRIVED: Final = "A part of this has not arrived on this computer yet, so you cannot read all of it."
 
 
 def format_differences(found: Differences, language: Language, *, marked: bool = False) -> list[str]:

@@ -6,9 +6,8 @@ from hashlib import sha256
 from typing import Final, NamedTuple, TypeVar
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import attachment_text, content_state, list_attached_files, proposal_title
+from node.api.messages.attachments import attachment_text, find_missing_part, list_attached_files, proposal_title
 from node.api.messages.current_text import is_version_erased
-from node.api.messages.frozen_labels import find_file_naming
 from node.api.queries.alternatives import Wording, carries_data, list_bases
 from node.councils.visitor_view import CouncilSource
 from node.texts.merge import merge_amendment
@@ -17,7 +16,6 @@ from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.lapse_reasons import OTHER_VERSION_ADOPTED
-from protocol.council.operations.annotations import NameFiles
 from protocol.council.operations.kinds import Adopt
 from protocol.ids import Membership
 
@@ -197,17 +195,10 @@ class AmendmentTracer:
             listed = list_attached_files(service, council, id, version.body.files or ())
             found = ((file.name, service.find_attachment(council.id, id, file.index)) for file in listed)
             files = tuple((name, sha256(content.data).digest()) for name, content in found if content is not None)
-            is_here = text is not None and len(files) == len(listed) and self._has_labels(version)
+            is_here = text is not None and len(files) == len(listed) and not find_missing_part(service, council, id)
             self._contents[id] = _Content(title, normalize_line_breaks(text or ""), files) if is_here else None
             self._is_complete &= is_here or self._is_erased(id)
         return self._contents[id]
-
-    def _has_labels(self, version: Version) -> bool:
-        """Return whether the title and the file names of a version have arrived, or were erased."""
-        titled, naming = self._proposal.titled(version.id) or version, find_file_naming(self._council, version.id)
-        parts = [(titled.id, titled.body.title or 0)]
-        parts += [(naming.id, naming.body.names)] if naming and isinstance(naming.body, NameFiles) else []
-        return all(content_state(self._service, self._council, *part) != "fetching" for part in parts)
 
     def _list_supporters(self, versions: Iterable[bytes]) -> frozenset[Membership]:
         """Return the members whose agreement to one of these versions ended only because another was decided."""

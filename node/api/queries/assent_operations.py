@@ -155,7 +155,8 @@ def _build_text_plan(
         raise Refused("motion-version", "Another text has been adopted in the meantime. Read that one first.")
     # A motion names the version that it replaces, and its matter, which determines the councils that it binds. A
     # version that is decided but still waits for its epoch counts as adopted, or the motion would lapse in that epoch.
-    current = adopted if decided is None or decided.version == version else decided
+    # But a page has not shown that version, so its yes must not replace it.
+    current = adopted if holds is not None or decided is None or decided.version == version else decided
     text_matter = find_proposed_matter(council, proposal, version) if matter is None else matter
     effect = Adopt(proposal.id, version, None if current is None else current.version, text_matter)
     matching = [

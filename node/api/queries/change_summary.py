@@ -2,11 +2,18 @@
 
 from typing import Final
 
-from node.api.messages.attachments import attachment_text, format_version_title
-from node.api.messages.change_lines import format_differences
+from node.api.messages.attachments import attachment_text, find_missing_part, format_version_title
+from node.api.messages.change_lines import NOT_ARRIVED, format_differences
 from node.api.messages.objections import list_objections
 from node.api.messages.people import PeopleNames
-from node.api.queries.text_changes import compare_in_thread, find_basis, find_lookalike, list_assents, locate_version
+from node.api.queries.text_changes import (
+    compare_in_thread,
+    find_basis,
+    find_lookalike,
+    list_assents,
+    list_effects,
+    locate_version,
+)
 from node.councils.visitor_view import CouncilSource
 from node.texts.places import shorten
 from protocol.council.council import Council
@@ -20,9 +27,16 @@ _HEADINGS: Final = {
 
 
 async def summarize_change(service: CouncilSource, council: Council, id: bytes, me: bytes | None) -> list[str]:
-    """Return the lines that the member `me` reads before the version `id`. There may be none."""
+    """Return the lines that the member `me` reads before the version or ballot `id`. There may be none."""
+    is_version = id in council.talk.proposal_of
+    is_missing = (is_version or id in council.box.ballots) and find_missing_part(service, council, id)
+    lines = await _describe_version(service, council, id, me) if is_version else []
+    return [*lines, NOT_ARRIVED] if is_missing else lines
+
+
+async def _describe_version(service: CouncilSource, council: Council, id: bytes, me: bytes | None) -> list[str]:
     (proposal, version), names, lines = locate_version(council, id), PeopleNames(service, council), list[str]()
-    basis = find_basis(service, council, id, me)
+    basis = find_basis(service, council, id, me, latest=True)
     headings = {basis.id: _HEADINGS[basis.why]} if basis and basis.why in _HEADINGS else {}
     if rule := find_lookalike(service, council, id):
         title = format_version_title(service, council, rule)
@@ -37,4 +51,4 @@ async def summarize_change(service: CouncilSource, council: Council, id: bytes, 
     agree = {member for member, _, one in list_assents(council, proposal) if one == (id, "agreed")}
     if against := [names.person(one).name for one in list_objections(service, council, [id]) if one not in agree]:
         lines.append(f"Not as it stands: {', '.join(against)}. The reasons are in the comments.")
-    return lines
+    return lines if council.head.is_version_in_force(id) else lines + list_effects(service, council, id)

@@ -8,9 +8,9 @@ from weakref import WeakKeyDictionary
 
 import trio
 
+from node import hooks
 from node.api.messages.attachments import attachment_text, list_attached_files, load_title, proposal_title
 from node.api.messages.objections import list_objections
-from node.api.queries.alternatives import carries_data
 from node.api.queries.proposal_status import map_proposed_matters
 from node.api.queries.rules_and_tasks import is_rule
 from node.api.queries.suggestions import read_suggested_text
@@ -78,13 +78,22 @@ def read_whole_text(service: CouncilSource, council: Council, id: bytes) -> str 
 
 
 def find_basis(
-    service: CouncilSource, council: Council, id: bytes, me: bytes | None, seen: Basis | None = None
+    service: CouncilSource,
+    council: Council,
+    id: bytes,
+    me: bytes | None,
+    seen: Basis | None = None,
+    *,
+    latest: bool = False,
 ) -> Basis | None:
     """Return what the member `me` compares the version `id` with. None if there is nothing.
 
     seen: the version that they marked as read, or else first opened.
+    latest: whether a decision that waits for its epoch counts, since the answer may replace it.
     """
     proposal = locate_version(council, id)[0]
+    if latest and (coming := council.coming().in_force(proposal.id)) is not None and coming.version != id:
+        return Basis(coming.version, "in_force")
     if (in_force := council.head.in_force(proposal.id)) is not None:
         return None if in_force.version == id else Basis(in_force.version, "in_force")
     answers = [one for _, one in sorted(_list_answers(service, council, proposal, me))]
@@ -141,7 +150,12 @@ def find_lookalike(service: CouncilSource, council: Council, id: bytes) -> bytes
             is_alike = has_title or 2 * shared >= len(other[1]) > 0
             if is_alike and is_rule(council, proposal) is not False and not council.erased(text.version):
                 matches.append((has_title, shared, text.epoch, text.version))
-    return max(matches)[-1] if matches and not carries_data(service, council, id) else None
+    return max(matches)[-1] if matches and not list_effects(service, council, id) else None
+
+
+def list_effects(service: CouncilSource, council: Council, id: bytes) -> list[str]:
+    """Return sentences on what adopting a version does besides its words and files, such as setting a rota."""
+    return list(hooks.list_adoption_effects.collect(service.faults, service, council, id))
 
 
 def _load_outline(service: CouncilSource, council: Council, id: bytes) -> tuple[int, frozenset[int]] | None:

@@ -9,9 +9,11 @@ from typing import Any, NamedTuple, TypeVar
 
 import click
 
+from node.api.messages.change_lines import NOT_ARRIVED
 from node.api.schemas import ProposalAnswer, Resolved, VersionAnswer
 from node.cli.actions.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
 from node.cli.actions.seen_versions import load_seen_versions
+from node.cli.actions.signed_texts import confirm_missing
 from node.cli.actions.signing import Signer
 from node.cli.actions.sole_decisions import explain_missing_say
 from node.cli.actions.version_output import (
@@ -124,7 +126,9 @@ def _check_seen(signer: Signer, proposal: ProposalAnswer, latest: VersionAnswer)
     )
 
 
-def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVersion, *, signs: bool) -> None:
+def present_version(
+    signer: Signer, proposal: ProposalAnswer, chosen: ChosenVersion, *, signs: bool, yes: bool = False
+) -> None:
     """Print the chosen version on stderr, and ask if necessary. Raise `Refused` if the answer is no.
 
     signs: whether the member has anything left to sign for it.
@@ -142,7 +146,10 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
     lines += format_for_signing(proposal, version)
     lines += warnings
     if not (chosen.asks and signs):
-        return print_notes(lines)
+        print_notes(lines)
+        return confirm_missing(signer, lines, yes=yes or not signs)
+    if NOT_ARRIVED in lines:
+        lines.append(lines.pop(lines.index(NOT_ARRIVED)))  # A long text would push it off the screen.
     if proposal.suggestions:
         lines.append("You agree to the text above, without the suggestions.")
     if agreed:

@@ -114,11 +114,13 @@ def describe_next_turn(own_shifts: Sequence[ShiftAnswer], today: date, reader: R
     )
 
 
-def describe_shift_counts(answer: NextShiftsAnswer, names: "PeopleNames", reader: Reader) -> str:
+def describe_shift_counts(
+    people: Sequence[tuple[str, int]], shifts: Iterable[Sequence[int]], names: "PeopleNames", reader: Reader
+) -> str:
     """Describe how many shifts everyone has in a proposed list of shifts: `Ana 7, Ben 7, Cleo 4`."""
-    counts = Counter(index for _, _, *assignees in answer.shifts for index in assignees)
+    counts = Counter(index for _, _, *assignees in shifts for index in assignees)
     language = reader.language
-    labels = [names.person(parse_operation_id(id)).name for id, _ in answer.people]
+    labels = [names.person(parse_operation_id(id)).name for id, _ in people]
     order = sorted(range(len(labels)), key=lambda index: (labels[index].casefold(), index))
     return language.join_parts([f"{labels[index]} {language.number(counts[index])}" for index in order])
 

@@ -139,7 +139,7 @@ async def show_next_list(
         first=first.isoformat(),
         starts=_list_starts(default_start, first, reader),
         begins=messages.describe_first_shifts(draft, visit.names, reader),
-        parts=messages.describe_shift_counts(draft, visit.names, reader),
+        parts=messages.describe_shift_counts(draft.people, draft.shifts, visit.names, reader),
     )
 
 

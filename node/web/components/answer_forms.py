@@ -21,7 +21,7 @@ from node.web.components.own_answer import build_own_answer, describe_amendment,
 from node.web.components.pending_items import describe_silent_members, list_status_notes
 from node.web.components.proposal_editing import get_version
 from node.web.components.voices import list_voices
-from node.web.components.voted_texts import describe_voted_change
+from node.web.components.voted_texts import can_vote_yes, describe_voted_change
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
@@ -82,7 +82,11 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
         return None
     if details.notes or details.needs or describe_counting_choices(visit.names, ballot):
         return None
-    if not details.question.answers or not set(details.question.answers) <= _PLAIN_ANSWERS:
+    if (
+        not details.question.answers
+        or not set(details.question.answers) <= _PLAIN_ANSWERS
+        or not can_vote_yes(visit, ballot, texts)
+    ):
         return None
     own_cast = next((vote.cast for vote in details.votes if vote.voter.membership == reader.me), None)
     context = {

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from node.api.messages.attachments import format_version_title
+from node.api.messages.attachments import proposal_title
 from node.api.messages.current_text import find_base_version
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.text_changes import compare_versions, read_whole_text
@@ -66,7 +66,7 @@ def build_carried_change(
     words = _compare_merge(
         read_whole_text(service, council, text) or "",
         carried.text,
-        format_version_title(service, council, text),
+        proposal_title(service, council, proposal) or "",
         carried.title,
     )
     files = compare_versions(service, council, text, carried.files.id, quick=True)

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import Final, Literal, NamedTuple
 
-from node.api.messages.attachments import attachment_text, content_state, format_version_title
+from node.api.messages.attachments import attachment_text, find_missing_part, format_version_title, proposal_title
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.text_changes import (
     Basis,
@@ -14,6 +14,7 @@ from node.api.queries.text_changes import (
     compare_versions,
     find_basis,
     find_lookalike,
+    list_effects,
     locate_version,
 )
 from node.api.schemas import PersonAnswer
@@ -22,6 +23,8 @@ from node.texts.changes import MAX_SHORT_LENGTH, Differences
 from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.components.voices import Voices, list_voices
 from node.web.visits import Visit
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Adopt
 from protocol.council.voting.ballot import Ballot
 
 _MAX_SEEN: Final = 40
@@ -42,6 +45,8 @@ class ChangeView(NamedTuple):
 
     differences: those from the version `basis`, which was chosen because of `why`. All None if there is none.
     obstacle: why it cannot be answered: it was erased, its text or a file has not arrived, or no page can show it.
+    effects: what adopting it does besides its words and files.
+    has_seen_basis: whether this browser is known to have shown `basis`. People can say no to a text that is missing.
     """
 
     text: PinnedText
@@ -56,6 +61,8 @@ class ChangeView(NamedTuple):
     reason: str | None
     voices: Voices
     obstacle: Obstacle | None
+    effects: Sequence[str]
+    has_seen_basis: bool
 
     @property
     def total(self) -> int:
@@ -70,7 +77,8 @@ class ChangeView(NamedTuple):
     @property
     def needs_whole(self) -> bool:
         """Whether the whole text has to precede the buttons."""
-        return self.differences is None or not self.differences.is_known or self.why in ("first", "lookalike")
+        is_unread = self.why in ("first", "lookalike") or (self.why == "answered" and not self.has_seen_basis)
+        return self.differences is None or not self.differences.is_known or is_unread
 
     @property
     def fits_now(self) -> bool:
@@ -99,39 +107,38 @@ def build_quick_change(
     service, council = visit.service, visit.council
     text = build_pinned_text(service, council, visit.names, id)
     me, seen = (None, None) if visit.is_for_download else (visit.me, _find_seen(visit, id))
-    basis, lookalike = find_basis(service, council, id, me, seen), None
+    basis, lookalike = find_basis(service, council, id, me, seen, latest=ballot is not None), None
     if basis is not None and (rule := find_lookalike(service, council, id)) is not None:
         differences = compare_versions(service, council, rule, id, quick=True)
         lookalike = Lookalike(format_version_title(service, council, rule), visit.get_version_path(rule), differences)
+    found = None if basis is None else compare_versions(service, council, basis.id, id, quick=True)
+    effect = read_effect(ballot.body.effect) if isinstance(ballot, Ballot) else None
+    if found and isinstance(effect, Adopt) and (old := council.coming().in_force(effect.proposal)):
+        # A ballot has a subject of its own, whatever the motions on its version name.
+        found = found._replace(matters=None if old.matter == effect.matter else (old.matter, effect.matter))
     return ChangeView(
         text=text,
-        title=format_version_title(service, council, id),
+        title=proposal_title(service, council, *locate_version(council, id)) or text.title,
         author=visit.names.person(locate_version(council, id)[1].author),
         address=visit.get_version_path(id),
         basis=None if basis is None else basis.id,
         basis_title="" if basis is None else format_version_title(service, council, basis.id),
         why=None if basis is None else basis.why,
-        differences=None if basis is None else compare_versions(service, council, basis.id, id, quick=True),
+        differences=found,
         lookalike=lookalike,
         reason=attachment_text(service, council, id, getattr(locate_version(council, id)[1].body, "note", None)),
         voices=list_voices(visit, id, ballot, also),
         obstacle=_find_obstacle(visit, id, text),
+        effects=list_effects(service, council, id),
+        has_seen_basis=bool(seen and basis and seen.id == basis.id),
     )
 
 
 def _find_obstacle(visit: Visit, id: bytes, text: PinnedText) -> Obstacle | None:
-    proposal, version = locate_version(visit.council, id)
-    titled = proposal.titled(id) or version
     if text.erased:
         return "erased"
-    if (
-        text.text is None
-        or content_state(visit.service, visit.council, titled.id, titled.body.title or 0) == "fetching"
-    ):
-        return "text"
-    if any(file.state == "fetching" for file in text.files):
-        return "file"
-    return "long" if len(text.text) > MAX_TEXT_LENGTH else None
+    is_long = len(text.text or "") > MAX_TEXT_LENGTH
+    return "long" if is_long else find_missing_part(visit.service, visit.council, id)
 
 
 def mark_opened(visit: Visit, id: bytes) -> None:

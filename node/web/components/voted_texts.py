@@ -3,9 +3,10 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from node.api.messages.attachments import list_ballot_files
+from node.api.messages.attachments import attachment_text, find_missing_part
 from node.api.queries.ballot_texts import build_pinned_texts
 from node.api.queries.text_changes import compare_in_thread
+from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.components.change import ChangeView, build_change
 from node.web.components.voices import Voices
 from node.web.visits import Visit
@@ -52,9 +53,9 @@ def can_show_all(texts: Sequence[ChangeView]) -> bool:
 
 
 def can_vote_yes(visit: Visit, ballot: Ballot, texts: Sequence[ChangeView]) -> bool:
-    """Return whether voters can read the versions of a ballot, and its own files have arrived."""
-    files = list_ballot_files(visit.service, visit.council, ballot.id)
-    return can_show_all(texts) and all(file.state != "fetching" for file in files)
+    """Return whether voters can read the versions of a ballot, and all its own words and files."""
+    is_long = len(attachment_text(visit.service, visit.council, ballot.id, ballot.body.text) or "") > MAX_TEXT_LENGTH
+    return can_show_all(texts) and not is_long and not find_missing_part(visit.service, visit.council, ballot.id)
 
 
 def describe_voted_change(visit: Visit, texts: Sequence[ChangeView]) -> str | None:

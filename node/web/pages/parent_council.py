@@ -8,6 +8,7 @@ from litestar.params import FromPath, JSONBody
 
 from node.api.messages import parent_council as words
 from node.api.messages import status
+from node.api.messages.attachments import find_missing_part
 from node.api.messages.binding_decisions import describe_binding_decision as words_of
 from node.api.messages.binding_decisions import (
     describe_binding_outcome,
@@ -206,13 +207,14 @@ async def show_parent_ballot(visit: VisitDependency, ballot: FromPath[str]) -> R
     mandate = _get_mandate(visit, format_operation_id(parent.id))
     outcome, summary = _describe_outcome(visit, parent, parent_ballot, answer)
     matter = get_ballot_matter(parent, parent_ballot)
+    can_agree = can_show_all(texts) and find_missing_part(service, parent, parent_ballot.id) != "text"
     return render_page(
         visit,
         "parent_ballot.html",
         "us",
         it=answer,
         texts=texts,
-        asked=form._replace(amounts=own_sums or form.amounts, can_agree=can_show_all(texts)),
+        asked=form._replace(amounts=own_sums or form.amounts, can_agree=can_agree),
         own=None if own_round is None else format_operation_id(own_round.id),
         ours=own_sums,
         notes=[*answer.notes, *describe_counting_choices(parent_names, parent_ballot)],

@@ -7,7 +7,9 @@ from typing import Any
 
 import pytest
 
+from node.api.schemas import Outcome
 from node.cli.terminal.formatting import indent
+from protocol.log.operation import Envelope
 from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 from tests.warm_moot import PreloadedMoot
@@ -160,6 +162,27 @@ def test_a_terminal_shows_the_text_and_asks_first(group: Group, warm_moot: Prelo
             < terminal.screen.index("We dig it up.")
             < terminal.screen.index("passphrase")
         )
+
+
+@pytest.mark.long
+def test_a_terminal_asks_before_signing_for_a_missing_file(group, warm_moot, tmp_path, monkeypatch) -> None:
+    def withhold_file(client, envelope, contents):
+        kept = tuple(None if content.data == b"9000" else content for content in contents)
+        return client.send("/v1/operations", Envelope(envelope.operation, kept).encode(), Outcome).id
+
+    (offer := tmp_path / "offer.txt").write_text("9000")
+    monkeypatch.setattr("node.client.signer.submit_operation", withhold_file)
+    version = group.sign("ana", "propose", "Gutter", "--text", "As offered.", "--attach", str(offer))["proposal"]
+    motion = group.sign("ana", "assent", version)["motion"]
+    vote = group.sign("ana", "ballot", "open", "Mend?", "--proposal", version, "--adopt", "--in", "1h", *WAIT)["ballot"]
+    terminal = open_terminal(group, warm_moot)
+    for command in (f"assent Gutter --version {version}", f"assent {motion}", f"ballot cast {vote} yes"):
+        terminal.run(Step(f"moot --as eve {command}", ["A part is missing. Continue anyway? [y/N]: n"]), 1)
+    terminal.run(Step("moot --as eve assent Gutter", ["Agree? [y/N]: n"]), 1)
+    assert "cannot read all of it.\nAgree?" in terminal.screen
+    assert group.count("Gutter") == [1]
+    terminal.run(Step(f"moot --as eve assent {motion} --yes"))
+    assert group.count("Gutter") == [2]
 
 
 def test_a_terminal_agrees_to_equal_texts_together(group: Group, warm_moot: PreloadedMoot) -> None:
