@@ -38,14 +38,14 @@ def test_question_about_being_affected_is_one_line_below_the_answers(hall: Runni
     question, page = "<details><summary>Does this strongly affect you?</summary>", fetch_html(hall, BEN, vote)
     assert_in_order(page, "<h1", 'data-act="vote"', question)
     assert "strongly" not in page[: page.index(question)]
-    # Other people's statements come before the answers; one's own statement comes below them.
+    # Statements come before the answers; one's own can be taken back below them.
     on = vote.rpartition("/")[2]
     mark_affected(hall, CLEO, on, "My knee hurts on wet stone.")
-    assert_in_order(
-        fetch_html(hall, BEN, vote), "<h1", "This strongly affects Cleo.", "My knee hurts", 'data-act="vote"', question
-    )
-    mine = fetch_html(hall, CLEO, vote)
-    assert_in_order(mine, "<h1", 'data-act="vote"', "This strongly affects you.", "My knee hurts", 'data-act="untouch"')
+    above, _, below = fetch_html(hall, BEN, vote).partition('data-act="vote"')
+    assert_in_order(above, "<h1", "is strongly affected", "My knee hurts")
+    assert question in below
+    mine = fetch_html(hall, CLEO, vote).partition('data-act="vote"')[2]
+    assert_in_order(mine[: mine.index('data-act="untouch"')], "This strongly affects you.", "My knee hurts")
     assert not re.search("<summary>Does this strongly affect", mine)
 
 

@@ -39,7 +39,7 @@ def test_renaming_a_heading_lists_everything_below_it(text):
     assert list_moves(text, text.replace("Allowed", "Banned"))[0][1] == text.replace("\n\n", "\n").partition("\n")[2]
 
 
-@pytest.mark.parametrize(("between", "shown"), [("", ""), ("It is painted dark red. ", "… ")])
+@pytest.mark.parametrize(("between", "shown"), [("", ""), ("It is painted yellow. ", "… ")])
 def test_an_ellipsis_appears_only_where_a_sentence_is_left_out(between, shown):
     text = f"We buy a stove. {between}It costs 900 euros."
     (change,) = compare_texts(text, text.replace("900", "1200")).changes

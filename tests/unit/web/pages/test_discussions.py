@@ -42,7 +42,7 @@ async def test_comment_that_arrives_three_days_late_is_new_and_reading_stores_no
         page = await ben.open(path)
         assert list_new(page) == ["From the hills."]
         order = ["11 earlier comments", "Show earlier ones", "Point 58.", "Point 59.", "New for you", "From the hills."]
-        assert sorted(order, key=page.index) == order
+        assert sorted(order, key=page.partition('class="discussion"')[2].index) == order
         assert "Point 0." not in page
         assert "New for you" not in await ben.open(path)
         (more,) = re.findall(r'href="(\?[^"#]+)#\w+">Show earlier', page)
@@ -66,7 +66,7 @@ async def test_line_stays_while_the_page_is_open(tmp_path: Path) -> None:
         world.comment(CLEO, old, "Reply.")
         updated = await ben.update(path, page)
         order = ["Old.", "New for you", "First.", "Mine.", "Reply."]
-        assert sorted(order, key=updated.index) == order
+        assert sorted(order, key=updated.partition('id="talk"')[2].index) == order
         assert list_new(updated) == ["First.", "Reply."]
         world.comment(CLEO, ballot, "While Ben types.")
         await ben.update(path, page, ",paused")
