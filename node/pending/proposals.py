@@ -78,7 +78,7 @@ def _add_carried(
         is_optional=True,
     )
     for one in carried:
-        if one.wording is not None and statuses.find_ballot(proposal, one.wording) is not None:
+        if one.wording and (statuses.find_ballot(proposal, one.wording) or statuses.is_rejected(proposal, one.wording)):
             continue
         objections = list_objections(snapshot.service, council, one.ids)
         awaited = (
@@ -235,8 +235,7 @@ def _build_item(
         )
     is_text = asked is statuses.arrange(proposal).text
     if is_draft(council, proposal.id):
-        suggested = tuple(_ask_about_suggestions(snapshot, proposal))
-        return item._replace(requests=suggested, is_optional=not any(request.members for request in suggested))
+        return item._replace(is_optional=True)  # Suggestions reach its author as messages.
     is_stuck = snapshot.voters <= answered and not council.head.forming
     requests = list[ActionRequest]()
     if is_stuck:
@@ -249,6 +248,7 @@ def _build_item(
     requests += [
         _ask_about_alternative(snapshot, statuses, proposal, one)._replace(page=_get_page(proposal, one.version))
         for one in statuses.list_open_alternatives(proposal)[:_MAX_ASKED]
+        if not statuses.is_rejected(proposal, one)
     ]
     return item._replace(
         requests=tuple(requests),

@@ -287,6 +287,8 @@ class MotionsFeature(Feature):
             alternatives = [one for one in choices if one.role == "alternative"]
             is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)
             for choice in alternatives[:_UNFOLDED] if choices and not is_settled else ():
+                if any(one.final and one.adopts in choice.ids for one in c.council.box.ballots.values()):
+                    continue  # a vote has asked everyone
                 if who not in self._list_decided(c, choice) and c.member(who) != choice.versions[0].author:
                     yield ExpectedItem(frozenset({proposal.id}), "an alternative")
 

@@ -16,7 +16,7 @@ def find_text_faults(c, items):
         requests = [one for item in items.get(proposal.id, ()) for one in item.requests if one.members]
         if answer.standing.draft != is_draft(c, proposal):
             yield "the API is wrong about whether a text is a draft"
-        if is_draft(c, proposal) and any(one.kind != "suggestion" for one in requests):
+        if is_draft(c, proposal) and requests:
             yield "someone is asked about a draft"
         if not any(c.council.box.adopting.get(id) for id in proposal.versions):
             yield from _check_frozen(c, proposal, answer)

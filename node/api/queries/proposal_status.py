@@ -27,7 +27,7 @@ from protocol.council.epoch.record import GoverningOperation, Motion
 from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
 from protocol.council.operations.kinds import Adopt, Move
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 class VersionBallot(NamedTuple):
@@ -317,6 +317,14 @@ class ProposalStatuses:
         ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
         ids = [ballot.id for ballot in ballots if is_voted_down(ballot) and not has_lapsed(self._council, ballot)]
         return format_operation_id(ids[-1]) if ids else None
+
+    def is_rejected(self, proposal: Proposal, wording: Wording) -> bool:
+        """Return whether a vote rejected a wording, with no later agreement to it and no running vote on it."""
+        vote, rows = self.find_rejecting_vote(wording), self._council.dag.rows
+        result = None if vote is None else self._council.box.ballots[parse_operation_id(vote)].final
+        if result is None or self.find_ballot(proposal, wording) is not None:
+            return False
+        return wording.best is None or all(rows[id] < rows[result.operation] for id in wording.best.assents)
 
     def _get_settled_time(self, proposal: Proposal) -> int | None:
         adopted = self._council.head.adopted.get(proposal.id)

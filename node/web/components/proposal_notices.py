@@ -83,6 +83,8 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
             )
         if adopted is not None and adopted.version in wording.ids:
             return language.gettext("A text by %(name)s that we decided. It is not in force.", name=name)
+        if statuses.is_rejected(proposal, wording):
+            return language.gettext("A vote rejected the change by %(name)s.", name=name)
         words = language.gettext("%(name)s proposes a different text.", name=name)
         if adopted is not None:
             words = language.gettext("%(name)s proposes a change to what we decided.", name=name)

@@ -16,7 +16,7 @@ class Period(NamedTuple):
     """The time in which a version was in force.
 
     before: the version that it replaced, None for the first.
-    words: "In force since …", or "In force from … to …".
+    words: "In force since …", "In force only on …", or "In force from … to …".
     agreed: how many members agreed to it. None if a vote decided.
     """
 
@@ -33,7 +33,9 @@ def list_periods(visit: Visit, proposal: Proposal) -> list[Period]:
     dates = [language.date(signed_at(visit.service, visit.council, epoch), reader.now) for _, epoch, _ in starts]
     for index, (version, _, agreed) in enumerate(starts):
         words = language.gettext("In force since %(date)s", date=dates[index])
-        if index + 1 < len(starts):
+        if index + 1 < len(starts) and dates[index] == dates[index + 1]:
+            words = language.gettext("In force only on %(date)s", date=dates[index])
+        elif index + 1 < len(starts):
             words = language.gettext("In force from %(start)s to %(end)s", start=dates[index], end=dates[index + 1])
         periods.append(Period(proposal.versions[version], periods[-1].version if periods else None, words, agreed))
     return periods[::-1]

@@ -200,6 +200,8 @@ def _list_changes(
         proposal, rest = council.talk.proposals[id], set(list_contributions(council, id))
         unsigned = [Wording(one.origin) for one in standings.list_carried(proposal) if one.wording is None]
         for wording in (*standings.list_open_alternatives(proposal), *unsigned):
+            if standings.is_rejected(proposal, wording):
+                continue
             carried = standings.find_carried(proposal, wording.version.id)
             ids = {*wording.ids, *(carried.ids if carried else ())}
             messages = list_comment_ids(council, ids)

@@ -190,7 +190,7 @@ def test_a_draft_asks_no_one_until_any_motion_or_vote_ends_it_for_good(by_vote, 
     assert rules.asked("proposal") == [BEN, CLEO, DAN, EVA]
     assert [mark(ANA, True), mark(ANA, False), mark(ANA, True), mark(BEN, False)] == [True, False, True, True]
     rules.say(BEN, "proposal.suggest", {"on": rules.id, "text": 0}, rules.id, "No rules.")
-    assert (rules.asked("proposal"), rules.asked("suggestion")) == ([], [ANA])
+    assert (rules.asked("proposal"), rules.asked("suggestion")) == ([], [])
     rules.print()
     assert "This is a draft" in capsys.readouterr().out
     if by_vote:

@@ -58,6 +58,26 @@ async def test_vote_is_listed_with_its_change_only_if_it_passed(tmp_path, choice
     async with open_pages(tmp_path, world) as house:
         vote, *_ = await Phone(house, CLEO).news()
         assert ("The fee is 30 300 euros. A change by Ada." in vote) == (choice == "yes")
+        cleo, path = Phone(house, CLEO), f"/p/{text_id(rules)}"
+        assert not re.search("Ada proposes (a|1) change", await cleo.open() + await cleo.open(path))
+        assert await cleo.topics() == []
+        if choice == "no":
+            assert "A vote rejected the change by Ada." in await cleo.open(path)
+            world.move(ADA, {"kind": "adopt", "proposal": rules, "version": version, "replaces": rules}, (version,))
+            assert "Ada proposes a change" in await cleo.open(path), "agreeing can still decide it"
+            assert "Your turn" in (await cleo.topics())[0]
+
+
+async def test_suggestion_for_a_draft_is_a_message_and_not_a_turn(tmp_path):
+    world = Street()
+    draft = world.proposal(ADA, "Guest room")
+    world.say(ADA, "talk.draft", {"on": draft, "draft": True}, (draft,))
+    world.say(BEN, "proposal.suggest", {"on": draft, "text": 0}, (draft,), texts=("Two nights.",))
+    async with open_pages(tmp_path, world) as house:
+        ada = Phone(house, ADA)
+        assert f'data-item="{text_id(draft)}"' not in await ada.open()
+        assert re.match("Ben .*Guest room", (await ada.news())[0])
+        assert "Your turn" not in (await ada.topics())[0]
 
 
 async def test_adding_a_phone_does_not_count_as_having_been_here(tmp_path):

@@ -109,7 +109,7 @@ async def test_an_overtaken_amendment_is_asked_again_as_a_merge_without_any_yes(
     garden.world.epoch(garden.world.clock)
     history = await garden.read(JO, "history", "?history=1")
     assert re.match(
-        "In force since.*Dan’s change.*outside.*leashed.*In force from.*Ben’s change.*3020.*by Cleo", history
+        "In force since.*Dan’s change.*outside.*leashed.*In force only on.*Ben’s change.*3020.*by Cleo", history
     )
 
 

@@ -52,6 +52,7 @@ async def test_a_decided_text_stays_and_a_defeated_alternative_goes(garden: Gard
     assert "cousin" not in guest + await garden.read(JO, "text")
     assert "Cleo proposes a change" in await garden.read(JO, "rivals")
     assert "We decided this" not in await garden.read(JO, "head", of(change))
+    garden.world.clock += 86_400_000
     garden.agree(change, HUGO, ANA, BEN, DAN, EVA, replaces=garden.first)
     assert "cousin" in await garden.html(None)
     assert "In force from" in await garden.read(JO, "head", of(garden.first))
