@@ -140,7 +140,7 @@ def _time_comments(hall: RunningHall, wall: Page, proposal: str, number: int, pr
             hall.node.say(
                 BEN, hall.world.council.id, "comment.write", {"on": parse_operation_id(id), "text": 0}, [text], [id]
             )
-            expect(wall.get_by_text(text, exact=True)).to_be_visible(timeout=PATIENCE)
+            expect(wall.locator("#talk").get_by_text(text, exact=True)).to_be_visible(timeout=PATIENCE)
             seconds.append(time.perf_counter() - start)
     return median(seconds)
 

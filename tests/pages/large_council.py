@@ -184,6 +184,7 @@ class MonthScenario:
 
         place: the path of its page, `/b/ID`.
         """
+        self.until(self.hall, lambda: self.ballot(place).state != "waiting")
         self.clock.reach(self.ballot(place).deadline)
         self.until(self.hall, lambda: self.ballot(place).is_final)
         return self.ballot(place)

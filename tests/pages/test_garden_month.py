@@ -44,10 +44,10 @@ def open_to_guests(ana: Page, ben: Page, home: str) -> None:
 
 
 def test_a_rewrite_never_takes_the_place_of_the_text(
-    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:
     host = HostHome(tmp_path / "host")
-    with host.running(warm_moot):
+    with host.running(real_time_moot):
         (start,) = re.findall(r"/start/\w+", host.moot("gate", "link").out)
         with Phones(browser, f"https://{DOMAIN}:{host.port}{start}") as phones:
             ana = start_group(phones, "Garden")

@@ -47,12 +47,12 @@ OFFLINE = [("Dan", DOGS, "- Dogs are welcome on a lead."), ("Dan", *slower("Anim
 
 
 @pytest.fixture(scope="module")
-def garden(tmp_path_factory: pytest.TempPathFactory, warm_moot: PreloadedMoot) -> Iterator[RunningHall]:
+def garden(tmp_path_factory: pytest.TempPathFactory, real_time_moot: PreloadedMoot) -> Iterator[RunningHall]:
     charter = small_charter("Linden Garden", rules=[NEWEST_RULES])
     world = World(PEOPLE["Cleo"], charter, clock=time.time_ns() // 1_000_000 - 30 * 86_400_000, named=True)
     for number, name in enumerate(NAMES[1:], 1):
         admit_member(world, PEOPLE[name], [PEOPLE[other] for other in NAMES[:number]])
-    with run_hall(tmp_path_factory.mktemp("garden") / "home", others=[world], warm=warm_moot) as hall:
+    with run_hall(tmp_path_factory.mktemp("garden") / "home", others=[world], warm=real_time_moot) as hall:
         yield hall
 
 

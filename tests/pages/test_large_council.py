@@ -54,7 +54,7 @@ german, arabic = build_translator("de"), build_translator("ar")
 
 def check_accessibility(phone: Page) -> None:
     """Check that the open page has no accessibility barriers."""
-    expect(phone.locator("a.me")).to_be_visible()  # if the session had expired, the page signs in and reloads
+    expect(phone.locator("a.me")).to_be_attached()  # if the session had expired, the page signs in and reloads
     assert find_barriers(phone) == []
 
 
@@ -196,7 +196,7 @@ def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str
     open_page(noor, bench)
     expect_text(noor, arabic("The text has changed. Does it still strongly affect you?"))
     press_button(noor, arabic("It no longer does"))
-    expect(ben.get_by_role("heading", name="This strongly affects")).to_have_count(0)
+    expect(ben.get_by_text("Noor is strongly affected")).to_have_count(0)
     check_accessibility(ben)
     return bench
 

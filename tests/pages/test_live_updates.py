@@ -151,10 +151,10 @@ def test_button_is_not_replaced_while_it_is_pressed(phones: Phones, hall: Runnin
         touched = {"on": parse_operation_id(version), "touched": True}
         hall.node.say(CLEO, hall.world.council.id, "talk.touch", touched, needs=[version])
     ben.evaluate("fetch(location.href)")  # by now the page has the new content
-    expect(ben.get_by_role("heading", name="This strongly affects Cleo.")).to_have_count(0)
+    expect(ben.get_by_role("link", name="Cleo is strongly affected")).to_have_count(0)
     ben.mouse.up()
     expect(ben.get_by_role("heading", name="Do you agree with this text?")).to_be_visible()
-    expect(ben.get_by_role("heading", name="This strongly affects Cleo.")).to_be_visible()
+    expect(ben.get_by_role("link", name="Cleo is strongly affected")).to_be_visible()
 
 
 def test_vote_confirmation_is_in_view_on_a_slow_connection(phones: Phones, hall: RunningHall) -> None:

@@ -51,6 +51,7 @@ def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAns
     def get_ballot() -> BallotAnswer:
         return farm.hall.client.get(path, BallotAnswer)
 
+    farm.until(lambda: get_ballot().state != "waiting")
     moot.clock.reach(get_ballot().deadline)
     farm.until(lambda: get_ballot().state != "open")
     moot.clock.pass_by(3600)  # the teller first waits for a count from another computer

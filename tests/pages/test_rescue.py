@@ -257,7 +257,7 @@ def trusting_browser(playwright):
         yield browser
 
 
-def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser, tmp_path, warm_moot):
+def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser, tmp_path, real_time_moot):
     world = World(charter=small_charter(rules=[NEWEST_RULES]), clock=time.time_ns() // 1_000_000 - 60 * 86_400_000)
     for who in (BEN, CLEO):
         admit_member(world, who, [ADA, BEN][: len(world.council.head.members)])
@@ -270,9 +270,9 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
     old, new = HostHome(tmp_path / "old"), HostHome(tmp_path / "new", domain="hill.test")
     trio.run(host_council, old, "aaaaaaaaaa", world, 2)
     origin, path = f"https://aaaaaaaaaa.{old.domain}:{old.port}", f"/c/{format_operation_id(world.council.id)}"
-    with Phones(trusting_browser, origin, copies=None) as phones, new.running(warm_moot):
+    with Phones(trusting_browser, origin, copies=None) as phones, new.running(real_time_moot):
         start_link = find_start_link(new)
-        with old.running(warm_moot):
+        with old.running(real_time_moot):
             ada, ben, cleo = members = [phones.of(who, service_workers="allow") for who in (ADA, BEN, CLEO)]
             for phone in members:
                 phone.context.add_init_script("navigator.share = async ({ url }) => void (self.shared = url)")
@@ -290,7 +290,7 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         ben.get_by_role("button", name="Ask the others in our chat").click()
         link = ben.wait_for_function("() => self.shared").json_value()
         phones.aside(ben)
-        with old.running(warm_moot):  # It comes back for a moment, and Ben's phone withdraws by itself.
+        with old.running(real_time_moot):  # It comes back for a moment, and Ben's phone withdraws by itself.
             ben.goto(f"{origin}{path}/us")
             expect(ben.get_by_text("Our usual server answers")).to_be_visible()
         shutil.rmtree(old.path)
@@ -337,13 +337,13 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
 
 
 @pytest.mark.engines
-def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, warm_moot):
+def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moot):
     """Ben's copy is older than the phone with which Ada signs."""
     host = HostHome(tmp_path / "host", domain="hill.localhost")
     with (
         run_hall(tmp_path / "old") as hall,
         Phones(phones.browser, hall.url, copies=None) as own,
-        host.running(warm_moot),
+        host.running(real_time_moot),
     ):
 
         def leave_on_rescue_page(phone):

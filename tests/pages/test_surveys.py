@@ -75,6 +75,8 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         wait_until_idle(fay)
         fay.goto("about:blank")  # the page of the vote would reload by itself at the end, and interrupt the next step
         client, place = Client(load_config(hall.node.home)), f"/v1/councils/{format_operation_id(row.council.id)}"
+        # A teller that has just started waits some seconds, and declines a ballot that has ended by then.
+        client.wait(None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).state != "waiting" or None, 60)
         moot.clock.reach(client.get(f"{place}/ballots/{ballot}", BallotAnswer).deadline)
         with moot.clock.hurrying():
             client.wait(None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).is_final or None, 60)

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.long
 ANA, BO, CLEO, DAN, EVA = PEOPLE = [Person(name, 1) for name in ("Ana", "Bo", "Cleo", "Dan", "Eva")]
 
 
-def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot) -> None:
     world = World(ANA, build_owners_charter("Oak House"), clock=time.time_ns() // 1_000_000 - 3_600_000, named=True)
     for number, who in enumerate(PEOPLE[1:], 1):
         admit_member(world, who, PEOPLE[:number])
@@ -31,7 +31,7 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, w
     for name in ("Finn", "Gül"):
         request_to_join(world, Person(name, 1))
 
-    with run_hall(tmp_path / "home", others=[world], warm=warm_moot) as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "home", others=[world], warm=real_time_moot) as hall, Phones(browser, hall.url) as phones:
         cleo, place = phones.of(CLEO, council="Oak House"), hall.place(world)
         cleo.goto(f"{place}/m/{format_operation_id(twin)}")
         expect(cleo.get_by_text("Bo and Cleo asked for the same thing, and are counted together.")).to_be_visible()

@@ -20,7 +20,7 @@ ROOMS = {"abcdefghjk": "Mill Lane", "mnpqrstuvw": "Ash Street"}
 
 @pytest.mark.parametrize("engine", ["chromium", "firefox"])
 def test_each_request_reaches_the_right_hosted_council(
-    playwright: Playwright, browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, engine: str
+    playwright: Playwright, browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot, engine: str
 ) -> None:
     """The councils share a TLS certificate, so with HTTP/2 a browser would reuse one connection for both."""
     host = HostHome(tmp_path / "host")
@@ -35,7 +35,7 @@ def test_each_request_reaches_the_right_hosted_council(
         councils.append(f"https://{label}.{DOMAIN}:{host.port}/c/{format_operation_id(world.council.id)}")
     context.set_default_timeout(PATIENCE)
     context.add_init_script(f"self.STATIC = '{get_static_path()}'")
-    with host.running(warm_moot):
+    with host.running(real_time_moot):
         page, statuses = context.new_page(), set[int]()
         page.on("response", lambda response: statuses.add(response.status))
         for council in councils:
