@@ -25,6 +25,7 @@ from tests.vectors.newer_rules import newer_rules_vector
 from tests.vectors.opening_rules import opening_rules_vector
 from tests.vectors.record_rules import record_rules_vector
 from tests.vectors.references import draft_references_vector, references_vector, suggestion_references_vector
+from tests.vectors.rider_rules import riders_assembly_vector, riders_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
 from tests.vectors.turn_rules import turn_rules_vector
@@ -66,6 +67,8 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-door-secret": door_secret_vector,
     "rules-door-shares": door_shares_vector,
     "rules-door-tellers": door_tellers_vector,
+    "rules-riders": riders_vector,
+    "rules-riders-assembly": riders_assembly_vector,
     "rules-waiting": waiting_vector,
     "rules-waiting-age": waiting_age_vector,
     "rules-waiting-ballots": waiting_ballots_vector,

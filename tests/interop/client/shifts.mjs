@@ -1,7 +1,7 @@
 // Which lists of shifts are in force, and who does each shift (chapter 5).
 
 import { hex } from "./bytes.mjs";
-import { isInTurn } from "./charter.mjs";
+import { hasDoor, isInTurn } from "./charter.mjs";
 
 const CATEGORIES = ["heavy", "plain", "pleasant", "leading"];
 const DAY_MS = 86_400_000;
@@ -33,11 +33,19 @@ export const shiftsOf = (council, factsOf) => {
   return rows.sort((one, other) => [0, 1, 2, 3].reduce((result, column) => result || order(one[column], other[column]), 0));
 };
 
-/** Return, in order of adoption, the last list on each text in force that the adopting ballot or motion knew of. */
+/** Return the operations that must all have a rider in their past. */
+const decidersOf = (council, number, { ballot, reason, assents = [] }) => {
+  if (!hasDoor(council.epochs[number - 1].state.charter)) return [ballot ?? reason];
+  const vote = ballot && council.judge.box.ballots.get(hex(ballot));
+  return vote?.item && !vote.item.open ? [vote.body.call] : [ballot ?? reason, ...assents];
+};
+
+/** Return, in order of adoption, the last list on each text in force that those who decided knew of. */
 const adoptedLists = (council, factsOf) =>
   council.epochs.flatMap(({ number, effects }) => {
     const texts = effects.filter(({ kind, proposal }) => kind === "adopt" && council.head.adopted.get(hex(proposal))?.epoch === number);
-    const knownList = ({ version, ballot, reason }) => factsOf("rota.list").filter(({ id, body }) => hex(body.on) === hex(version) && council.dag.knows(hex(ballot ?? reason), id)).at(-1);
+    const knownList = (effect) =>
+      factsOf("rota.list").filter(({ id, body }) => hex(body.on) === hex(effect.version) && decidersOf(council, number, effect).every((one) => council.dag.knows(hex(one), id))).at(-1);
     const lists = texts.map(knownList).filter((list) => list !== undefined);
     return number > 0 && isInTurn(council.epochs[number - 1].state.charter) ? lists : lists.sort((one, other) => one.place - other.place);
   });
