@@ -180,6 +180,12 @@ def _join_member_names(names: PeopleNames, members: Sequence[bytes], language: L
     return join_names([names.person(member).name for member in members], language)
 
 
+def describe_open_motion(council: Council, names: PeopleNames, id: bytes) -> list[str]:
+    """Return the result of `list_motion_consequences` for the open motion `id`. Empty for any other id."""
+    motion = council.pending().motions.get(id)
+    return [] if motion is None else list_motion_consequences(council, names, motion.effect, names.language)
+
+
 def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, language: Language) -> list[str]:
     """Return sentences that tell members what happens if a motion passes, such as that a removed member cannot vote.
 
@@ -472,7 +478,7 @@ def describe_rule_changes(
 
     members: the number of the council's members.
     done: True to leave out the old values, as for a change that is already decided.
-    with_values: True to give the values of the rules that have no sentence of their own.
+    with_values: True to give the versions of the protocol's rules, besides what they change.
     """
     sentences = describe_assembly_change(old.get("assembly"), new.get("assembly"), members, language)
     newer = list_new_behaviours(old.get("rules"), new.get("rules"))
@@ -498,7 +504,7 @@ def describe_rule_changes(
             sentences.append(_AFTER_VALUE.sub(r"\1", text))
         except (TypeError, ValueError, ZeroDivisionError):  # Members can propose invalid values.
             sentences.append(language.gettext("Another rule changes too: %(rule)s.", rule=".".join(path)))
-            if with_values:
+            if not done:
                 before, after = _format_data(old_value), _format_data(new_value)
                 sentences[-1] += " " + language.gettext(
                     "New: %(after)s. Before: %(before)s.", before=before, after=after

@@ -9,6 +9,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.text_changes import (
     compare_in_thread,
     find_basis,
+    find_discarded,
     find_lookalike,
     list_assents,
     list_effects,
@@ -38,6 +39,8 @@ async def _describe_version(service: CouncilSource, council: Council, id: bytes,
     (proposal, version), names, lines = locate_version(council, id), PeopleNames(service, council), list[str]()
     basis = find_basis(service, council, id, me, latest=True)
     headings = {basis.id: _HEADINGS[basis.why]} if basis and basis.why in _HEADINGS else {}
+    if decided := find_discarded(council, id):
+        headings[decided] = "Compared with the decided text that is not in force:"
     if rule := find_lookalike(service, council, id):
         title = format_version_title(service, council, rule)
         headings[rule] = (

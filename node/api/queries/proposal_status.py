@@ -190,7 +190,11 @@ class ProposalStatuses:
         if proposal.id not in self._traced:
             motions = {fact.id: get_adoption(fact) for fact in self.adoptions.get(proposal.id, ())}
             tracer = AmendmentTracer(self._service, self._council, proposal, motions)
-            self._traced[proposal.id] = tracer.trace(self.list_open_alternatives(proposal))
+            alternatives, head = self.list_open_alternatives(proposal), self._council.head
+            if head.seats:  # Under another subject, the same words bind other councils.
+                matters, matter = map_proposed_matters(self._council, proposal), head.adopted[proposal.id].matter
+                alternatives = [one for one in alternatives if matters[one.version.id] == matter]
+            self._traced[proposal.id] = tracer.trace(alternatives)
         return self._traced[proposal.id]
 
     def list_carried(self, proposal: Proposal) -> list[Carried]:

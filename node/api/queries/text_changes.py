@@ -110,6 +110,13 @@ def find_basis(
     return None if rule is None else Basis(rule, "lookalike")
 
 
+def find_discarded(council: Council, id: bytes) -> bytes | None:
+    """Return the decided version that lacks endorsement, and that adopting the version `id` would replace, if any."""
+    proposal, state = council.talk.proposal_of[id], council.coming()
+    decided = state.adopted[proposal].version if proposal in state.referred else None
+    return None if decided == id else decided
+
+
 def list_assents(council: Council, proposal: Proposal) -> Iterator[tuple[bytes, bytes, Basis]]:
     """Yield `(member, operation, version)` for the assents to open motions. A withdrawn one counts as `answered`."""
     for motion in council.pending().motions.values():

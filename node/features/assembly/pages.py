@@ -106,7 +106,7 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
     ready = [item for item in items if queries.can_open(item) and not is_late]
     is_chair = visit.me in queries.list_chairs(visit.council, called)
     texts = {
-        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version))
+        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version), vote.ballots[0])
         for vote in votes
         if vote.text is not None and (announced := vote.status.item.version) is not None
     }

@@ -7,6 +7,7 @@ from node.texts.changes import Differences
 from node.web.components.change import ChangeView, build_change
 from node.web.components.voted_texts import make_impersonal
 from node.web.visits import Visit
+from protocol.ids import parse_operation_id
 
 
 class ItemText(NamedTuple):
@@ -16,7 +17,11 @@ class ItemText(NamedTuple):
     differences: Differences | None
 
 
-async def build_item_text(visit: Visit, announced: bytes, version: bytes) -> ItemText:
-    """Compare a version with the text in force, and with the `announced` one of the same proposal."""
+async def build_item_text(visit: Visit, announced: bytes, version: bytes, ballot: str | None = None) -> ItemText:
+    """Compare a version with the text in force, and with the `announced` one of the same proposal.
+
+    ballot: the id of the vote on it.
+    """
+    vote = None if ballot is None else visit.council.box.ballots[parse_operation_id(ballot)]
     found = None if version == announced else await compare_in_thread(visit.service, visit.council, announced, version)
-    return ItemText(make_impersonal(await build_change(visit, version)), found)
+    return ItemText(make_impersonal(await build_change(visit, version, vote)), found)

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from node import hooks
 from node.api.messages.committees import format_committee_name
 from node.api.messages.door_needs import list_ballot_needs
+from node.api.messages.motion_details import list_motion_consequences
 from node.api.messages.opener_choices import describe_counting_choices, describe_people_choices
 from node.api.messages.phrases import format_task
 from node.api.messages.vote_counts import ANSWER_LABELS
@@ -13,7 +14,7 @@ from node.i18n.languages import gettext_noop
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.kinds import Elect
+from protocol.council.operations.kinds import CharterChange, Elect
 from protocol.council.voting.ballot import Ballot
 
 
@@ -26,6 +27,8 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
         *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
     ]
     effect, language = read_effect(ballot.body.effect), visit.names.language
+    if isinstance(effect, CharterChange):
+        notes += list_motion_consequences(visit.council, visit.names, effect, language)
     if not isinstance(effect, Elect):
         return notes
     if not isinstance(ballot, ItemBallot) and not (ballot.drawn and needs):

@@ -58,9 +58,9 @@ def build_carried_change(
     )
     if carried.text is None:
         differences = compare_versions(service, council, carried.base, carried.origin.id)
-        return CarriedChange(origin._replace(differences=differences), settled, overlaps=True)
+        return CarriedChange(origin._replace(differences=differences, discarded=None), settled, overlaps=True)
     change = build_quick_change(visit, version.id if carried.wording else carried.files.id)
-    change = change._replace(author=origin.author, reason=origin.reason, voices=origin.voices)
+    change = change._replace(author=origin.author, reason=origin.reason, voices=origin.voices, discarded=None)
     if carried.wording is not None:
         return CarriedChange(change, settled)
     words = _compare_merge(

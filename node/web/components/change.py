@@ -13,6 +13,7 @@ from node.api.queries.text_changes import (
     compare_in_thread,
     compare_versions,
     find_basis,
+    find_discarded,
     find_lookalike,
     list_effects,
     locate_version,
@@ -47,6 +48,8 @@ class ChangeView(NamedTuple):
     obstacle: why it cannot be answered: it was erased, its text or a file has not arrived, or no page can show it.
     effects: what adopting it does besides its words and files.
     has_seen_basis: whether this browser is known to have shown `basis`. People can say no to a text that is missing.
+    discarded: the differences from a decided version that lacks endorsement, and that this one would replace.
+    matter: the subject that `effects` names, and that a yes has to sign. None if the page itself takes care of that.
     """
 
     text: PinnedText
@@ -63,6 +66,8 @@ class ChangeView(NamedTuple):
     obstacle: Obstacle | None
     effects: Sequence[str]
     has_seen_basis: bool
+    discarded: Differences | None
+    matter: str | None = None
 
     @property
     def total(self) -> int:
@@ -83,7 +88,7 @@ class ChangeView(NamedTuple):
     @property
     def fits_now(self) -> bool:
         """Whether all that has to precede the buttons is short enough for the home page."""
-        lists = self.differences, None if self.lookalike is None else self.lookalike.differences
+        lists = self.differences, self.discarded, None if self.lookalike is None else self.lookalike.differences
         is_long = self.needs_whole and len(self.text.text or "") > MAX_SHORT_LENGTH
         return self.can_answer and not is_long and all(one is None or one.is_short for one in lists)
 
@@ -92,6 +97,8 @@ async def build_change(
     visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, also: Sequence[bytes] = ()
 ) -> ChangeView:
     """Return the version `id` as the reader has to see it. ballot, also: as for `list_voices`."""
+    if decided := find_discarded(visit.council, id):
+        await compare_in_thread(visit.service, visit.council, decided, id)
     change = build_quick_change(visit, id, ballot, also)
     if change.basis is None or (change.differences and change.differences.is_known and not change.lookalike):
         return change
@@ -116,6 +123,7 @@ def build_quick_change(
     if found and isinstance(effect, Adopt) and (old := council.coming().in_force(effect.proposal)):
         # A ballot has a subject of its own, whatever the motions on its version name.
         found = found._replace(matters=None if old.matter == effect.matter else (old.matter, effect.matter))
+    decided = find_discarded(council, id)
     return ChangeView(
         text=text,
         title=proposal_title(service, council, *locate_version(council, id)) or text.title,
@@ -131,6 +139,7 @@ def build_quick_change(
         obstacle=_find_obstacle(visit, id, text),
         effects=list_effects(service, council, id),
         has_seen_basis=bool(seen and basis and seen.id == basis.id),
+        discarded=compare_versions(service, council, decided, id, quick=True) if decided else None,
     )
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
+from node.api.messages.current_text import find_base_version
 from node.api.messages.objections import list_objections
 from node.api.queries.alternatives import Wording, list_bases
 from node.api.queries.proposal_status import ProposalStatuses, find_proposed_matter
@@ -84,6 +85,8 @@ def build_own_answer(
             )
         )
     carried = statuses.find_carried(proposal, shown.id)
+    # A merge that no one has signed inherits the subject of the text that it is based on.
+    source = find_base_version(council, proposal) if carried and not carried.wording else shown
     return OwnAnswer(
         state,
         format_operation_id(shown.id),
@@ -91,7 +94,7 @@ def build_own_answer(
         format_ids(given),
         format_ids(version.id for version in replaced),
         get_shown_text(visit, proposal, shown).holds,
-        find_proposed_matter(council, proposal, shown.id) if council.head.seats else None,
+        find_proposed_matter(council, proposal, source.id) if council.head.seats else None,
         standing,
         not given and bool(replaced or (carried and visit.me in carried.supporters)),
         decides,

@@ -5,9 +5,11 @@ from dataclasses import replace
 
 from node.api.messages.attachments import attachment_text, find_missing_part
 from node.api.queries.ballot_texts import build_pinned_texts
-from node.api.queries.text_changes import compare_in_thread
+from node.api.queries.proposal_status import find_proposed_matter
+from node.api.queries.text_changes import compare_in_thread, locate_version
 from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.components.change import ChangeView, build_change
+from node.web.components.matters import describe_scope
 from node.web.components.voices import Voices
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -27,7 +29,7 @@ async def list_voted_texts(visit: Visit, ballot: Ballot) -> list[ChangeView]:
             old = effect.replaces if isinstance(effect, Adopt) else None
             is_here = old in visit.council.talk.proposal_of
             found = await compare_in_thread(visit.service, visit.council, old, id) if old and is_here else None
-            change = change._replace(differences=found, why=None, lookalike=None, voices=Voices())
+            change = change._replace(differences=found, why=None, lookalike=None, discarded=None, voices=Voices())
         texts.append(change)
     return texts
 
@@ -45,6 +47,15 @@ def make_impersonal(change: ChangeView) -> ChangeView:
     if change.lookalike is not None:
         return change._replace(why="lookalike", differences=change.lookalike.differences)
     return change if change.why in ("in_force", None) else change._replace(why=None, differences=None)
+
+
+def add_subject(visit: Visit, change: ChangeView) -> ChangeView:
+    """Return a change with the subject under which members agree to it, for pages that do not name that elsewhere."""
+    if not visit.council.head.seats:
+        return change
+    proposal, version = locate_version(visit.council, parse_operation_id(change.text.version))
+    matter = find_proposed_matter(visit.council, proposal, version.id)
+    return change._replace(matter=matter, effects=[*change.effects, *filter(None, [describe_scope(visit, matter)])])
 
 
 def can_show_all(texts: Sequence[ChangeView]) -> bool:

@@ -3,16 +3,19 @@
 The pages list whom a member helps, print their ballot papers, and have the forms for typing them in.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath
 
+from node.api.messages.attachments import list_ballot_files
+from node.api.messages.motion_details import describe_open_motion
 from node.api.messages.shown_question import build_shown_question
 from node.api.queries import ballots
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.proxies import is_barred
+from node.api.schemas import FileAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.pending import TurnAnswer
 from node.pending.ballots import build_vote_requests
@@ -21,9 +24,16 @@ from node.pending.leaving import list_unsettled_items
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
 from node.web.components.change import ChangeView, build_change
+from node.web.components.matters import describe_scope, get_ballot_matter
 from node.web.components.pending_items import describe_pending
 from node.web.components.proposal_editing import get_version
-from node.web.components.voted_texts import can_vote_yes, describe_voted_change, list_voted_texts, make_impersonal
+from node.web.components.voted_texts import (
+    add_subject,
+    can_vote_yes,
+    describe_voted_change,
+    list_voted_texts,
+    make_impersonal,
+)
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import encode
@@ -50,6 +60,8 @@ class _PaperBallot(NamedTuple):
     assembly_path: str | None
     texts: list[ChangeView]
     headline: str | None
+    scope: str
+    files: list[FileAnswer]
 
 
 class _PaperAssent(NamedTuple):
@@ -65,6 +77,7 @@ class _PaperAssent(NamedTuple):
     text: ChangeView | None
     what: str
     holds: str | None
+    consequences: Sequence[str] = ()
 
 
 _RECENT_MS: Final = 30 * 86_400_000
@@ -136,6 +149,8 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
         find_assembly_path(visit, ballot),
         texts,
         describe_voted_change(visit, texts),
+        describe_scope(visit, get_ballot_matter(visit.council, ballot)),
+        list_ballot_files(visit.service, visit.council, ballot.id),
     )
 
 
@@ -143,14 +158,15 @@ async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent | 
     council, id = visit.council, parse_operation_id(item.id)
     proposal = council.talk.proposals.get(id)
     if proposal is None:
-        return _PaperAssent(item.id, describe_pending(visit, item, get_reader(visit)).words, None, item.id, None)
+        title = describe_pending(visit, item, get_reader(visit)).words
+        return _PaperAssent(item.id, title, None, item.id, None, describe_open_motion(council, visit.names, id))
     statuses = ProposalStatuses(visit.service, council, visit.names)
     asked, adopted = statuses.find_asked(proposal).version, council.head.adopted.get(id)
     asked = get_version(proposal, item.page.partition("?text=")[2]) or asked
     if (carried := statuses.find_carried(proposal, asked.id)) is not None and carried.wording is None:
         return None  # No one has signed the merge yet, and the old version would undo the last decision.
     in_force = "" if adopted is None else format_operation_id(adopted.version)
-    change = make_impersonal(await build_change(visit, asked.id))
+    change = add_subject(visit, make_impersonal(await build_change(visit, asked.id)))
     return _PaperAssent(item.id, change.title, change, change.text.version, in_force)
 
 

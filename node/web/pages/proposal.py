@@ -104,6 +104,7 @@ async def show_proposal(
         changed = carried.change
         shown = replace(shown, author=changed.author, text=changed.text.text)
         values["title"] = reveal_controls(changed.title)
+        values["scope"] = describe_scope(visit, own.matter or "") if own else values["scope"]
     if not history:
         mark_opened(visit, view.version.id)
         # Beside a message about another version, "agrees" would mislead.

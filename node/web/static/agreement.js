@@ -32,13 +32,13 @@ export async function agree(context, about) {
 }
 
 // Sign an amendment as the hall has merged it into the text `holds`, byte for byte, and agree to that.
-export async function agreeToMerge(context, { merge, holds }) {
+export async function agreeToMerge(context, { merge, holds, matter }) {
   const { proposal, texts, files } = JSON.parse(merge);
   const contents = await Promise.all(files.map(async ({ address }) => new Uint8Array(await (await earlier(address)).arrayBuffer())));
   const body = { proposal: parseOperation(proposal), replaces: parseOperation(holds), text: 0, title: 1, ...attached(texts, files) };
   const what = await context.say("proposal.amend", body, { needs: [proposal, holds], texts, files: contents });
   if (files.some(({ name }) => name)) await publishFileNames(context, what, files);
-  await agree(context, { what, holds });
+  await agree(context, { what, holds, matter });
 }
 
 // Admit several applicants. Each admission raises the majority for later ones, so all assents are sent together.

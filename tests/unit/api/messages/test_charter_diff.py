@@ -16,6 +16,7 @@ from tests.table_tests import for_each_row
 from tests.unit.api.queries.test_ballots import ADA, BEN
 
 OLD = small_charter().data()
+DURATIONS = "; ".join(f"{name}: {'–' if value is None else value}" for name, value in OLD["durations"].items())
 
 
 def describe_change(path: str, value: Any) -> list[str]:
@@ -35,10 +36,10 @@ def describe_change(path: str, value: Any) -> list[str]:
         ("ballots.quorum", ["at_least", 2, 5], "Turnout needed for a vote to count: 2 in 5 of us (currently 10). Before: half of us (currently 12)."),
         ("durations.notice", 43_200, "Votes stay open for at least 0.5 days. Before: 1 day."),
         ("ballots.supporters", 3, "People needed to ask for a vote: 3. Before: 1."),
-        ("limits.devices", 2, "Another rule changes too: limits.devices."),
-        ("thresholds.adoption", ["at_least", 1, 0], "Another rule changes too: thresholds.adoption."),
-        ("thresholds.adoption", "all", "Another rule changes too: thresholds.adoption."),
-        ("durations", None, "Another rule changes too: durations."),
+        ("limits.devices", 2, "Another rule changes too: limits.devices. New: 2. Before: 8."),
+        ("thresholds.adoption", ["at_least", 1, 0], "Another rule changes too: thresholds.adoption. New: at_least, 1, 0. Before: more_than, 1, 2."),
+        ("thresholds.adoption", "all", "Another rule changes too: thresholds.adoption. New: all. Before: more_than, 1, 2."),
+        ("durations", None, f"Another rule changes too: durations. New: –. Before: {DURATIONS}."),
     ],
 )  # fmt: skip
 def test_each_changed_rule_is_described_in_one_sentence(path: str, value: Any, told: str) -> None:

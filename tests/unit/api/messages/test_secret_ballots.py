@@ -176,7 +176,7 @@ def test_a_motion_for_secret_votes_is_described() -> None:
     ]
     assert describe_rule_changes(secret, plain, 5, LANGUAGE) == ["Votes can no longer be secret."]
     for other in (["folkmoot/2"], "folkmoot/1"):
-        assert describe_rule_changes(plain, {**plain, "rules": other}, 5, LANGUAGE) == [
+        assert describe_rule_changes(plain, {**plain, "rules": other}, 5, LANGUAGE, done=True) == [
             "Another rule changes too: rules."
         ]
 
