@@ -274,7 +274,7 @@ def open_two_votes(street: MonthScenario, people: MemberPhones) -> tuple[str, st
     expect_text(dora, german("This strongly affects you."))
     street.alike()
     open_page(hans, supper)
-    expect_text(hans, "This strongly affects Dora.")
+    expect_text(hans, "Dora is strongly affected")
     hans.get_by_role("checkbox", name="Sunday").check()
     press_button(hans, "Vote")
     expect_text(hans, "You have voted.")
