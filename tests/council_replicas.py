@@ -118,7 +118,7 @@ class Computers:
         self.world, self.now, self.lag, self.secret = world, world.clock, lag, secret
         self.all: dict[str, Computer] = {}
         self.notices_cuts = False
-        """Whether a sole teller regards the other computers as steady, and extends a ballot if it is cut off."""
+        """Whether a teller regards the other computers as steady, and extends a ballot if it is cut off."""
         self._flying: list[tuple[int, str, str, tuple[bytes, bytes]]] = []
         self.trace: list[tuple[int, str, str]] = []
         """The time, computer and kind of each operation by a teller, with the rule by which it declined, if it did."""

@@ -1,4 +1,4 @@
-"""Find out whether a sole teller is cut off, by testing the peers that are usually connected to it.
+"""Find out whether a teller is cut off, by testing the other tellers and the peers that are usually connected to it.
 
 A peer is *steady* if it was connected for three quarters of the time that this node ran, since its first connection
 and within the last 30 days on which this node ran. A laptop that is rarely used is not, so its absence extends no
@@ -7,9 +7,9 @@ ballot.
 
 import logging
 import math
-from collections.abc import Callable, Set
+from collections.abc import Callable, Sequence, Set
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 import msgspec
 import trio
@@ -20,7 +20,9 @@ from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from node.transport import Host
 from node.transport.errors import HostError
 from protocol.council.council import Council
+from protocol.council.epoch.record import list_carriers
 from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
+from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_node_key
 
@@ -109,6 +111,16 @@ class _ConnectionTest:
     was_off: bool
     """Whether this node started or woke at about the deadline, so that a failure does not show that it is cut off."""
     result: bool | None = None
+
+
+class _Requirement(NamedTuple):
+    """A condition of a test: in `needed` of these groups of peers, at least one peer has to answer."""
+
+    groups: Sequence[Set[bytes]]
+    needed: int
+
+    def is_met(self, answered: Set[bytes]) -> bool:
+        return sum(not group.isdisjoint(answered) for group in self.groups) >= self.needed
 
 
 class SteadyPeers:
@@ -207,13 +219,13 @@ class SteadyPeers:
         return {peer for peer in peers if not self._is_resting(peer)}
 
     def check_connection(self, council: Council, deadline: int) -> bool | None:
-        """Return whether at least half of a council's steady peers could deliver votes until a deadline, and answer now.
+        """Return whether enough of a council's tellers and steady peers could deliver votes until a deadline, and answer now.
 
         True if it has none. None while they are being tested, which the first call begins.
 
         deadline: the end of one of its running ballots, in ms since 1970.
         """
-        now, running = self._service.clock(), {ballot.body.deadline for ballot in council.box.running.values()}
+        now, running = self._service.clock(), {ballot.current.deadline for ballot in council.box.running.values()}
         tests = self._tests[council.id] = {
             end: test
             for end, test in self._tests.get(council.id, {}).items()
@@ -230,23 +242,49 @@ class SteadyPeers:
         self._record()
         end = deadline - self._clock_offset  # The deadline by `run_clock`.
         test = _ConnectionTest(self._service.clock(), was_off=self._awake_since > end - _PAUSE_MS)
-        if expected := self._list_expected(council, deadline):
-            ready = {peer for peer in expected if self._was_ready(council, peer, end)}
-            self._nursery.start_isolated(self._run_test, test, expected, ready, deadline)
-        else:
+        requirements = self._list_requirements(council, deadline)
+        peers = {peer for requirement in requirements for group in requirement.groups for peer in group}
+        resting = set(filter(self._is_resting, peers))  # For hosted tellers, `Teller.count_contacts` decides.
+        if all(requirement.is_met(resting) for requirement in requirements):
             test.result = True
+        else:
+            ready = {peer for peer in peers - resting if self._was_ready(council, peer, end)}
+            self._nursery.start_isolated(self._run_test, test, requirements, ready, resting, deadline)
         return test
 
-    def _list_expected(self, council: Council, deadline: int) -> set[bytes]:
-        """Return the steady peers that may have votes for the ballots that end at `deadline` (ms since 1970).
+    def _list_requirements(self, council: Council, deadline: int) -> list[_Requirement]:
+        """Return who has to answer for the ballots that end at `deadline` (ms since 1970).
+
+        A sole teller needs half of its steady peers. One of several needs f + 1 other tellers, or all. At a first
+        deadline it also needs half of the tellers and steady members, itself included. A member counts once, so that
+        no one can extend a ballot by switching off many nodes.
+        """
+        head, profile = council.head, council.charter.profile()
+        ballots = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
+        is_first = all(one.current.number == 0 and one.charter.durations.extensions for one in ballots)
+        if all(ballot.profile.n == 1 for ballot in ballots):
+            steady = self._list_expected(council, ballots, deadline)
+            return [_Requirement([{peer} for peer in steady], math.ceil(len(steady) / 2))]
+        nodes = {teller.node for teller in head.tellers} - {self._service.node}
+        tellers = [{node} for node in nodes]
+        requirements = [_Requirement(tellers, min(profile.f + 1, len(tellers)))]
+        if is_first:
+            steady = self._list_expected(council, ballots, deadline) - nodes
+            members = [steady.intersection(member.nodes) for member in head.members.values() if member.seat is None]
+            members += [steady & list_carriers({seat: link}) for seat, link in head.seats.items()]
+            groups = [*tellers, *filter(None, members)]
+            requirements.append(_Requirement(groups, len(groups) // 2))
+        return requirements
+
+    def _list_expected(self, council: Council, ballots: Sequence[Ballot], deadline: int) -> set[bytes]:
+        """Return the steady peers that may have votes for ballots that end at `deadline` (ms since 1970).
 
         In a short ballot, those that were away throughout are left out. They have not seen it, so a vote in a room
         without internet need not wait for them.
         """
         opened = min(
             min(council.dag.time[council.dag.rows[ballot.id]], self._received(ballot.id) or deadline)
-            for ballot in council.box.running.values()
-            if ballot.body.deadline == deadline
+            for ballot in ballots
         )
         steady = {peer for peer in self._list_peers(council) if self._times.is_steady(peer, opened)}
         if deadline - opened > _SHORT_VOTE_MS:
@@ -264,8 +302,16 @@ class SteadyPeers:
             or peer not in council.head.entitled()  # It has no log to sync, as with a gateway.
         )
 
-    async def _run_test(self, test: _ConnectionTest, steady: Set[bytes], ready: Set[bytes], deadline: int) -> None:
-        needed, answered = math.ceil(len(steady) / 2), set[bytes]()
+    async def _run_test(
+        self,
+        test: _ConnectionTest,
+        requirements: Sequence[_Requirement],
+        ready: Set[bytes],
+        answered: set[bytes],
+        deadline: int,
+    ) -> None:
+        def has_passed() -> bool:
+            return all(requirement.is_met(answered) for requirement in requirements)
 
         async def ask(peer: bytes, scope: trio.CancelScope) -> None:
             try:
@@ -274,7 +320,7 @@ class SteadyPeers:
                 log.debug("%s did not answer at the end of a vote: %s", format_node_key(peer), error)
                 return
             answered.add(peer)
-            if len(answered) >= needed:
+            if has_passed():
                 scope.cancel()
 
         try:
@@ -284,14 +330,13 @@ class SteadyPeers:
                     for peer in ready:
                         tasks.start_isolated(ask, peer, scope)
         finally:
-            test.result = len(answered) >= needed
+            test.result = has_passed()
             self._on_result()
         if not test.result and test.was_off:
             await trio.sleep(max(0, deadline + ATTENDANCE_PERIOD + 1 - self._service.clock()) / 1000)
             self._on_result()
         elif not test.result:
             log.warning(
-                "This node seems to be cut off at the end of a vote: %d of its %d usual peers answered.",
+                "This node seems to be cut off at the end of a vote: only %d of its usual peers answered.",
                 len(answered),
-                len(steady),
             )

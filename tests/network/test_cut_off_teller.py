@@ -1,7 +1,8 @@
-"""Tests: a sole teller learns which peers are steady, and extends a ballot if they do not answer at its deadline."""
+"""Tests: a teller learns which peers are steady, and extends a ballot if they do not answer at its deadline."""
 
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
+from itertools import combinations, permutations
 from pathlib import Path
 
 import pytest
@@ -18,6 +19,7 @@ from node.transport.identify import IDENTIFY
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
+from tests.small_councils import Teller
 
 from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
 
@@ -200,3 +202,59 @@ async def test_teller_that_starts_or_wakes_counts_only_if_it_has_synced_by_the_d
         village.now += asleep
         monkeypatch.setattr(village.hall.steady_peers, "_run_clock", lambda: village.now - asleep)
         await assert_reported_as_off()
+
+
+@pytest.mark.long
+@pytest.mark.trio
+@pytest.mark.parametrize(("lost", "attempts"), [(2, 1), (5, 2)], ids=["a member and a teller", "everyone"])
+async def test_four_tellers_extend_a_ballot_only_if_they_are_cut_off(tmp_path: Path, lost: int, attempts: int) -> None:
+    halls = tuple(Teller(f"hall {number}") for number in range(4))
+    world, (_, ben) = found_with_members("Ben", halls=halls, durations={"discussion": 0, "notice": 0, "extension": 300})
+    id, now = world.council.id, read_clock()
+    with trio.fail_after(GUARD):
+        async with AsyncExitStack() as stack:
+            nodes = [
+                await stack.enter_async_context(run_node_of(tmp_path, who, clock=lambda: now)) for who in (ben, *halls)
+            ]
+            pairs = list(combinations(nodes, 2))
+
+            async def connect() -> None:
+                for one, other in permutations(nodes, 2):
+                    one.peer_connections.unblock_peer(other.host.peer)
+                await connect_pairs(*pairs)
+                for one, other in permutations(nodes, 2):
+                    await one.syncer.sync_now(other.host.peer, id)
+
+            async def wait_for_tellers(condition) -> None:
+                for node in nodes:
+                    node.teller.wake()
+                for node in nodes[1:]:
+                    await settled(node, lambda node=node: condition(council_at(node, id).box.ballots.get(opened)))
+
+            for node in nodes:
+                await submit(node, all_envelopes(world))
+            await connect()
+            terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
+            opened = await write_operation(
+                nodes[0], ben, id, "ballot.open", {**terms, "deadline": now + 5 * MINUTE}, texts=("Tea?",)
+            )
+            await wait_for_tellers(lambda ballot: ballot is not None and len(ballot.accepts) == 4)
+            now += 4 * MINUTE
+            for one, other in pairs:
+                if one in nodes[:lost]:
+                    one.peer_connections.block_peer(other.host.peer, None, "The line is broken.")
+                    other.peer_connections.block_peer(one.host.peer, None, "The line is broken.")
+            for node in nodes[:lost]:
+                await connected(node)
+            vote = {"ballot": opened, "revision": 0, "choice": "yes"}
+            await write_operation(nodes[0] if lost == 5 else nodes[-1], ben, id, "ballot.cast", vote, (opened,))
+            for node in nodes[lost:-1]:
+                await node.syncer.sync_now(nodes[-1].host.peer, id)
+            now += MINUTE
+            await wait_for_tellers(lambda ballot: bool(ballot.instances[0].closes))
+            await connect()
+            await wait_for_tellers(lambda ballot: ballot.instances[0].agreement.decided is not None)
+            now += 5 * MINUTE
+            await wait_for_tellers(lambda ballot: ballot.final is not None)
+            ballot = council_at(nodes[-1], id).box.ballots[opened]
+            assert (len(ballot.instances), read_decision(ballot.final.record)["voted"]) == (attempts, 1)

@@ -1,4 +1,4 @@
-"""Tests: a sole teller that is on but cut off extends a ballot once."""
+"""Tests: tellers that are on but cut off extend a ballot."""
 
 from typing import Any
 
@@ -10,6 +10,7 @@ from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers
 from tests.secret_ballots import SecretCouncil
+from tests.small_councils import Teller
 from tests.unit.council.voting.test_ballot import ADA, HOUR, BallotCouncil
 from tests.unit.council.voting.test_ballot_refusals import open_ballot
 from tests.vectors.council_histories import PunctualWitness
@@ -56,9 +57,8 @@ def test_teller_waits_for_the_result_of_the_test() -> None:
     assert (len(ballot.instances), bool(ballot.certified)) == (1, True)
 
 
-@pytest.mark.parametrize("terms", [{"extensions": 0}, {"tellers": 4}], ids=str)
-def test_ballot_is_counted_without_a_test(terms: dict[str, int]) -> None:
-    hall, id = open_with_connection([False], **terms)
+def test_sole_teller_counts_without_a_test_if_the_charter_allows_no_extension() -> None:
+    hall, id = open_with_connection([False], extensions=0)
     ballot = hall.world.council.box.ballots[id]
     hall.until(ballot.body.deadline + HOUR)
     assert (len(ballot.instances), bool(ballot.certified)) == (1, True)
@@ -94,3 +94,28 @@ def test_secret_ballot_is_extended_and_then_opened() -> None:
     assert ballot.final is not None
     record = read_decision(ballot.final.record)
     assert (record["outcome"], record["voted"]) == ("decided", 3)
+
+
+@pytest.mark.parametrize(("count", "seconds", "outages"), [(3, 100, 1), (4, 100, 1), (4, 190, 2)])
+def test_votes_count_after_all_tellers_were_cut_off_at_the_deadline(count: int, seconds: int, outages: int) -> None:
+    halls = tuple(Teller(f"hall {number}") for number in range(count))
+    durations = {"discussion": 0, "notice": 0, "extension": 600}
+    world, people = found_with_members("Ben", "Cyd", halls=halls, durations=durations)
+    net = Computers(world, "a")
+    net.notices_cuts = True
+    id = net.ask("a", people[0], 600)
+    ballot = net["a"].council.box.ballots[id]
+    for who in people[:outages]:
+        net.run((ballot.current.deadline - net.now) // 1000 - 60)
+        for number in range(count):
+            net[f"t{number}"].side = 1 + number
+            net[f"t{number}"].met = lambda: count - 1  # A node remembers its contacts for ten minutes.
+        net.cast("a", who, id, "yes")
+        net.run(seconds)
+        for computer in net.all.values():
+            computer.side = 0
+        net.sync()
+        net.run(120)
+    net.run(700)
+    record = read_decision(ballot.final.record)
+    assert (record["instance"], record["voted"]) == (outages, outages)
