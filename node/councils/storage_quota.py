@@ -126,7 +126,12 @@ class StorageQuota:
         """Add the sizes of operations, given as `(row, bytes)`, to the sums of their authors."""
         standings = self._council.dag.standing
         by_standing: dict[int, int] = {}  # A `Counter` takes twice as long.
+        rows = self._council.dag.rows
+        passes = {rows[id]: argument.author for id, argument in self._council.passes.said.items()}
         for row, size in sizes:
+            if row in passes:
+                sums[passes[row]] += size
+                continue
             standing = standings[row]
             by_standing[standing] = by_standing.get(standing, 0) + size
         for standing, size in by_standing.items():
@@ -171,7 +176,8 @@ class StorageQuota:
         }
 
     def _get_row_owner(self, row: int) -> bytes:
-        return self._get_owner(self._council.dag.standing[row])
+        argument = self._council.passes.said.get(self._council.dag.ids[row])
+        return self._get_owner(self._council.dag.standing[row]) if argument is None else argument.author
 
     def _get_owner(self, right_number: int) -> bytes:
         """Return whose storage quota an author's operations count against: a membership id, or else the author's key.

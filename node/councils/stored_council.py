@@ -276,7 +276,7 @@ class StoredCouncil:
         batch.operations.append((store_row, self.number, operation.id, stripped))
         must_fetch = False
         room = initial_room = self.quota.get_room(row) if contents else 0
-        # Attachments of new operations cannot have been erased, since an erasure builds on the operation.
+        # Only a pass can be erased on arrival, and `apply_deletions` follows in the same batch.
         for index, (reference, content) in enumerate(zip(operation.contents, contents, strict=True)):
             if reference.sort != ATTACHMENT:
                 continue

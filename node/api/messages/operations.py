@@ -65,6 +65,7 @@ _CORE_TEXTS: Final = {
     "seat.apply": OperationTexts("submitted a council's application for a seat", gettext_noop("You handed in another council’s application")),
     "seat.carry": OperationTexts("passed on news from a member council", gettext_noop("You passed on news from another council")),
     "seat.tell": OperationTexts("shared the addresses of another council"),
+    "talk.about": OperationTexts("began a discussion of a common council's question", gettext_noop("You began this talk")),
     "talk.deed": OperationTexts("said who carries out a decision, or how it is going", gettext_noop("You said who is doing this, or how it is going"), action_on_title="said who carries out %s, or how it is going", text_fields=("text",)),
     "talk.edit": OperationTexts("edited a comment", gettext_noop("You edited a comment"), text_fields=("text",)),
     "talk.erase": OperationTexts("deleted something they had written", gettext_noop("You deleted something you had written")),
@@ -73,6 +74,7 @@ _CORE_TEXTS: Final = {
     "talk.draft": OperationTexts("said whether a proposal is a draft", gettext_noop("You said whether this is a draft")),
     "talk.names": OperationTexts("named the attached files", gettext_noop("You attached files"), action_on_title="named the files of %s"),
     "talk.open": OperationTexts("began a talk", gettext_noop("You began this talk"), text_fields=("title", "text")),
+    "talk.pass": OperationTexts("passed on an argument", gettext_noop("You passed on an argument")),
     "talk.rule": OperationTexts("said whether it is a rule or something to do", gettext_noop("You said whether this is a rule or something to do"), action_on_title="said whether %s is a rule or something to do"),
     "talk.summary": OperationTexts("summarised the reasons for and against", gettext_noop("You summarised the reasons for and against"), action_on_title="summarised the reasons for and against %s", text_fields=("text",)),
     "talk.touch": OperationTexts("said whether this strongly affects them", gettext_noop("You said whether this strongly affects you"), action_on_title="said whether %s strongly affects them", text_fields=("text",)),
@@ -160,6 +162,8 @@ def describe_operation(
             return f"a suggestion for {get_title(suggestion.on)}"
         if target in council.box.ballots:
             return describe_ballot(service, council, council.box.ballots[target])
+        if target in council.anchors.said:
+            return "a question of a common council"
         if target in council.motions:
             return f"this: {describe_motion_by_id(target)}"
         return "the council" if target == council.id else "a comment"

@@ -96,6 +96,8 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
     annotation = council.beside.said.get(operation)
     if annotation is not None:
         operation = annotation.body.on
+    if operation in council.anchors.said:
+        return list_roots(council, operation)[0]
     if (question := hooks.find_question.ask(council, operation)) is not None:
         return question
     operation = find_comment_target(council, operation)
@@ -103,7 +105,12 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
 
 
 def list_roots(council: Council, subject: bytes) -> list[bytes]:
-    """List the operations whose comments form a discussion: for a proposal, its versions, motions and ballots."""
+    """List the operations whose comments form a discussion: for a proposal, its versions, motions and ballots.
+
+    For an anchor, these are all anchors of its subject.
+    """
+    if (anchor := council.anchors.said.get(subject)) is not None:
+        return council.anchors.about(anchor.body.council, anchor.body.on)
     proposal = council.talk.proposals.get(subject)
     if proposal is None:
         return [subject]

@@ -3,9 +3,12 @@
 Its position must be valid, and its author must have the right to write there.
 """
 
+from collections.abc import Sequence
+
 from ...errors import Malformed, Refusal
 from ...log.dag import Dag
 from ...log.operation import Operation
+from ..charter import Charter
 from ..operation_outcomes import KnownOperation, RefusedOperation, WaitingOperation
 from ..operations.kinds import REQUEST_KINDS, Accept, Choose, Invite, parse_body
 from .invitations import Invitations
@@ -17,7 +20,10 @@ __all__ = ["LogAdmission"]
 class LogAdmission:
     """Checks operations before they enter a council's log: signature, dependencies, and the right to write."""
 
-    def __init__(self, council: bytes, dag: Dag, standings: Standings, invitations: Invitations) -> None:
+    def __init__(
+        self, council: bytes, dag: Dag, standings: Standings, invitations: Invitations, charters: Sequence[Charter] = ()
+    ) -> None:
+        self._charters = charters
         self._council, self._dag, self._standings, self._invitations = council, dag, standings, invitations
 
     def place(
@@ -68,7 +74,7 @@ class LogAdmission:
         standing = self._standings.at(operation.author, epoch) or self._standings.program(
             operation.author, epoch, operation.kind
         )
-        if standing is None and operation.kind in ("seat.carry", "seat.tell"):
+        if standing is None and self._may_carry(operation.kind, epoch):
             standing = self._standings.carrier(operation.author, epoch)
         if standing is None:
             return Refusal(
@@ -76,6 +82,11 @@ class LogAdmission:
                 f"the author could not sign this in epoch {epoch}: it was neither a member's device nor a teller, nor a program that is allowed to.",
             )
         return standing
+
+    def _may_carry(self, kind: str, epoch: int) -> bool:
+        if kind == "talk.pass":
+            return bool(self._charters) and self._charters[epoch].behaviour.arguments_travel
+        return kind in ("seat.carry", "seat.tell")
 
 
 def _is_chosen(operation: Operation, choice: Choose) -> bool:

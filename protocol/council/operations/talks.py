@@ -1,12 +1,15 @@
-"""The body of the operation that begins a talk: a discussion without a proposal, a deadline or a result."""
+"""The bodies of operations that begin a discussion without a proposal, or pass an argument on to another council."""
 
 from typing import Annotated, Final
 
 import msgspec
 
-from .base import Body, Index
+from .base import Body, Bytes32, Index
 
-__all__ = ["TALK_KINDS", "OpenTalk"]
+__all__ = ["MAX_ARGUMENT_LENGTH", "TALK_KINDS", "About", "OpenTalk", "Pass"]
+
+MAX_ARGUMENT_LENGTH: Final = 2000
+"""The most characters that an argument may have to be carried."""
 
 
 class OpenTalk(Body, frozen=True):
@@ -20,4 +23,28 @@ class OpenTalk(Body, frozen=True):
     files: Annotated[list[Index], msgspec.Meta(max_length=16)] | None = None
 
 
-TALK_KINDS: Final[dict[str, type[Body]]] = {"talk.open": OpenTalk}
+class About(Body, frozen=True):
+    """`talk.about`: an anchor, on which members comment to discuss the operation `on` of another `council`."""
+
+    council: Bytes32
+    on: Bytes32
+
+
+class Pass(Body, frozen=True):
+    """`talk.pass`: an argument on the operation `on` of a `council` above.
+
+    source: the member's comment. With `seat`, it only identifies the argument.
+    seat: the seat whose teller's node repeats the argument, or None if the member herself signs.
+    name: the attachment with the name of her commune, if that is a member of the seat's council.
+    text: the attachment with her words. None ends the argument for good.
+    """
+
+    council: Bytes32
+    on: Bytes32
+    source: Bytes32
+    seat: Bytes32 | None = None
+    name: Index | None = None
+    text: Index | None = None
+
+
+TALK_KINDS: Final[dict[str, type[Body]]] = {"talk.open": OpenTalk, "talk.about": About, "talk.pass": Pass}

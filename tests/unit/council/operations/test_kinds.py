@@ -107,6 +107,8 @@ BODIES: list[tuple[str, dict[str, Any]]] = [
     ("proposal.suggest", {"on": ID, "text": 0, "title": 0, "note": 0}),
     ("talk.draft", {"on": ID, "draft": True}),
     ("talk.like", {"on": ID, "likes": True}),
+    ("talk.about", {"council": ID, "on": ID}),
+    ("talk.pass", {"council": ID, "on": ID, "source": ID, "seat": ID, "name": 0, "text": 0}),
     ("talk.open", {"title": 0, "text": 0, "files": [0]}),
     (
         "book.entry",

@@ -1,0 +1,32 @@
+"""Name the subjects of councils above, which members discuss at home and pass arguments on."""
+
+from collections.abc import Mapping
+
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Adopt
+from protocol.council.operations.seats import Instruct
+from protocol.council.operations.talks import About
+
+
+def find_subject(councils: Mapping[bytes, Council], council: bytes, on: bytes) -> About:
+    """Return what anchors and passes name for the operation `on` of `council`.
+
+    A version, or a ballot that adopts or endorses it, counts as its proposal. A ballot that relays a parent's question
+    counts as that question. This goes as far as the logs in `councils` show.
+    """
+    while (log := councils.get(council)) is not None:
+        if (ballot := log.box.ballots.get(on)) is not None:
+            effect = read_effect(ballot.body.effect)
+            if isinstance(effect, Instruct) and ballot.endorsing:
+                council, on = effect.parent, effect.ballot
+                continue
+            version = effect.version if isinstance(effect, Adopt) else ballot.body.endorses
+            on = log.talk.proposal_of.get(version or on, on)
+        return About(council, log.talk.proposal_of.get(on, on))
+    return About(council, on)
+
+
+def can_pass(*path: Council) -> bool:
+    """Return whether the rules of all these councils let an argument travel through them."""
+    return all(council.charter.behaviour.arguments_travel for council in path)

@@ -1,0 +1,150 @@
+"""Passes: arguments that members tell a council above, and their copies in its log. They decide nothing."""
+
+from collections import Counter
+from collections.abc import Callable, Container, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from ...codec import encode
+from ...errors import Refusal
+from ...ids import Membership, digest
+from ...log.operation import ContentRef
+from ..charter import Charter
+from ..epoch.branch import Branch
+from ..epoch.record import GoverningOperation
+from ..operation_outcomes import AttachmentsErased
+from ..operations.talks import MAX_ARGUMENT_LENGTH, Pass
+from .proposals import Discussion
+
+__all__ = ["MAX_ARGUMENTS", "Argument", "Passes"]
+
+MAX_ARGUMENTS: Final = 20
+"""How many arguments of one commune on one subject are carried and shown."""
+
+
+@dataclass(frozen=True, slots=True)
+class Argument:
+    """A `talk.pass` that has an effect.
+
+    time: when it was signed, by its author's clock, ms.
+    author: the member who signed it, or the seat for which a node did.
+    """
+
+    id: bytes
+    depth: int
+    time: int
+    author: Membership
+    body: Pass
+
+    @property
+    def onward_source(self) -> bytes:
+        """The `source` of its copy in the parent's log. It covers the seat, so that no seat can end another's."""
+        return self.body.source if self.body.seat is None else digest(encode([self.body.seat, self.body.source]))
+
+
+class Passes:
+    """The passes in one council's log. Those with equal `seat` and `source` are one argument.
+
+    charters: the charter of each epoch. This list grows.
+    erased: returns the attachments of an operation that its author or the council erased.
+    """
+
+    def __init__(
+        self, talk: Discussion, branch: Branch, charters: Sequence[Charter], erased: Callable[[bytes], Container[int]]
+    ) -> None:
+        self._talk, self._branch, self._charters, self._erased = talk, branch, charters, erased
+        self.said: dict[bytes, Argument] = {}
+        self._copies: dict[tuple[bytes | None, bytes], set[bytes]] = {}
+        self._attachments: dict[bytes, frozenset[int]] = {}  # Also of the passes without effect.
+
+    def judge(self, fact: GoverningOperation, deps: Sequence[bytes], contents: Sequence[ContentRef]) -> Refusal | None:
+        """Return why a pass has no effect, or None if it has one."""
+        body = fact.body
+        assert isinstance(body, Pass)
+        if not self._charters[fact.epoch].behaviour.arguments_travel:
+            return Refusal("pass-rules", "under this council's rules, arguments cannot be passed on.")
+        if body.seat is None:
+            comment = self._talk.remarks.get(body.source) if body.source in deps else None
+            if comment is None or comment.author != fact.membership or body.name is not None:
+                return Refusal("pass-source", "you can only pass on a comment of your own.")
+        else:
+            row = self._branch.links[fact.epoch].members.get(Membership(body.seat))
+            if row is None or row.seat is None or fact.author not in row.nodes:
+                return Refusal("pass-seat", "only a council's counting computers can pass on its arguments.")
+        if len(contents) > 2 or any(content.size > 4 * MAX_ARGUMENT_LENGTH for content in contents):
+            return Refusal("pass-size", "the argument is too long to be passed on.")
+        return None
+
+    def take_in(
+        self, fact: GoverningOperation, depth: int, deps: Sequence[bytes], contents: Sequence[ContentRef]
+    ) -> Refusal | None:
+        """Add a pass, or return why it has no effect."""
+        body, refusal = fact.body, self.judge(fact, deps, contents)
+        assert isinstance(body, Pass)
+        self._attachments[fact.id] = frozenset(range(len(contents)))
+        if refusal is None:
+            author = Membership(body.seat or self._talk.remarks[body.source].author)
+            self.said[fact.id] = Argument(fact.id, depth, fact.time, author, body)
+            self._copies.setdefault((body.seat, body.source), set()).add(fact.id)
+        return refusal
+
+    def discard(self, operation: bytes) -> None:
+        """Forget the pass with this id, if there is one that has an effect."""
+        if (argument := self.said.pop(operation, None)) is not None:
+            self._copies[argument.body.seat, argument.body.source].remove(operation)
+            del self._attachments[operation]
+
+    def copies(self, seat: bytes | None, source: bytes) -> list[Argument]:
+        """Return the passes of one argument, in the order of the log. `seat` is None for a member's own."""
+        return sorted((self.said[id] for id in self._copies.get((seat, source), ())), key=_get_order)
+
+    def is_ended(self, argument: Argument) -> bool:
+        """Return whether one of an argument's passes has no text, or its text or its comment was erased."""
+        seat, source = argument.body.seat, argument.body.source
+        texts = [(copy.id, copy.body.text) for copy in self.copies(seat, source)]
+        if seat is None:
+            texts.append((source, self._talk.remarks[source].text))
+        return any(index is None or index in self._erased(id) for id, index in texts)
+
+    def arguments(self) -> list[Argument]:
+        """Return the first pass of each argument, ended or not, in the order of the log."""
+        return sorted((first for key in self._copies for first in self.copies(*key)[:1]), key=_get_order)
+
+    def about(self, council: bytes, *on: bytes) -> list[Argument]:
+        """Return the arguments that stand on one subject, in the order of the log.
+
+        These are each member's last one, and each seat's first `MAX_ARGUMENTS`, without those that have ended. What a
+        seat repeats for its own member councils is not counted.
+
+        on: the operations of `council` that count as the subject.
+        """
+        return self.select([one for one in self.arguments() if one.body.council == council and one.body.on in on])
+
+    def select(self, arguments: Sequence[Argument]) -> list[Argument]:
+        """Return those of all `arguments` on one subject that stand, as `about` describes."""
+        last = {one.author: one for one in arguments if one.body.seat is None}
+        counts, standing = Counter[bytes | None](), []
+        for one in arguments:
+            if not self.is_ended(one) and (one.body.seat is not None or last[one.author] is one):
+                counts[one.body.seat] += one.body.name is None
+                if one.body.name is not None or counts[one.body.seat] <= MAX_ARGUMENTS:
+                    standing.append(one)
+        return standing
+
+    def erased(self, operation: bytes) -> frozenset[int]:
+        """Return all attachments of a pass that has ended or has no effect, and none of any other operation."""
+        if (argument := self.said.get(operation)) is not None and not self.is_ended(argument):
+            return frozenset()
+        return self._attachments.get(operation, frozenset())
+
+    def told(self, operation: bytes) -> Iterator[AttachmentsErased]:
+        """Yield the events that tell a node which passes' words to delete, after a change to a pass or a comment."""
+        argument = self.said.get(operation)
+        key = (None, operation) if argument is None else (argument.body.seat, argument.body.source)
+        for id in sorted({operation, *self._copies.get(key, ())}):
+            if indices := self.erased(id):
+                yield AttachmentsErased(id, indices)
+
+
+def _get_order(argument: Argument) -> tuple[int, bytes]:
+    return argument.depth, argument.id
