@@ -7,16 +7,20 @@ start. Signs of a copy only change how long it waits if no one answers.
 
 import logging
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
+
+import trio
 
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
+from node.tellers.parent_guard import ParentGuard
 from protocol.council.teller_tasks.publishing_after_restore import MissingPeers, find_missing_peers, is_recovered
 
 log = logging.getLogger("folkmoot.teller")
 
 RESTORED_TEXT: Final = "was restored from a copy"
+LOST_TEXT: Final = "has decisions of this council that are missing here"
 RUNNING_COPY_TEXT: Final = "another computer is running a copy of this node"
 """The words by which other nodes recognise that a teller waits because a copy of its node is running."""
 _WAIT_FACT_PREFIX: Final = "teller-silent:"
@@ -43,6 +47,7 @@ class TellerRecovery:
     Any evidence that the database is an older copy is stored until other nodes have answered.
 
     steady: a monotonic clock, in seconds.
+    asks_parents: whether the teller also waits for parent councils.
     """
 
     def __init__(
@@ -51,7 +56,12 @@ class TellerRecovery:
         store: Store,
         timeouts: RecoveryTimeouts = RecoveryTimeouts(),  # noqa: B008  # The default is immutable.
         steady: Callable[[], float] = time.monotonic,
+        *,
+        asks_parents: bool = True,
     ) -> None:
+        self.parents = ParentGuard(service, store, self._is_recovering, is_enabled=asks_parents)
+        self._complete: set[bytes] = set()  # Councils in which the teller only waits for parents.
+        self._progress = trio.Event()
         self._service = service
         self._store = store
         self._timeouts = timeouts
@@ -62,6 +72,14 @@ class TellerRecovery:
         self._incoming: dict[bytes, float] = {}
         self.request_sync: Callable[[bytes, bytes | None], None] = lambda council, peer: None
         """Asks a peer, or all connected ones (None), what they have of a council. The node sets this."""
+
+    def begin_all(
+        self, councils: Sequence[bytes], *, restored: bool = False, cut_off: bool = False, away: bool = False
+    ) -> None:
+        """Call `begin` for several councils, of which one may be the parent of another."""
+        self._deadlines.update(dict.fromkeys(councils, _FOREVER))
+        for council in councils:
+            self.begin(council, restored=restored, cut_off=cut_off, away=away)
 
     def begin(
         self,
@@ -85,11 +103,16 @@ class TellerRecovery:
         """
         reason = self._store.load_fact(_fact_name(council))
         restored |= reason == _RESTORED
+        self._complete.discard(council)
+        self.parents.forget_syncs(council)
+        parents = self.parents.list_unheard(council, restored=restored)
         if coming:
             self._incoming[council] = self._steady() + self._timeouts.ended
         elif not known and self._is_alone(council, restored=restored):
-            self.finish(council)
-            return
+            if not parents:
+                self.finish(council)
+                return
+            self._complete.add(council)
         if restored and reason != _RESTORED:
             self.mark_incomplete(council)
             log.warning(
@@ -101,7 +124,8 @@ class TellerRecovery:
         timeout = _FOREVER if reason == _RESTORED else self._timeouts.cut_off if reason else self._timeouts.ended
         self._synced_peers.pop(council, None)
         self._deadlines[council] = self._steady() + timeout
-        self.request_sync(council, None)
+        for id in (council, *parents):
+            self.request_sync(id, None)
 
     def mark_incomplete(self, council: bytes) -> None:
         """Record that this node may lack something that its teller signed in this council.
@@ -136,10 +160,26 @@ class TellerRecovery:
 
         Its own database may lack those operations if it was restored from a copy.
         """
-        return (
-            self._steady() < self._deadlines.get(council, 0.0)
-            or self._store.load_fact(_fact_name(council)) == _RESTORED
-        )
+        return self._is_recovering(council) or bool(self.parents.list_lost(council))
+
+    def _is_recovering(self, council: bytes) -> bool:
+        return self._steady() < self._deadlines.get(council, 0.0) or self._is_restored(council)
+
+    def _is_restored(self, council: bytes) -> bool:
+        return self._store.load_fact(_fact_name(council)) == _RESTORED
+
+    def _list_unheard(self, council: bytes) -> list[bytes]:
+        return self.parents.list_unheard(council, restored=self._is_restored(council))
+
+    def list_required_parents(self, council: bytes) -> list[bytes]:
+        """Return the parents of a council for which the teller waits without a timeout, after a restore."""
+        return self._list_unheard(council) if self._is_restored(council) else []
+
+    async def wait_for_parents(self, council: bytes) -> None:
+        """Give a council's parents some seconds to answer, since the node may have only just started."""
+        with trio.move_on_after(3 * self._timeouts.ended):
+            while self._is_recovering(council) and self._list_unheard(council):
+                await self._progress.wait()
 
     def describe_wait(self, council: bytes, name_of: Callable[[bytes], str]) -> str | None:
         """Return a clause that tells the user why this node's teller does not sign yet, and which nodes it waits for.
@@ -148,13 +188,17 @@ class TellerRecovery:
 
         name_of: returns the name of a node.
         """
+        if lost := self.parents.list_lost(council):
+            return f"{self.parents.get_name(lost[0].parent.id)} {LOST_TEXT}, so this node's teller has stopped"
         reason = self._store.load_fact(_fact_name(council))
         if reason is None or not self.is_waiting(council):
             return None
         loaded = self._service.get_council(council)
-        names = _describe_nodes(
-            find_missing_peers(loaded.head, self._service.node, self._synced_peers.get(council, set())), name_of
-        )
+        missing = find_missing_peers(loaded.head, self._service.node, self._synced_peers.get(council, set()))
+        sources = [self.parents.get_name(parent) for parent in self._list_unheard(council)]
+        if not sources or (council not in self._complete and missing.nodes):
+            sources.append(_describe_nodes(missing, name_of))
+        names = " and from ".join(sources)
         if reason == _RESTORED:
             return (
                 f"this node's database {RESTORED_TEXT}, or moved, so its teller waits "
@@ -176,7 +220,7 @@ class TellerRecovery:
 
         None if the database was not restored. The set is empty if only a person can tell whether there is such a node.
         """
-        if self._store.load_fact(_fact_name(council)) != _RESTORED:
+        if not self._is_restored(council) and not self.parents.list_lost(council):
             return None
         head, synced = self._service.get_council(council).head, self._synced_peers.get(council, set())
         missing = find_missing_peers(head, self._service.node, synced)
@@ -187,26 +231,41 @@ class TellerRecovery:
 
         After the timeout it signs again, even if no peer has answered.
         """
-        return self.is_waiting(council) and self._store.load_fact(_fact_name(council)) != _RESTORED
+        return self._is_recovering(council) and self.find_possible_sources(council) is None
 
     def handle_answered(self, council: bytes, peer: bytes) -> None:
         """Handle a sync that `peer` started: sync in return, if the teller still waits for that peer's operations."""
-        if self.is_waiting(council) and peer not in self._synced_peers.get(council, ()):
+        is_awaited = self._is_recovering(council) and peer not in self._synced_peers.get(council, ())
+        is_teller = any(teller.node == peer for teller in self._service.get_council(council).head.tellers)
+        if is_awaited or (is_teller and any(council in self._list_unheard(child) for child in self._deadlines)):
             self.request_sync(council, peer)
 
     def handle_synced(self, council: bytes, peer: bytes) -> bool:
         """Record that this node now has all operations of the council that `peer` has.
 
-        Return whether this ends the teller's wait, so that it can sign again.
+        Return whether this ends the teller's wait there, or in a member council.
         """
-        if not self.is_waiting(council):
-            return False
-        synced = self._synced_peers.setdefault(council, set())
-        synced.add(peer)
-        if not is_recovered(self._service.get_council(council).head, self._service.node, synced):
-            return False
-        self.finish(council)
-        return True
+        self.parents.handle_synced(council, peer)
+        if self._is_recovering(council):
+            synced = self._synced_peers.setdefault(council, set())
+            synced.add(peer)
+            if is_recovered(self._service.get_council(council).head, self._service.node, synced):
+                self._complete.add(council)
+        return self._finish_complete()
+
+    def mark_complete(self, council: bytes) -> None:
+        """Stop waiting for a council's own nodes. The teller signs again once the parents have answered too."""
+        self._complete.add(council)
+        self._finish_complete()
+
+    def _finish_complete(self) -> bool:
+        """End each wait for which everyone has answered, and return whether there was one."""
+        self._progress.set()
+        self._progress = trio.Event()
+        ready = [council for council in self._complete if not self._list_unheard(council)]
+        for council in ready:
+            self.finish(council)
+        return bool(ready)
 
     def finish(self, council: bytes) -> None:
         """Let this node's teller sign in a council again, without waiting for peers to send it what it signed last."""
@@ -214,6 +273,8 @@ class TellerRecovery:
         self._deadlines.pop(council, None)
         self._incoming.pop(council, None)
         self._synced_peers.pop(council, None)
+        self._complete.discard(council)
+        self._finish_complete()
 
     def finish_expired(self) -> float | None:
         """Let the teller sign again in each council in which its wait for other nodes has timed out.
@@ -221,9 +282,9 @@ class TellerRecovery:
         Return the seconds until the next such timeout, or None if there is none.
         """
         for council in [council for council, at in self._incoming.items() if at <= self._steady()]:
-            del self._incoming[council]
-            if self._is_alone(council, restored=self._store.load_fact(_fact_name(council)) == _RESTORED):
-                self.finish(council)
+            self._incoming.pop(council, None)
+            if self._is_alone(council, restored=self._is_restored(council)):
+                self.mark_complete(council)
         for council, until in list(self._deadlines.items()):
             if until <= self._steady():
                 log.info(

@@ -9,6 +9,7 @@ from node.api.context import NodeContext, ReachInterface
 from node.api.messages.people import PeopleNames
 from node.api.queries.councils import build_council_line
 from node.api.queries.node_key_proofs import build_key_proofs
+from node.api.queries.paused_teller import describe_resuming
 from node.api.queries.peers import build_peer_names, build_reach
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas import (
@@ -101,11 +102,7 @@ def _list_warnings(local: NodeContext) -> list[str]:
     warnings = []
     for id, council in sorted(local.service.councils.items()):
         silence_reason = local.teller.find_silence_reason(id, PeopleNames(local.service, council).node)
-        silence_reason = (
-            None
-            if silence_reason is None
-            else f"{silence_reason}. If you know that nothing is missing: moot node resume"
-        )
+        silence_reason = None if silence_reason is None else f"{silence_reason}. {describe_resuming(local, council)}"
         for problem in (silence_reason, local.teller.find_clock_problem(id)):
             if problem is not None:
                 warnings.append(f"In {' '.join(council.charter.name.split())}: {problem}.")

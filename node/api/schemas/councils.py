@@ -35,6 +35,8 @@ class TellerAnswer(Answer, frozen=True):
     """
     empty: bool = False
     """True if the teller's node does not have the council's log, so that nothing takes effect through it."""
+    advice: str | None = None
+    """If `silent` is set: when the teller may go on, and the command for that."""
 
 
 class CharterAnswer(Answer, frozen=True):

@@ -12,7 +12,7 @@ import msgspec
 
 from node.api.schemas.maintenance import Finding
 from node.i18n.languages import Language, gettext_noop
-from node.tellers.restored_teller import RESTORED_TEXT, RUNNING_COPY_TEXT
+from node.tellers.restored_teller import LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT
 
 _ASK_EXPERT: Final = gettext_noop("Ask someone who knows about computers, and show them this page.")
 _MESSAGES: Final = {
@@ -120,7 +120,8 @@ def build_doctor_messages(
         if (
             finding.state == "ok"
             or (
-                finding.check == "teller" and (RESTORED_TEXT in finding.message or RUNNING_COPY_TEXT in finding.message)
+                finding.check == "teller"
+                and any(text in finding.message for text in (LOST_TEXT, RESTORED_TEXT, RUNNING_COPY_TEXT))
             )
             or (finding.state == "note" and (texts is None or finding.check in failed_checks))
         ):

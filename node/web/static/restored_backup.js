@@ -5,9 +5,9 @@ import { call } from "./submit_operation.js";
 
 export function answerable() {
   for (const form of document.querySelectorAll("form[data-alone], form[data-newer]")) {
-    const { alone, newer } = form.dataset;
+    const { alone, newer, without } = form.dataset;
     onSubmit(form, async () => {
-      await call(alone ? "/keeper/alone" : "/keeper/newer", { council: alone ?? newer });
+      await call(alone ? "/keeper/alone" : "/keeper/newer", { council: alone ?? newer, without });
       location.reload();
     });
     form.querySelector("button").disabled = false;
