@@ -34,7 +34,9 @@ def read_key_file(file: str | os.PathLike[str]) -> ProgramKeyFile:
     try:
         return msgspec.json.decode(Path(file).read_bytes(), type=ProgramKeyFile)
     except OSError as fault:
-        message = f"{file} cannot be read ({fault.strerror}). To make a key for a program: moot device program"
+        message = f"{file} cannot be read ({fault.strerror}). To make a key for a program: moot device program NAME --may ACTION"
         raise Refused("program-key", message) from fault
     except (msgspec.DecodeError, ValueError) as fault:
-        raise Refused("program-key", f"{file} is not the key of a program. Make one: moot device program") from fault
+        raise Refused(
+            "program-key", f"{file} is not the key of a program. Make one: moot device program NAME --may ACTION"
+        ) from fault

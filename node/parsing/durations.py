@@ -14,6 +14,8 @@ _UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800}
 _UNIT_NAMES: Final = (("day", 86_400), ("hour", 3_600), ("minute", 60), ("second", 1))
 _TIME_FORMATS: Final = ("%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S")
 
+DEFAULT_TERM_SECONDS = 365 * 86_400
+"""How long a mandate lasts if neither the members nor the charter say so."""
 ZONED_TIME_FORMAT: Final = "%Y-%m-%d %H:%M %Z"
 """The format of times that people rely on.
 

@@ -530,7 +530,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
         reason = "the council was suspended" if seat.suspended else "no delegate had a mandate up to the deadline"
         raise Refused(
             "cast-mandate",
-            f"No delegate can vote for that council here: when the vote started, {reason}. Its members can still decide its vote: moot mandate instruct",
+            f"No delegate can vote for that council here: when the vote started, {reason}. Its members can still decide its vote: moot mandate instruct BALLOT CHOICE",
         )
     if choice is not None and (error := check_choice(ballot.body.question, choice)) is not None:
         raise Refused(

@@ -129,9 +129,11 @@ def _describe_device_problem(council: Council, request: EnrolDevice | EnrolProgr
         return "this device has already been added"
     if request.device in head.devices_ever or (request.membership, request.device) in head.barred:
         if isinstance(request, EnrolProgram):
-            return "this key was removed, and cannot be added again. Make a new one: moot device program"
+            return (
+                "this key was removed, and cannot be added again. Make a new one: moot device program NAME --may ACTION"
+            )
         return (
             "this device was removed, and cannot be added again. Import the key there under another name, "
             "which makes a new device (moot key import NAME), and add that one"
         )
-    return "the member already has as many devices and programs as the charter allows. First remove one: moot device revoke"
+    return "the member already has as many devices and programs as the charter allows. First remove one: moot device revoke DEVICE"

@@ -193,7 +193,9 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
     if answer.met:
         return f"Enough members agree: {proposed}. It is decided as soon as the counting computer has recorded it."
     if answer.lacks_shares:
-        vote = f" Or put it to a vote: moot ballot open --motion {short_id(answer.motion)}" * (answer.kind == "rekey")
+        vote = f" Or put it to a vote: moot ballot open TITLE --motion {short_id(answer.motion)}" * (
+            answer.kind == "rekey"
+        )
         return f"Enough members agree: {proposed}. This needs more shares: they hold {answer.shares} of {answer.all_shares}.{vote}"
     missing = answer.needed - answer.yes
     tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"

@@ -88,5 +88,5 @@ def term_options(function: _F) -> _F:
         "--for",
         "lasts",
         metavar="SPAN",
-        help="The length of the delegate's term, such as 180d.  [default: as long as the charter allows]",
+        help="The length of the delegate's term, such as 180d.  [default: as long as the charter allows, or 365d if it sets no limit]",
     )(function)

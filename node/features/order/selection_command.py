@@ -53,7 +53,7 @@ def pick_own_order(
     if order.sent and not sent:
         raise Refused(
             "order-over",
-            f"You have already {'cancelled' if order.back else 'placed'} this order, so you can no longer change it. To open a new one: moot order open",
+            f"You have already {'cancelled' if order.back else 'placed'} this order, so you can no longer change it. To open a new one: moot order open TITLE",
         )
     if sent and not order.sent:
         raise Refused(
