@@ -203,9 +203,10 @@ class CreatedCode(msgspec.Struct, frozen=True):
     digits: str
 
 
-@post("/challenge", status_code=200, sync_to_thread=False)
-def create_challenge(hall: HallDependency) -> Challenge:
+@post("/challenge", status_code=200)
+async def create_challenge(hall: HallDependency, request: BrowserRequest) -> Challenge:
     """Return a random value for a browser to sign, which proves that it holds its key. It is valid for a minute."""
+    await request.body()  # Hypercorn drops a connection without notice if the response overtakes the request.
     return Challenge(hall.sessions.create_challenge())
 
 
