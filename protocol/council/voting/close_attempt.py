@@ -83,7 +83,11 @@ class CloseAttempt:
 
         value: the hash of the closes' ids, by which the tellers name this set while they agree on it.
         """
-        return [self.closes[id] for id in self.values[value]]
+        return [self.closes[id] for id in self.get_close_ids(value)]
+
+    def get_close_ids(self, value: bytes) -> tuple[bytes, ...]:
+        """Return the ids of the closes that a proposed value stands for."""
+        return self.values[value]
 
     def outcome(self, value: bytes) -> ExtendedBallot | LapsedBallot | CountedCasts:
         """Return the outcome if the tellers agree on this value: an extension, a lapse, or the votes that count.
