@@ -20,15 +20,16 @@ from protocol.council.operations.seats import (
     Mandated,
     Part,
     Recall,
+    Resume,
     SeatChild,
     Suspend,
     Tell,
 )
 
-SeatEffect = Join | Part | SeatChild | Suspend | Believe | Mandated | ElectDelegates | Recall | HandUp
+SeatEffect = Join | Part | SeatChild | Suspend | Believe | Mandated | ElectDelegates | Recall | HandUp | Resume
 
 SEAT_EFFECTS: Final = frozenset(
-    {"seat", "carried", "suspend", "believe", "join", "part", "mandate", "recall", "hand-up"}
+    {"seat", "carried", "suspend", "believe", "join", "part", "mandate", "recall", "hand-up", "resume"}
 )
 """The kinds of changes (effects) that concern member councils and parent councils."""
 
@@ -82,6 +83,8 @@ def describe_seat_motion(council: Council, names: NameLookup, effect: SeatEffect
         case Believe(seat, _):
             name = _get_council_name(council, names, seat)
             return language.gettext("accept that %(council)s has changed its counting computers", council=name)
+        case Resume():
+            return language.gettext("go on without our lost decisions, so that our new ones count in common councils")
         case Mandated(parent, delegates, since, until):
             name = _join_delegates([delegate.person for delegate in delegates], names)
             return _describe_mandate(names, parent, name, format_term(since, until, language))
@@ -138,6 +141,8 @@ def describe_seat_effect(council: Council, names: NameLookup, effect: Mapping[st
     effect: the change, as plain data.
     """
     kind = effect["kind"]
+    if kind == "resume":
+        return names.language.gettext("we agreed to go on without our lost decisions")
     return (
         _describe_parent_effect(names, effect)
         if "parent" in effect

@@ -3,7 +3,7 @@
 import msgspec
 
 from .kinds import Effect, Elect
-from .seats import ElectDelegates
+from .seats import ElectDelegates, Resume
 
 __all__ = ["read_effect"]
 
@@ -23,6 +23,7 @@ def read_effect(data: object) -> Effect | Elect | ElectDelegates | None:
     data: the effect as the ballot's operation contains it.
     """
     try:
-        return msgspec.convert([data], _EffectHolder, strict=True, builtin_types=(bytes,)).effect
+        effect = msgspec.convert([data], _EffectHolder, strict=True, builtin_types=(bytes,)).effect
     except msgspec.ValidationError:
         return None
+    return None if isinstance(effect, Resume) else effect  # Only motions know it.

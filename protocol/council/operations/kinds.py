@@ -30,7 +30,7 @@ from .proposals import DISCUSSION_KINDS, Amend, Comment, Erasure, Open, Withdraw
 from .quick_questions import QUICK_KINDS
 from .reviews import Answer, Ask, Stay
 from .rota import ROTA_KINDS
-from .seats import SEAT_KINDS, Believe, HandUp, Instruct, Join, Mandated, Part, Recall, SeatChild, Suspend
+from .seats import SEAT_KINDS, Believe, HandUp, Instruct, Join, Mandated, Part, Recall, Resume, SeatChild, Suspend
 from .signup import SIGNUP_KINDS
 from .surveys import SURVEY_KINDS
 from .talks import TALK_KINDS
@@ -407,6 +407,7 @@ Effect = (
     | Stay
     | Answer
     | SetShares
+    | Resume
 )
 
 

@@ -49,7 +49,7 @@ def select_reports(reports: Iterable[tuple[bytes, Standpoint]], limit: int) -> l
             by_seat.setdefault(point.seat, []).append(point)
     listed: list[bytes] = []
     for points in by_seat.values():
-        points.sort(key=lambda point: (point.number, point.id))
+        points.sort(key=lambda point: (point.rank, point.number))
         unchanged = groupby(points, key=lambda point: (point.device, point.instruction))
         runs = [[first_reports[point.id] for point in run] for _, run in unchanged]
         listed += _interleave(reversed(runs))[:limit]

@@ -1,0 +1,38 @@
+"""Test helpers for councils that lose epochs and go on from a backup."""
+
+import copy
+from typing import Any
+
+from protocol.codec import decode
+from protocol.council.federation.epochs_to_carry import find_next_carriage
+from protocol.log.operation import MAX_PARTS
+
+from .attacks.councils import copy_council
+from .federations import deliver_epochs
+from .small_councils import World
+
+__all__ = ["back_up", "build_resume", "carry_all"]
+
+
+def back_up(world: World) -> World:
+    """Return a copy of a council that goes on by itself, with the same keys."""
+    twin = copy.copy(world)
+    twin.council, twin.said, twin.clock = copy_council(world), list(world.said), world.clock + 77
+    return twin
+
+
+def build_resume(parent: World, seat: bytes) -> dict[str, Any]:
+    """Return the effect that resumes the epoch at which a seat is."""
+    return {"kind": "resume", "after": parent.council.head.seats[seat].digest}
+
+
+def carry_all(parent: World, child: World, seat: bytes) -> list[bytes]:
+    """Carry what a node with both logs would, and return the ids of the operations."""
+    said = {envelope.operation.id: envelope for envelope in child.said}
+    carried: list[bytes] = []
+    while batch := find_next_carriage(parent.council, child.council, seat, lambda id: tuple(said[id].parts())):
+        epochs = decode(batch.epochs, MAX_PARTS)
+        carried.append(deliver_epochs(parent, parent.teller.seed, seat, epochs, after=batch.after))
+        assert carried[-1] not in parent.council.without_effect
+        assert len(carried) < 10, "the carrier never ends"
+    return carried
