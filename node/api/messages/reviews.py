@@ -105,7 +105,7 @@ def describe_new_questions(
         return ""
     seat, links = effect["seat"], council.branch.links
     epoch = next(
-        index for index, link in enumerate(links) if seat in link.seats and link.seats[seat].number == effect["number"]
+        index for index, link in enumerate(links) if seat in link.seats and link.seats[seat].digest == effect["epoch"]
     )
     before = links[epoch - 1].seats[seat].scrutiny if seat in links[epoch - 1].seats else {}
     phrases = []

@@ -46,6 +46,7 @@ _CONSEQUENCES: Final = {
     "instruct": gettext_noop("The answer of %(council)s: %(answer)s."),
     "hand-up": gettext_noop("What %(parent)s decides on this subject applies to %(council)s, including its earlier decisions."),
     "take-back": gettext_noop("What %(parent)s decides on this subject no longer applies to %(council)s."),
+    "resume": gettext_noop("The councils that %(council)s belongs to follow its decisions again. Lost decisions stop counting there, unless they are repeated."),
 }  # fmt: skip
 """Each result of `get_variant` for an effect that can wait -> what it does."""
 

@@ -55,6 +55,7 @@ _TITLES: Final = {
     "instruct": gettext_noop("Decide how %(council)s votes on “%(name)s” in %(parent)s"),
     "hand-up": gettext_noop("Let %(parent)s decide “%(matter)s” for %(council)s"),
     "take-back": gettext_noop("Let %(council)s take “%(matter)s” back from %(parent)s"),
+    "resume": gettext_noop("Let %(council)s go on without its lost decisions"),
 }
 """Each result of `get_variant` for an effect that can wait -> its title."""
 

@@ -198,7 +198,7 @@ def _find_undelivered(ballot: Ballot, state: EpochLink, compliance: InstructionC
     if (
         instruction is None
         or ballot.body.hidden
-        or (compliance is not None and instruction.number <= compliance.point.number)
+        or (compliance is not None and instruction == compliance.point.instruction)
     ):
         return None
     is_undivided = not instruction.alone and [share for share, _ in instruction.split] == [1]

@@ -19,6 +19,7 @@ from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction, describe_split, quote_choice
 from node.parsing.choice import format_choice
 from protocol.council.council import Council
+from protocol.council.federation.epochs_to_carry import is_on_branch
 from protocol.council.federation.seat_votes import InstructionCompliance, SplitChoice
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
@@ -73,7 +74,7 @@ def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, sea
         before=list(dict.fromkeys(get_name(cast.device) for cast in former_votes)),
         **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot, question)),
     )
-    is_missed = later is not None and _is_left_out(parent, ballot, ballot.standpoints.telling(seat, later.number))
+    is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
     return msgspec.structs.replace(
         answer,
         words=_describe_vote(
@@ -104,7 +105,18 @@ def _find_later_instruction(
 ) -> Instruction | None:
     """Return a member council's instruction that is newer than the one that the ballot has `received`, if any."""
     later = latest_instruction(service, parent, ballot.roll[seat].person, ballot.id)
-    return None if later is not None and received is not None and later.number <= received.number else later
+    if later is None or received is None or later.number > received.number:
+        return later
+    # After a `resume`, a lower number can be the later one. But this node's copy of the log may also be behind.
+    child, followed = service.councils.get(ballot.roll[seat].person), parent.head.seats.get(seat)
+    is_current = child is None or (followed is not None and is_on_branch(child, followed))
+    return later if is_current and later != received else None
+
+
+def _list_reports(ballot: Ballot, seat: Membership, instruction: Instruction) -> list[bytes]:
+    points = ballot.standpoints
+    reports = points.telling(seat, instruction.number)  # Those of lost epochs can have higher numbers too.
+    return [id for id in reports if points.point(points.told[id]).instruction == instruction]
 
 
 def _needs_delegate_vote(votes: list[CastVote], instruction: Instruction | None) -> bool:
@@ -187,7 +199,7 @@ def find_delegate_key(
     compliance = (ballot.obedience() if obedience is None else obedience).get(seat)
     member, link = parent.head.members.get(seat), parent.head.seats.get(seat)
     is_running = not ballot.certified and member is not None and member.seat is not None
-    if is_running and link is not None and (compliance is None or compliance.point.number < link.number):
+    if is_running and link is not None and (compliance is None or not compliance.point.is_read_from(link)):
         # The member council may have chosen another delegate, and that change will reach the ballot soon.
         assert member is not None
         assert member.seat is not None
