@@ -245,6 +245,8 @@ _KINDS: Final[dict[str, _Body]] = {
     "seat.tell": lambda r: {"seat": r.seat, "ballot": r.last("ballot.open")},
     "trace.bring": _fixed(ballot=_ID, trace=b"0"),
     "talk.open": _fixed(**_TITLE),
+    "talk.about": _fixed(council=_ID, on=_ID),
+    "talk.pass": _on("comment.write", "source", council=_ID, on=_ID, **_TEXT),
     "talk.erase": _on("proposal.open", "operation", attachments=[1]),
     "talk.touch": _on("proposal.open", touched=True),
     "talk.hide": _on("comment.write", hidden=True, reason="Rude."),

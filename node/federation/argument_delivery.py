@@ -98,8 +98,8 @@ class ArgumentCarrier(TellerTask[_Copy]):
             is_replaced = newer is not one and (newer in above or newer not in standing)
             if (is_replaced or council.passes.is_ended(one)) and not parent.passes.is_ended(copy):
                 yield _Copy(council.id, one.id, parent.id, seat, about, True, 0)
-        for one in standing if self._leads_to(parent, about) else ():
-            if one not in above and self._read_words(council, one) is not None:
+        for one in standing:
+            if one not in above and self._leads_to(parent, about) and self._read_words(council, one) is not None:
                 not_before = 0 if one.body.seat else next_turn.get(one.author, 0)
                 yield _Copy(council.id, one.id, parent.id, seat, about, False, not_before)
 

@@ -195,10 +195,10 @@ def _digest(erasures: Sequence[_Erasure]) -> str:
 def _list_erasures(council: Council) -> list[_Erasure]:
     """Return the attachments that their authors have erased, in the order in which this node learned of it.
 
-    Phones read the council's own erasures from its epochs.
+    Phones read the council's own erasures from its epochs. The words of passes that have ended are included.
     """
     requests = council.talk.erasures
-    key = (council.head.digest, sum(map(len, requests.values())))
+    key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said))
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:
         found = [
@@ -209,5 +209,6 @@ def _list_erasures(council: Council) -> list[_Erasure]:
             for index in indexes
             if index in erased
         ]
+        found += [(id, index, id) for id in council.passes.said for index in sorted(council.passes.erased(id))]
         cached = _erasures[council] = (key, sorted(found, key=lambda erasure: council.dag.rows[erasure[2]]))
     return cached[1]

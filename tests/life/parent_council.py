@@ -7,6 +7,7 @@ from node.api.queries.instructions import build_instruction_plan, list_proposed_
 from node.api.queries.mandates import list_delegate_seats
 from node.api.queries.matter_motions import draft_matter_motion
 from node.api.queries.matters import list_matter_periods
+from node.councils.foreign_subjects import can_pass, find_subject
 from node.errors import Refused
 from protocol.codec import encode
 from protocol.ids import digest, parse_operation_id
@@ -74,6 +75,17 @@ def tell_the_same(c: Commune, who: str, on: bytes, _: int) -> None:
     tell(c, who, on, int(best is not None and [choice for *_, choice in best.effect.split] == ["no"]))
 
 
+def discuss_question(c: Commune, who: str, on: bytes, how: int) -> bytes:
+    """comments at home on a question of the valley, and perhaps passes that on"""
+    parent = _get_valley(c).council
+    about, texts = find_subject({parent.id: parent}, parent.id, on).data(), (f"Argument {how}.",)
+    anchor = c.say(who, "talk.about", about)
+    comment = c.say(who, "comment.write", {"on": anchor, "text": 0}, anchor, texts=texts)
+    if how % 2 and can_pass(c.council, parent):
+        c.say(who, "talk.pass", {**about, "source": comment, "text": 0}, comment, texts=texts)
+    return comment
+
+
 def leave_valley(c: Commune, who: str, _: bytes, __: int) -> bytes:
     """proposes to leave the valley"""
     return c.say(who, "motion.move", {"effect": {"kind": "part", "parent": _get_valley(c).council.id}})
@@ -139,6 +151,9 @@ def list_misreported(c: Commune) -> Iterator[str]:
 
     The pages are compared with the commune's decisions, and with what the federation's tellers would count.
     """
+    for argument in c.council.passes.said.values():
+        if c.council.erased(argument.body.source) and not c.council.erased(argument.id):
+            yield "the words of a deleted comment are still passed on"
     current = [(one.parent, one.matter) for one in list_matter_periods(c.council) if one.until is None]
     if sorted(current) != sorted(c.council.head.matters):
         yield "the subjects on the page are not those that were handed up"
@@ -203,6 +218,7 @@ class ParentCouncilFeature(Feature):
         "Ada asks - 1; Ada hand_up; Ben agree 2; Cyd hand_up; Dov take_matter_back; Ada agree 5; Ben agree 5",
         "Ada asks; Ben delegate_votes 1 1; Ada tell 1; Cyd tell 1; Dov tell 1",
         "Ada asks; Ben delegate_votes 1; Ada recall Ben; Cyd agree 3; Dov agree 3",
+        "Ada asks; Cyd discuss_question 1 1; Dov discuss_question 1; Cyd erase_words 2",
     )
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
@@ -214,6 +230,7 @@ class ParentCouncilFeature(Feature):
             if c.council.head.matters:
                 yield OfferedAction(take_matter_back)
             for ballot in c.valley.world.council.box.running.values():
+                yield OfferedAction(discuss_question, ballot.id)
                 if not ballot.endorsing:
                     yield OfferedAction(delegate_votes, ballot.id)
             for one in c.council.head.members:

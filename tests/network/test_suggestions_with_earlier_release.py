@@ -66,6 +66,9 @@ def test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_s
     )
     slugs, regretted, gossip = (say(BEN, "talk.open", {"title": 0}, title) for title in ("Slugs", "Oops", "About Ada"))
     comments = [say(ADA, "comment.write", {"on": on, "text": 0}, "Well said.", on=on) for on in (kept, slugs)]
+    about = {"council": bytes(32), "on": bytes(32)}
+    anchor = say(ADA, "talk.about", about)
+    argument = say(ADA, "comment.write", {"on": anchor, "text": 0}, "The weir.", on=anchor)
     for on in (kept, *comments):
         say(ADA, "talk.like", {"on": on, "likes": True}, on=on)
     for on in (insult, gossip):
@@ -81,6 +84,7 @@ def test_earlier_node_passes_on_suggestions_likes_and_talks_and_keeps_the_same_s
             ("talk.like", {"on": heating, "likes": True}),
             ("talk.like", {"on": [1], "likes": "yes"}),
             ("talk.draft", {"on": heating, "draft": False}),
+            ("talk.pass", {**about, "source": argument, "text": 0}),
             ("talk.open", {"title": 0, "more": 1}),
         )
     ]

@@ -19,6 +19,7 @@ __all__ = [
     "build_smallest_body",
     "convene_bodies_vector",
     "draft_bodies_vector",
+    "pass_bodies_vector",
 ]
 
 _MAX_LENGTH: Final = 300
@@ -53,17 +54,29 @@ def draft_bodies_vector() -> dict[str, Any]:
     }
 
 
+def pass_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for anchors and passes."""
+    return {
+        "what": "Bodies of `talk.about` and `talk.pass` (chapter 5), as in `shapes.json`.",
+        "kinds": {kind: _build_cases(OPERATION_KINDS[kind]) for kind in ("talk.about", "talk.pass")},
+    }
+
+
 def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    The kinds of chapter 18 and `talk.draft` have files of their own.
+    The kinds of chapter 18, anchors, passes and `talk.draft` have files of their own.
     """
     effects = {
         f"effect {struct.__struct_config__.tag}": struct
         for struct in typing.get_args(Effect)
         if struct is not SetShares
     }
-    kinds = {kind: struct for kind, struct in OPERATION_KINDS.items() if kind not in (*ASSEMBLY_KINDS, "talk.draft")}
+    kinds = {
+        kind: struct
+        for kind, struct in OPERATION_KINDS.items()
+        if kind not in (*ASSEMBLY_KINDS, "talk.draft", "talk.about", "talk.pass")
+    }
     return {
         "what": "Bodies (chapters 5, 10, 15, 17): for each kind one that fits, and fields with another value, which then fits or not; without a value the field is left out. `effect KIND` is what a motion can ask for. `{times, of}` is a byte string, a text or a list of so many times the same.",
         "kinds": {kind: _build_cases(struct) for kind, struct in {**kinds, **effects}.items()},

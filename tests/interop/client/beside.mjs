@@ -39,7 +39,7 @@ export class Beside {
   }
 
   hide(on, { hidden, reason = null }) {
-    if (![this.judge.remarks, this.judge.talks, this.said, this.judge.meetings.said].some((operations) => operations.has(on))) return "hide";
+    if (![this.judge.remarks, this.judge.talks, this.judge.passes, this.said, this.judge.meetings.said].some((operations) => operations.has(on))) return "hide";
     return hidden && reason === null ? "hide-reason" : null;
   }
 

@@ -137,7 +137,7 @@ export class Council {
 
   standingOf(operation, epoch) {
     if (operation.kind !== "council.request" && operation.kind !== "council.accept") {
-      const carries = operation.kind === "seat.carry" || operation.kind === "seat.tell";
+      const carries = operation.kind === "seat.carry" || operation.kind === "seat.tell" || (operation.kind === "talk.pass" && hasDoor(this.epoch(epoch).state.charter));
       const program = this.programs.at(operation.author, epoch);
       const standing = this.standings.at(operation.author, epoch) ?? (program?.kinds.includes(operation.kind) ? program : null) ?? (carries ? this.carriers.at(operation.author, epoch) : null);
       require(standing !== null, "standing");

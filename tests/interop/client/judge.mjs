@@ -14,7 +14,7 @@ import { Meetings } from "./meetings.mjs";
 import { Orders } from "./orders.mjs";
 import { Quick } from "./quick.mjs";
 import { Rota } from "./rota.mjs";
-import { GROUP } from "./charter.mjs";
+import { GROUP, hasDoor } from "./charter.mjs";
 import { canBe } from "./committees.mjs";
 import { judgeUpwards } from "./parents.mjs";
 import { judgeProgram } from "./programs.mjs";
@@ -34,6 +34,7 @@ export class Judge {
     this.proposalOf = new Map(); // version -> proposal
     this.remarks = new Set();
     this.talks = new Set();
+    this.passes = new Set();
     this.box = new BallotBox(council, (...moved) => this.effect(...moved));
     this.beside = new Beside(this);
     this.rota = new Rota(this);
@@ -53,7 +54,7 @@ export class Judge {
   take(fact, operation) {
     if (BallotBox.judges(fact.kind)) return this.box.take(fact, operation);
     if (Seats.judges(fact.kind)) return this.tried(() => this.seats.take(fact, operation));
-    const refusal = this.judge(fact, operation.deps);
+    const refusal = fact.kind === "talk.pass" ? this.judgePass(fact, operation) : this.judge(fact, operation.deps);
     if (refusal === null) this.remember(fact);
     return refusal;
   }
@@ -99,6 +100,21 @@ export class Judge {
     if (Rota.judges(kind)) return this.rota.take(fact, deps);
     if (Book.judges(kind)) return this.book.take(fact, deps);
     return Beside.judges(kind) ? this.beside.take(fact, deps) : this.judgeTalk(fact, deps);
+  }
+
+  /** Check an argument that a member passes on, or that the node of a seat's teller repeats (chapter 15.10). */
+  judgePass({ body, who, author, epoch }, { deps, contents }) {
+    const { charter, members } = this.council.epoch(epoch).state;
+    if (!hasDoor(charter)) return "pass-rules";
+    if (body.seat) {
+      const row = members.get(hex(body.seat));
+      if (!row?.seat || !row.nodes.has(author)) return "pass-seat";
+    } else {
+      const source = hex(body.source);
+      const isOwn = deps.includes(source) && this.remarks.has(source) && this.council.membershipOf(source) === who;
+      if (!isOwn || (body.name ?? null) !== null) return "pass-source";
+    }
+    return contents.length > 2 || contents.some(({ size }) => size > 8000) ? "pass-size" : null;
   }
 
   judgeTalk({ kind, body, who }, deps) {
@@ -151,6 +167,7 @@ export class Judge {
     if (kind === "motion.move") this.motions.add(id);
     if (kind === "comment.write") this.remarks.add(id);
     if (kind === "talk.open") this.talks.add(id);
+    if (kind === "talk.pass") this.passes.add(id);
     if (kind === "proposal.open") {
       this.proposals.set(id, who);
       this.proposalOf.set(id, id);
