@@ -17,7 +17,7 @@ def passes_vector() -> dict[str, Any]:
     about = {"council": seed("region"), "on": seed("ferry")}
     body = {**about, "source": seed("comment"), "seat": mill}
     refused = [world.draft(seed("node", "mill 0"), "talk.pass", body)]
-    argue(world, ada, about, "Too early.")
+    _, early = argue(world, ada, about, "Too early.")
     charter = world.council.charter
     changed = {**charter.data(), "rules": ["folkmoot/7"]}
     decide(world, VALLEY, {"kind": "charter", "charter": changed, "replaces": charter.digest()})
@@ -44,5 +44,12 @@ def passes_vector() -> dict[str, Any]:
     for on in (carried, too_long):
         world.say(ben, "talk.hide", {"on": on, "hidden": False}, (on,))
     repeat(world, "mill 0", body)
+    rules = (
+        "A.6: a carrier signs a pass",
+        "4, standing: a stranger signs a pass",
+        "4, standing: a carrier signs an anchor",
+    )
+    broken = {one.operation.id: rule for one, rule in zip(refused, rules, strict=True)}
+    broken[early] = "A.6: a member signs a pass"
     what = "Anchors and passes (15.10) under `folkmoot/6` and `folkmoot/7`: with effect, without, and without standing."
-    return build_council_vector(what, world.said[0], [*world.said[1:], *refused])
+    return build_council_vector(what, world.said[0], [*world.said[1:], *refused], broken)
