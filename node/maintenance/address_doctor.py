@@ -1,45 +1,44 @@
-"""Checks for `moot doctor`: whether other nodes will still find this one, and each other, after an address changes."""
+"""Checks for `moot doctor`: whether a council's nodes find each other, also after an outage or a change of address."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
-from node.api.schemas import CouncilLine, ListedNode, NodeAnswer, PeerAnswer
+from node.api.messages.ways import advise_on_ways, describe_failed_ways, describe_single_points, has_avoidable_points
+from node.api.schemas import NodeAnswer
 from node.api.schemas.maintenance import Finding
-from node.client import Client
-from node.maintenance.doctor_findings import build_note_finding, build_problem_finding
-from node.support.peer_addresses import is_local_only, is_public_address
+from node.api.schemas.ways import WaysAnswer
+from node.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
 
 
-def examine_addresses(client: Client, node: NodeAnswer) -> Iterator[Finding]:
-    """Yield a finding if another computer uses this node's key, and one for each council without a lasting address."""
+def examine_node_key(node: NodeAnswer) -> Iterator[Finding]:
+    """Yield a finding if another computer uses this node's key."""
     if node.key_shared:
         yield build_problem_finding(
             "copy",
             "Another computer seems to use this node's key. Stop one of them.",
             "This happens if a backup was restored while the old computer still runs. There, type 'moot node stop'. Then restart Folkmoot on this computer.",
         )
-    connected = {peer.peer for peer in client.get("/v1/peers", list[PeerAnswer]) if peer.connected}
-    for line in node.councils:
-        if line.current:
-            listed = client.get(f"/v1/councils/{line.council}/nodes", list[ListedNode])
-            yield from examine_lasting_address(line, listed, node, connected)
 
 
-def examine_lasting_address(
-    line: CouncilLine, listed: Iterable[ListedNode], node: NodeAnswer, connected: set[str]
-) -> Iterator[Finding]:
-    """Yield a note if none of a council's nodes has a host name. Nodes that all meet in one network need none.
-
-    listed: the council's nodes.
-    node: this node.
-    connected: the PeerIds of the connected nodes.
-    """
-    addresses = {other.peer: node.addresses if other.peer == node.peer else other.addresses for other in listed}
-    known = [address for texts in addresses.values() for address in texts]
-    others = addresses.keys() - {node.peer}
-    has_name = any(address.startswith("/dns") and is_public_address(address) for address in known)
-    if others and not has_name and not (is_local_only(known) and others & connected):
+def examine_ways(answer: WaysAnswer) -> Iterator[Finding]:
+    """Yield what would stop a council, and which of its ways in have failed."""
+    if answer.state == "local":
+        return
+    message, failures, advice = describe_single_points(answer), describe_failed_ways(answer), advise_on_ways(answer)
+    if answer.state == "stopped":
+        yield build_note_finding("ways", message)
+        if failures:
+            yield build_problem_finding("ways", failures, advice)
+        return
+    if answer.state == "works" and not has_avoidable_points(answer):
+        yield build_ok_finding("ways", message)
+    else:
+        yield build_note_finding("ways", message, advice)
+    if failures:
+        yield build_note_finding("ways", failures)
+    hosts = [way.host for way in answer.ways if way.works]
+    if hosts and all(host.replace(".", "").isdigit() for host in hosts):
         yield build_note_finding(
             "addresses",
-            f"No computer of {line.name} has a lasting address. Ask a gate for one.",
-            "On the counting computer, type: moot gate use INVITATION --meeting. This is not needed if all computers are in one network, or if one has a fixed public IP address.",
+            f"No computer of {answer.name} has a lasting address. Ask a gate for one.",
+            "On the counting computer, type: moot gate use INVITATION --meeting. This is not needed if a computer has a fixed public IP address.",
         )

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from .gossipsub import Subscription, TopicGossip, Validator
     from .incoming_streams import IncomingStreams
     from .swarm import Libp2pNetwork
+    from .trial_dial import Trial
 
 
 @asynccontextmanager
@@ -160,6 +161,13 @@ class Host:
         from .trial_dial import dial_and_hang_up
 
         await dial_and_hang_up(self._network, self._settings.connect_public, ip, port, peer)
+
+    async def try_address(self, peer: PeerKey, target: DialTarget, seconds: float) -> "Trial":
+        """Do what `call` does, at an address that may be a gateway's, and return the result within `seconds`."""
+        from .trial_dial import try_address
+
+        connect = self._settings.connect_public if target.must_be_public else self._settings.connect
+        return await try_address(self._network, connect, target.address, peer, seconds)
 
     def list_connected_peers(self) -> set[PeerKey]:
         """Return the peers that are connected now."""

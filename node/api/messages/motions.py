@@ -82,11 +82,11 @@ def describe_motion(
                     "make %(computers)s the counting computers, which all have to be on", computers=computers
                 )
             return language.ngettext(
-                "make %(computers)s the counting computers, of which %(off)s may be off",
-                "make %(computers)s the counting computers, of which %(off)s may be off",
-                may_be_off,
+                "make %(computers)s the counting computers, of which %(needed)s must be on and reach each other",
+                "make %(computers)s the counting computers, of which %(needed)s must be on and reach each other",
+                len(tellers) - may_be_off,
                 computers=computers,
-                off=may_be_off,
+                needed=len(tellers) - may_be_off,
             )
         case Adopt(version=version, matter=matter):
             return language.gettext(

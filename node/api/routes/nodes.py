@@ -11,6 +11,7 @@ from node.api.queries.councils import build_council_line
 from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.queries.paused_teller import describe_resuming
 from node.api.queries.peers import build_peer_names, build_reach
+from node.api.queries.ways import survey_ways
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas import (
     Accepted,
@@ -24,6 +25,7 @@ from node.api.schemas import (
     PetnameAsked,
 )
 from node.api.schemas.nodes import PluginLine, PortAsked, ProgramAnswer, ProgramAsked, ReachAnswer
+from node.api.schemas.ways import WaysAnswer, WaysAsked
 from node.councils.program_limits import limit_program
 from node.errors import Refused
 from node.plugins.loading import load_plugins
@@ -89,6 +91,13 @@ async def check_reach(local: NodeDependency) -> ReachAnswer:
     reach = _get_reach(local)
     await reach.check_now()
     return ReachAnswer(**reach.report()._asdict())
+
+
+@post("/v1/councils/{council:str}/ways", status_code=200)
+async def check_ways(local: NodeDependency, council: FromPath[str], data: JSONBody[WaysAsked]) -> WaysAnswer:
+    """Test the gates and ports of a council's nodes by handshakes, and name its single points of failure."""
+    found = local.get_council(council)
+    return await survey_ways(local, found, PeopleNames(local.service, found), data)
 
 
 def _get_reach(local: NodeContext) -> ReachInterface:
@@ -202,4 +211,17 @@ def limit(local: NodeDependency, device: FromPath[str], data: JSONBody[ProgramAs
     return ProgramAnswer(device=device, kinds=limit_program(local.service, parse_did_key(device), data.kinds))
 
 
-ROUTES = [about, add_peer, check_reach, forget_peer, keep_away, let_near, limit, peers, petname, proofs, set_port]
+ROUTES = [
+    about,
+    add_peer,
+    check_reach,
+    check_ways,
+    forget_peer,
+    keep_away,
+    let_near,
+    limit,
+    peers,
+    petname,
+    proofs,
+    set_port,
+]

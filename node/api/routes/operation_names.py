@@ -66,6 +66,7 @@ _NAMES: Final = {
     "post ~/receipts/{entry}": "storeReceipts",
     "post ~/replacements": "draftTellerReplacement",
     "post ~/teller": "resumeTeller",
+    "post ~/ways": "checkWaysIn",
     "put /v1/node/port": "setPortMapping",
     "put /v1/peers/{peer}/away": "blockPeer",
     "put /v1/petnames/{person}": "setPetname",

@@ -41,6 +41,10 @@ _MESSAGES: Final = {
         gettext_noop("None of the other computers that keep a copy can be reached."),
         gettext_noop("Check whether this computer is connected to the internet. What people write here is saved, and will be sent later."),
     ),
+    ("ways", "bad"): (
+        gettext_noop("Some of the counting computers cannot be reached."),
+        gettext_noop("Read what it says below, under “Other computers”."),
+    ),
     ("addresses", "bad"): (
         gettext_noop("Computers in other networks cannot connect to this one."),
         gettext_noop("Read what it says below, under “Other computers”."),

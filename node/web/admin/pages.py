@@ -20,12 +20,17 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 from litestar.response import Redirect, Stream
 
+from node.api.messages.people import PeopleNames
 from node.api.messages.reach import SIMILAR_NETWORKS, describe_reach, has_failed_check
+from node.api.messages.ways import describe_failed_ways, describe_single_points
 from node.api.queries.peers import build_reach
+from node.api.queries.ways import survey_ways
 from node.api.schemas import Accepted
 from node.api.schemas.maintenance import Finding
 from node.api.schemas.nodes import PortAsked, ReachAnswer
+from node.api.schemas.ways import WaysAsked
 from node.api.streaming import build_stream
+from node.councils.visitor_view import VisitorView
 from node.errors import Refused
 from node.home.backup_reminder import find_last_copy_time, record_copy
 from node.home.replace_home import confirm_incoming_home, prepare_incoming_home
@@ -67,6 +72,7 @@ class NodeReport(msgspec.Struct, frozen=True):
     shown: the time of the system clock, in ms since 1970.
     reach: sentences on whether other computers can connect, or empty.
     port: what the administrator can do with the router's port: `open`, `close`, or nothing.
+    ways: for each council with other computers, sentences on what would stop it.
     """
 
     lines: list[DoctorMessage]
@@ -78,6 +84,7 @@ class NodeReport(msgspec.Struct, frozen=True):
     shown: int
     reach: str
     port: str
+    ways: list[str]
 
 
 class GatewayInvitationText(msgspec.Struct, frozen=True):
@@ -186,7 +193,18 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
         now,
         "" if reach is None else _describe_reach(reach, language),
         "" if reach is None else _choose_port_button(reach),
+        await _describe_ways(hall, language),
     )
+
+
+async def _describe_ways(hall: Hall, language: Language) -> list[str]:
+    texts = []
+    for council in [one for one in hall.service.councils.values() if hall.service.node in one.head.entitled()]:
+        names = PeopleNames(VisitorView(hall.service, language), council)
+        answer = await survey_ways(hall.local, council, names, WaysAsked())
+        if answer.state != "local":
+            texts.append(f"{describe_single_points(answer, language)} {describe_failed_ways(answer, language)}".strip())
+    return texts
 
 
 def _describe_reach(reach: ReachAnswer, language: Language) -> str:

@@ -39,6 +39,7 @@ async function runChecks() {
   byId("indoors").textContent = report.indoors ? format(byId("indoors").dataset.at, { name, address: report.indoors }) : "";
   byId("others").hidden = !report.reach;
   byId("reach").textContent = report.reach;
+  byId("ways").replaceChildren(...report.ways.map((textContent) => Object.assign(document.createElement("p"), { textContent })));
   byId("open-port").hidden = report.port !== "open";
   byId("close-port").hidden = report.port !== "close";
   byId("version").textContent = format(byId("version").dataset.is, { version: report.version });

@@ -95,11 +95,11 @@ def test_a_secret_vote_is_counted_while_one_of_three_tellers_is_offline(
     council = read_json(ana, "council", "show")["council"]
     offers = [read_json(home, "node", "teller", council)["offer"] for home in homes.values()]
     moved = ana.sign("motion", "tellers", *offers, "--may-be-off", "1").out
-    assert "2 of the 3 have to be on, so 1 can be off" in moved
+    assert "2 of the 3 have to be on and reach each other" in moved
     (motion,) = (one for one in read_json(ana, "motion", "list")["motions"] if one["state"] == "open")
-    assert "of which 1 may be off" in motion["words"]
+    assert "of which 2 must be on and reach each other" in motion["words"]
     pass_motion(homes, motion["motion"])
-    assert "so 1 can be off" in ana.moot("council", "tellers").out
+    assert "2 of the 3 have to be on" in ana.moot("council", "tellers").out
     assert read_json(ana, "council", "show")["profile"] == "3-absence"
     ana.sign("motion", "charter", "--secret-votes")
     (motion,) = (one for one in read_json(ana, "motion", "list")["motions"] if one["state"] == "open")

@@ -1,0 +1,21 @@
+"""Tell the user on which homes and gates a council depends after a command."""
+
+import click
+
+from node.api.schemas.ways import WaysAnswer, WaysAsked
+from node.cli.terminal.dry_run import is_dry_run
+from node.cli.terminal.formatting import clean_text
+from node.client import Client
+
+
+def show_single_points(client: Client, council: str, change: WaysAsked) -> None:
+    """Test a council's ways in, and print to stderr what would stop it after `change`."""
+    from node.api.messages.ways import advise_on_ways, describe_failed_ways, describe_single_points
+
+    if is_dry_run():
+        return
+    answer = client.post(f"/v1/councils/{council}/ways", change, WaysAnswer)
+    if answer.state != "local":
+        lead = "After this change," if (change.tellers or change.leaving) and answer.state != "stopped" else ""
+        parts = (lead, describe_single_points(answer), describe_failed_ways(answer), advise_on_ways(answer))
+        click.echo(clean_text(" ".join(filter(None, parts))), err=True)
