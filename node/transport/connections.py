@@ -315,7 +315,6 @@ class Connections:
             is_admitted = self._admission.admit(host, favoured=favoured, reserve=reserve)
             if not is_admitted:
                 raise PeerRejected(peer, "there are too many connections")
-            self._close_oldest(peer)
             if expected is None and relay is None:
                 self.on_arrival(peer, None if is_gated else host)
 
@@ -328,6 +327,7 @@ class Connections:
                 self._admission.remove_handshake(stream)
             stream_limiter = RateLimiter(self._settings.stream_burst, self._settings.stream_rate, trio.current_time)
             link = Connection(decode_peer_id(muxer.peer_id), address, muxer, stream_limiter, relay)
+            self._close_oldest(link.peer)  # Not in `admit`: a trial dial must not displace a connection.
             link.is_gated = is_gated
             # A node behind a gateway cannot call back if this one's address changes, so the loss is urgent.
             muxer.is_watched = lambda: (is_gated and expected is not None) or self.is_watched(link.peer)

@@ -9,9 +9,10 @@ import trio
 import trio.testing
 
 from node.demo.village import free_ports
-from node.support.peer_addresses import peer_id_text
+from node.support.peer_addresses import parse_address, peer_id_text
 from node.transport import (
     Connected,
+    DialTarget,
     Disconnected,
     NotConnected,
     PeerRejected,
@@ -213,6 +214,20 @@ async def test_connections_per_peer_are_limited_and_the_newest_stays() -> None:
             await old.event_closed.wait()
             assert await (await send_on_stream(new, ECHO)).read(100), "the second one stays"
             assert server.list_connected_peers() == {INTRUDER}
+
+
+async def test_trial_dial_proves_the_key_and_displaces_no_connection() -> None:
+    async with run_hosts(host_settings(1, max_connections_per_peer=1), host_settings(2)) as (server, client):
+        server.handle(ECHO, echo)
+        await client.dial(server.addresses[0])
+        target, arrived = DialTarget(parse_address(server.addresses[0]), False), trio.Event()
+        async with await client.open(server.peer, ECHO) as stream:
+            server.watch_arrivals(lambda *_: arrived.set())
+            assert (await client.try_address(server.peer, target, 60)).is_proved
+            await arrived.wait()
+            await stream.send(b"still here")
+            assert await stream.receive(100) == b"still here"
+        assert not (await client.try_address(INTRUDER, target, 60)).is_proved
 
 
 async def test_silent_connections_do_not_keep_an_honest_peer_out() -> None:
