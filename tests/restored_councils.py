@@ -11,7 +11,7 @@ from .attacks.councils import copy_council
 from .federations import deliver_epochs
 from .small_councils import World
 
-__all__ = ["back_up", "build_resume", "carry_all"]
+__all__ = ["back_up", "build_resume", "carry_all", "sign_effects"]
 
 
 def back_up(world: World) -> World:
@@ -24,6 +24,14 @@ def back_up(world: World) -> World:
 def build_resume(parent: World, seat: bytes) -> dict[str, Any]:
     """Return the effect that resumes the epoch at which a seat is."""
     return {"kind": "resume", "after": parent.council.head.seats[seat].digest}
+
+
+def sign_effects(commune: World, *effects: dict[str, Any]) -> bytes:
+    """Let a commune's only member decide these effects in one epoch, and return its digest."""
+    for effect in effects:
+        commune.move(commune.founder, effect)
+    assert commune.epoch() is not None
+    return commune.council.head.digest
 
 
 def carry_all(parent: World, child: World, seat: bytes) -> list[bytes]:

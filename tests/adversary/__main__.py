@@ -4,6 +4,7 @@ import argparse
 import gc
 import traceback
 from collections import Counter
+from collections.abc import Callable
 from functools import partial
 from itertools import groupby
 from multiprocessing import Pool
@@ -13,13 +14,14 @@ from time import process_time
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
 
+from .restores import play_restores
 from .stories import BEFORE_THE_DOOR, Outcome, play
 
 
-def _play_timed(rules: str, seed: int) -> tuple[Outcome, float]:
+def _play_timed(story: Callable[[int], Outcome], seed: int) -> tuple[Outcome, float]:
     start = process_time()
     try:
-        outcome = play(seed, rules)
+        outcome = story(seed)
     except Exception as error:  # noqa: BLE001  # reported as a finding, without ending a long search
         outcome = Outcome(seed, [f"no {type(error).__name__}: {error}"], Counter(), traceback.format_exc(-5))
     return outcome, process_time() - start
@@ -40,11 +42,13 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--first", type=int, default=0, metavar="SEED", help="the seed of the first story")
     parser.add_argument("--jobs", type=int, default=1, help="how many processes")
     parser.add_argument("--rules", default=NEWEST_RULES, choices=versions[versions.index(BEFORE_THE_DOOR) :])
+    parser.add_argument("--restores", action="store_true", help="stories about backups, under the newest rules")
     terms = parser.parse_args(arguments)
+    story = play_restores if terms.restores else partial(play, rules=terms.rules)
     seeds = range(terms.first, terms.first + terms.stories)
     seen, laws, failed, spent = Counter[str](), Counter[str](), 0, 0.0
     with Pool(terms.jobs, gc.set_threshold, (50_000,)) as pool:
-        for done, (outcome, seconds) in enumerate(pool.imap(partial(_play_timed, terms.rules), seeds, 10), 1):
+        for done, (outcome, seconds) in enumerate(pool.imap(partial(_play_timed, story), seeds, 10), 1):
             if terms.stories == 1 or outcome.laws - laws.keys():
                 print(outcome.describe(), flush=True)
             elif outcome.broken:

@@ -52,6 +52,7 @@ def list_questions() -> list[Question]:
         *_ask_about_foundings(_load_vector("foundings")),
         *_ask_about_bodies(5, _load_vector("shapes")),
         *_ask_about_bodies(5, _load_vector("shapes-draft")),
+        *_ask_about_bodies(5, _load_vector("shapes-resume")),
         *_ask_about_bodies(5, _load_vector("shapes-pass")),
         *_ask_about_bodies(18, _load_vector("shapes-assembly")),
         *_ask_about_bodies(18, _load_vector("shapes-convene")),

@@ -11,6 +11,7 @@ from msgspec import inspect
 from protocol.codec import encode
 from protocol.council.operations.assemblies import ASSEMBLY_KINDS
 from protocol.council.operations.kinds import OPERATION_KINDS, Effect, SetShares
+from protocol.council.operations.seats import Resume
 from protocol.errors import Malformed
 
 __all__ = [
@@ -20,6 +21,7 @@ __all__ = [
     "convene_bodies_vector",
     "draft_bodies_vector",
     "pass_bodies_vector",
+    "resume_bodies_vector",
 ]
 
 _MAX_LENGTH: Final = 300
@@ -62,15 +64,23 @@ def pass_bodies_vector() -> dict[str, Any]:
     }
 
 
+def resume_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for the effect `resume`."""
+    return {
+        "what": "The effect `resume` (chapter 5), as in `shapes.json`.",
+        "kinds": {"effect resume": _build_cases(Resume)},
+    }
+
+
 def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    The kinds of chapter 18, anchors, passes and `talk.draft` have files of their own.
+    The kinds of chapter 18, anchors, passes, `resume` and `talk.draft` have files of their own.
     """
     effects = {
         f"effect {struct.__struct_config__.tag}": struct
         for struct in typing.get_args(Effect)
-        if struct is not SetShares
+        if struct not in (SetShares, Resume)
     }
     kinds = {
         kind: struct

@@ -25,6 +25,7 @@ from tests.vectors.newer_rules import newer_rules_vector
 from tests.vectors.opening_rules import opening_rules_vector
 from tests.vectors.record_rules import record_rules_vector
 from tests.vectors.references import draft_references_vector, references_vector, suggestion_references_vector
+from tests.vectors.resumed_seats import resume_older_vector, resume_vector, resume_votes_vector
 from tests.vectors.rider_rules import riders_assembly_vector, riders_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
@@ -76,6 +77,9 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-waiting-founding": waiting_founding_vector,
     "rules-waiting-limits": waiting_limits_vector,
     "rules-waiting-reviews": waiting_reviews_vector,
+    "rules-resume": resume_vector,
+    "rules-resume-older": resume_older_vector,
+    "rules-resume-votes": resume_votes_vector,
     "rules-waiting-seats": waiting_seats_vector,
     "rules-waiting-texts": waiting_texts_vector,
     "limits-members": large_council_vector,

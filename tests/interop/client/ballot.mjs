@@ -68,7 +68,7 @@ export class Ballot {
     this.casts = new Map(); // id -> { id, voter, revision, time, choice }; in a hidden ballot, choice is the commitment
     this.opened = new Map();
     this.told = new Map(); // id of a `seat.tell` -> id of its standpoint
-    this.standpoints = new Map(); // id -> { seat, link }
+    this.standpoints = new Map(); // id -> { seat, link, epoch, devices }
     this.accepts = new Map(); // id -> { teller, commitment }
     this.certificates = new Map(); // id -> { instance, record }
     this.instances = [this.begin(0)];
@@ -152,10 +152,10 @@ export class Ballot {
   }
 
   /** Record a seat's standpoint, as given by an epoch of the seat's council (chapter 15.4). */
-  tell(id, seat, link) {
+  tell(id, seat, link, epoch, devices) {
     const standpoint = hex(hash(encode([unhex(seat), link.digest])));
     this.told.set(id, standpoint);
-    this.standpoints.set(standpoint, { id: standpoint, seat, link });
+    this.standpoints.set(standpoint, { id: standpoint, seat, link, epoch, devices });
   }
 
   // --- casts ----------------------------------------------------------------------------------------
@@ -313,7 +313,7 @@ export class Ballot {
    */
   seatsSay(points) {
     const positions = new Map();
-    for (const { id, seat, link } of points.map((point) => this.standpoints.get(point)).sort((a, b) => a.link.number - b.link.number)) {
+    for (const { id, seat, link, devices } of points.map((point) => this.standpoints.get(point)).sort((a, b) => a.epoch - b.epoch)) {
       const { question, deadline } = this.body;
       const mandate = link.mandates.get(this.council) ?? null;
       const delegateDevice = mandate !== null && BigInt(mandate.until) >= BigInt(deadline) ? hex(mandate.delegates[0].device) : null;
@@ -326,7 +326,7 @@ export class Ballot {
       const isVoid = this.endorses && (!isUnsplit || link.instructions.get(`${this.council} ${this.id}`).alone === true);
       positions.set(seat, {
         cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts, why },
-        allows: (cast) => !hasInvalidChoice && !split.length && cast.author === delegateDevice && fits(cast.choice),
+        allows: (cast) => !hasInvalidChoice && !split.length && cast.author === delegateDevice && (devices?.has(cast.author) ?? true) && fits(cast.choice),
       });
     }
     return positions;

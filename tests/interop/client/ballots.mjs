@@ -303,7 +303,7 @@ export class BallotBox {
     const { seats, members } = this.council.epoch(epoch).state;
     const member = ballot.voter(seat, members);
     require(seats.has(seat) && member !== undefined && !ballot.isSuspended(member) && !ballot.hidden && ballot.rules === undefined, "tell-seat");
-    ballot.tell(id, seat, seats.get(seat));
+    ballot.tell(id, seat, seats.get(seat), epoch, hasDoor(ballot.charter) ? members.get(seat).devices : null);
   }
 
   /** Check a withdrawal. It changes no state: it only affects when the tellers close a ballot, and what they list. */

@@ -62,7 +62,7 @@ const assemblies = (council) => {
 const seats = (head, pending) => {
   const lists = {
     seats: sortedEntries(head.seats).map(([seat, link]) => [unhex(seat), link.number, link.digest]),
-    believed: sortedEntries(head.believed).map(([seat, digests]) => [unhex(seat), unhex(digests.at(-1))]),
+    believed: sortedEntries(head.believed).map(([seat, epoch]) => [unhex(seat), unhex(epoch)]),
     carried: sortedEntries(pending.carried).map(([seat, known]) => [unhex(seat), ids(known.keys())]),
     gone: sortedEntries(head.gone).map(([council, link]) => [unhex(council), link.number, link.digest]),
   };

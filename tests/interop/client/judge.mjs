@@ -83,6 +83,7 @@ export class Judge {
     if (kind === "merge" || kind === "trace.bring") return null;
     if (kind === "council.found") return "founding";
     if (Signups.judges(kind)) return this.signups.take(fact, deps);
+    if (kind === "motion.move" && body.effect.kind === "resume" && !hasDoor(this.council.epoch(fact.epoch).state.charter)) return "body";
     if (who === null && kind !== "teller.entries") return "voice";
     if (kind in TARGET_FIELDS && !deps.includes(hex(body[TARGET_FIELDS[kind]]))) return "deps";
     if (kind === "motion.move" && body.effect.kind === "shares") return this.shares(body.effect, fact);

@@ -3,6 +3,7 @@
 
 import { decode } from "./cbor.mjs";
 import { hex, isBytes, require, same, unhex } from "./bytes.mjs";
+import { hasDoor } from "./charter.mjs";
 import { isChecker, scrutiny } from "./endorsing.mjs";
 import { unless } from "./lapse.mjs";
 import { readEnvelope } from "./operation.mjs";
@@ -57,8 +58,11 @@ const applyEffects = (link, effects) => {
   return { ...link, parents, mandates, instructions, matters, said };
 };
 
+/** The digests of the lost epochs that a record resumes. */
+const resumedBy = ({ effects }) => (effects.some(({ kind }) => kind === "tellers") ? [] : effects.filter(({ kind, after }) => kind === "resume" && isBytes(after) && after.length === 32).map(({ after }) => hex(after)));
+
 const nextLink = (link, { record, seals, roll }) => ({ ...applyEffects(follow(link, record, seals, roll), record.effects), previous: record.previous });
-const firstLink = (founding) => applyEffects({ ...foundingLink(founding), parents: [], mandates: [], instructions: [], matters: [], said: [] }, []);
+const firstLink = (founding) => applyEffects({ ...foundingLink(founding), parents: [], mandates: [], instructions: [], matters: [], said: [], resumes: [] }, []);
 
 /** Judges the operations about seats, and records the epochs that they carry. */
 export class Seats {
@@ -79,6 +83,7 @@ export class Seats {
   take(fact, { deps, places }) {
     const { id, kind, body, who, epoch } = fact;
     const epochs = readEpochs(places[body.epochs].bytes);
+    const canResume = hasDoor(this.judge.council.epoch(epoch).state.charter);
     let seat = id;
     let link;
     if (kind === "seat.apply") {
@@ -87,26 +92,27 @@ export class Seats {
     } else {
       seat = hex(body.seat);
       require(epochs.length > 0, "carry-epochs");
-      link = this.start(seat, body.after ?? null, deps, epoch);
+      const starts = this.starts(seat, body.after ?? null, deps, epoch);
+      link = starts.find(({ digest }) => canResume && same(digest, epochs[0].record.previous)) ?? starts.at(-1);
     }
     const links = kind === "seat.apply" ? [[link, null]] : [];
     for (const entry of epochs) {
-      link = nextLink(link, entry);
+      link = { ...nextLink(link, entry), resumes: canResume ? resumedBy(entry.record) : [] };
       links.push([link, entry.roll]);
     }
     this.carried.set(id, { seat, links });
     fact.carried = { seat, links };
   }
 
-  start(seat, after, deps, epoch) {
+  starts(seat, after, deps, epoch) {
     if (after !== null) {
       const before = deps.includes(hex(after)) ? this.carried.get(hex(after)) : undefined;
       require(before?.seat === seat, "carry-after");
-      return before.links.at(-1)[0];
+      return before.links.map(([link]) => link);
     }
     const { seats } = this.judge.council.epoch(epoch).state;
     require(seats.has(seat), "carry-seat");
-    return seats.get(seat);
+    return [seats.get(seat)];
   }
 }
 
@@ -120,21 +126,26 @@ export const noteCarried = (state, { id, carried: { seat, links } }) => {
   for (const [link, roll] of links) {
     const digest = hex(link.digest);
     const existing = known.get(digest);
-    known.set(digest, { link, roll: roll ?? existing?.roll ?? null, reason: existing === undefined || id < existing.reason ? id : existing.reason });
+    known.set(digest, { link: existing?.link.resumes.length ? existing.link : link, roll: roll ?? existing?.roll ?? null, reason: existing === undefined || id < existing.reason ? id : existing.reason });
   }
   state.carried.set(seat, known);
 };
 
+const follows = (link, tip) => link.number === tip.number + 1 && same(link.previous, tip.digest);
+const resumes = (link, tip) => link.resumes.includes(hex(tip.digest));
+const tellersOf = ({ profile, tellers }) => JSON.stringify([profile, tellers.map(({ key, node }) => key + node).sort()]);
+
 /** Follow the carried epochs from `tip` as far as they go. `reason` is null if none follows it. */
 const advance = (state, seat, tip) => {
   const known = [...(state.carried.get(seat)?.values() ?? [])];
-  const believed = state.believed.get(seat) ?? [];
-  let [current, reason] = [tip, null];
+  const isBelieved = (link) => state.believed.get(seat) === hex(link.digest);
+  let [current, reason, hasResumed] = [tip, null, false];
   for (;;) {
-    const after = known.filter(({ link }) => link.number === current.number + 1 && same(link.previous, current.digest));
-    const trusted = after.filter(({ link }) => !link.members || believed.includes(hex(link.digest)));
-    const [best] = trusted.sort((a, b) => believed.includes(hex(b.link.digest)) - believed.includes(hex(a.link.digest)) || Buffer.compare(a.link.digest, b.link.digest));
-    if (best === undefined) return { link: current, reason };
+    const following = known.filter(({ link }) => follows(link, current) && (!link.members || isBelieved(link)));
+    const resuming = known.filter(({ link }) => resumes(link, current) && (tellersOf(link) === tellersOf(current) || isBelieved(link)));
+    const [best] = (following.length ? following : resuming).sort((a, b) => isBelieved(b.link) - isBelieved(a.link) || Buffer.compare(a.link.digest, b.link.digest));
+    if (best === undefined) return { link: current, reason, hasResumed };
+    hasResumed ||= best.link.resumes.length > 0;
     const shown = best.roll === null ? { people: current.people, nodes: current.nodes } : { people: best.roll.people, nodes: best.roll.nodes };
     current = { ...best.link, ...shown };
     reason = best.reason;
@@ -159,7 +170,15 @@ const enter = (state, seat, link, member) => {
   for (const device of member.devices) state.devicesEver.add(device);
   state.members.set(seat, member);
   state.seats.set(seat, link);
-  const ahead = new Map([...(state.carried.get(seat) ?? [])].filter(([, entry]) => entry.link.number > link.number));
+  const ahead = new Map();
+  const reached = new Set([link]);
+  for (const tip of reached) {
+    for (const [digest, entry] of state.carried.get(seat) ?? []) {
+      if (!follows(entry.link, tip) && !resumes(entry.link, tip)) continue;
+      ahead.set(digest, entry);
+      reached.add(entry.link);
+    }
+  }
   state.carried.delete(seat);
   if (ahead.size) state.carried.set(seat, ahead);
 };
@@ -183,11 +202,11 @@ export const takeSeats = (state) => {
   const effects = [];
   let presses = false;
   for (const [seat, tip] of [...state.seats].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const { link, reason } = advance(state, seat, tip);
+    const { link, reason, hasResumed } = advance(state, seat, tip);
     if (reason === null || effects.length === MAX_CARRIED_EFFECTS) continue;
     const left = !link.parents.has(state.council);
     effects.push({ kind: "carried", seat: unhex(seat), child: link.council, number: link.number, epoch: link.digest, left, reason: unhex(reason) });
-    presses ||= left || reachOf(state, link) !== reachOf(state, tip);
+    presses ||= left || hasResumed || reachOf(state, link) !== reachOf(state, tip);
     state.seats.set(seat, link);
     if (left) leaveSeat(state, seat);
     else enter(state, seat, link, memberOf(state, seat, link, state.members.get(seat).since, state.members.get(seat)));
@@ -222,12 +241,15 @@ const suspend = (state, number, { seat: name, suspended }) => {
 const believe = (state, number, { seat: name, epoch }) => {
   const [id, digest] = [hex(name), hex(epoch)];
   unless(!state.seats.has(id) && !state.carried.has(id), "no such council sits here");
-  unless(state.carried.get(id)?.get(digest)?.link.members !== true, "that council's members replaced no tellers by this epoch");
-  state.believed.set(id, [...(state.believed.get(id) ?? []), digest]);
+  const link = state.carried.get(id)?.get(digest)?.link;
+  unless(!link?.members && !link?.resumes.length, "that council's members replaced no tellers by this epoch");
+  state.believed.set(id, digest);
   return { seat: name, epoch };
 };
 
-export const SEATED = { seat, suspend, believe };
+const resume = (state, number, { after }) => ({ after });
+
+export const SEATED = { seat, suspend, believe, resume };
 
 /** Return the nodes that may carry epochs: those of the tellers of each seated council, and those on its last known roll. */
 export const carriersOf = ({ seats }) => new Map([...seats.values()].flatMap((link) => [...link.tellers.map(({ node }) => node), ...(link.nodes ?? [])]).map((node) => [node, null]));

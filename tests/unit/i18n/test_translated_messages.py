@@ -55,6 +55,7 @@ from protocol.council.operations.seats import (
     Mandated,
     Part,
     Recall,
+    Resume,
     SeatChild,
     Suspend,
 )
@@ -110,6 +111,7 @@ class SampleFederation:
             Instruct(self.sitting.parent.council.id, self.vote, [[1, 1, "green"]]),
             SetShares([(me, 250)]), Ask(above, self.text, "Why?"), Stay(above, self.text, "Too loud."), Answer(self.text, bytes(32), "So."),
             Join(above), Part(above), SeatChild(seat), SeatChild(self.elsewhere), Suspend(seat, True), Suspend(seat, False),
+            Resume(bytes(32)),
             Believe(seat, bytes(32)), Mandated(above, [spokesperson], **TIME), ElectDelegates(above, [None], **TIME),
             ElectDelegates(above, [None], 0, 2**60), Recall(above, self.ada.key), HandUp(above, "roads", True), HandUp(above, "roads", False),
         ]  # fmt: skip

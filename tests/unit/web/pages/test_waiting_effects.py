@@ -78,6 +78,7 @@ def test_every_kind_of_effect_that_can_wait_has_words(valley, tmp_path):
         "Let Quay vote in Valley again": {**suspend(valley), "suspended": False},
         "new counting computers of Quay": {"kind": "believe", "seat": quay, "epoch": ID},
         "Let Valley join Lake": {"kind": "join", "parent": lake.id},
+        "Let Valley go on without its lost decisions": {"kind": "resume", "after": ID},
         "Let Valley leave Lake": {"kind": "part", "parent": lake.id},
         "represent Valley in Lake": build_mandate(valley.world, lake.world, valley.people[0]),
         "The answer of Valley: no.": {"kind": "instruct", "parent": lake.id, "ballot": ID, "split": [[1, 1, "no"]]},
