@@ -1,6 +1,9 @@
 """Build the findings of `moot doctor`: all is well, something worth knowing, or a problem to fix."""
 
+from msgspec.structs import replace
+
 from node.api.schemas.maintenance import Finding
+from node.support.advised_commands import add_council_option
 
 
 def build_ok_finding(check: str, message: str) -> Finding:
@@ -27,3 +30,16 @@ def build_problem_finding(check: str, message: str, advice: str | None = None) -
     advice: how to fix the problem, unless the message says so.
     """
     return Finding(check=check, state="bad", message=message, advice=advice)
+
+
+def name_council_in(finding: Finding, council: str) -> Finding:
+    """Return a finding about the council with this id, with `-c` in the commands that need it."""
+
+    def needs_council(words: list[str]) -> bool:
+        return words[0] in ("council", "seat", "bundle", "motion") or words[:2] == ["node", "enrol"]
+
+    return replace(
+        finding,
+        message=add_council_option(finding.message, council, needs_council),
+        advice=finding.advice and add_council_option(finding.advice, council, needs_council),
+    )

@@ -8,6 +8,7 @@ from typing import TypeVar
 
 from node.api.schemas.seats import ApplicationAnswer, ArrivedAnswer, ParentAnswer, SeatAnswer, SeatsAnswer
 from node.cli.actions.wait_for_effect import describe_endorsement_step
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.formatting import (
     clean_text,
     format_deadline,
@@ -148,7 +149,7 @@ def _show_seat(seat: SeatAnswer) -> None:
     )
     print_lines(f"    {people}")
     if seat.reviews:
-        print_lines("    reviews what is adopted here, and does not vote: moot review list")
+        print_advice("    reviews what is adopted here, and does not vote: moot review list")
     elif seat.suspended:
         print_lines("    suspended: it has no vote here until the suspension is lifted")
     elif seat.speaks and seat.until is not None:
@@ -242,7 +243,7 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
     print_lines(f"{clean_text(name)} belongs to {clean_text(parent.name)}  {short_id(parent.council)}")
     if parent.lost:
         print_lines("  It was removed from that council, and no longer has a seat.")
-        print_lines("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave")
+        print_advice("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave")
     elif parent.seat is None and parent.here:
         print_lines("  It has no seat there yet.")
     elif parent.seat is None:
@@ -252,7 +253,7 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
             else "  The addresses of its computers are missing. To add them: moot seat join INVITATION"
         )
     elif parent.reviews:
-        print_lines("  It reviews what is adopted there, and does not vote: moot review list")
+        print_advice("  It reviews what is adopted there, and does not vote: moot review list")
     elif parent.suspended:
         print_lines("  Its seat there is suspended.")
     elif parent.unbelieved:
@@ -268,6 +269,6 @@ def _show_founders(answer: SeatsAnswer) -> None:
 
     print_lines(f"Besides the councils, {pluralize(answer.people, 'person is a member', 'people are members')}.")
     if all(seat.speaks or seat.reviews for seat in answer.seats):
-        print_lines(
+        print_advice(
             "Every member council has a delegate, so these people are no longer needed here. To leave: moot leave"
         )

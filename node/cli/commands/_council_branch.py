@@ -7,6 +7,7 @@ import click
 
 from node.api.schemas import Accepted, BranchAsked, CouncilAnswer, RivalAnswer, SideAnswer, SidesAnswer
 from node.cli.actions.signing import connect_to_node
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, format_time, pluralize, print_json, print_lines, short_id
@@ -77,7 +78,7 @@ def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool)
     for rival in rivals:
         print_lines(f"Other branch: {rival.digest} (stored as {short_id(rival.operation)})")
     if answer.rivals:
-        print_lines("If this is the right branch, or everyone follows it again: moot council branch --stay")
+        print_advice("If this is the right branch, or everyone follows it again: moot council branch --stay")
 
 
 def _choose_branch(client: Client, path: str, digest: str) -> None:

@@ -10,6 +10,7 @@ from node.cli.actions.motions import wait_for_decision, withdraw_duplicate_assen
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
 from node.cli.terminal.formatting import indent, one_line, print_json, print_lines, short_id
 from node.cli.terminal.selection import council_option, pick_council, pick_member, pick_request, wait_options
@@ -74,7 +75,7 @@ def command(
         if not everybody:
             if len(requests) > 1 and line.members == 1:
                 # A person who is admitted alone has to agree to the admission of all who come later.
-                print_lines("Once everyone has asked, let them in together: moot admit --all")
+                print_advice("Once everyone has asked, let them in together: moot admit --all")
             return None
     motions = []
     if requests:

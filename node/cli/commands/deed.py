@@ -11,6 +11,7 @@ from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.ballots import quoted_title
 from node.cli.actions.decisions import is_open_task
 from node.cli.actions.signing import connect_to_node, unlock_signer
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_json, print_lines, short_id
@@ -184,7 +185,7 @@ def _list_open_tasks(client: Client, council: str | None, as_json: bool) -> None
     if as_json:
         return print_json({"decided": open_tasks})
     if not open_tasks:
-        print_lines(
+        print_advice(
             "There is nothing left to do. To volunteer to carry out a decision: moot deed DECISION --mine --by DAY"
         )
     for decision in open_tasks:

@@ -30,6 +30,7 @@ from node.cli.actions.seen_versions import record_seen_versions
 from node.cli.actions.signing import connect_to_node
 from node.cli.actions.version_output import fetch_changes
 from node.cli.actions.wait_for_effect import wait_for_motion, wait_until
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext, details_option
 from node.cli.terminal.formatting import (
@@ -205,7 +206,7 @@ def _list_proposals(client: Client, council: str | None, as_json: bool) -> None:
     if as_json:
         return print_json({"proposals": proposals, "talks": talks})
     if not proposals:
-        print_lines("There are no proposals yet. To make one: moot propose TITLE --text TEXT")
+        print_advice("There are no proposals yet. To make one: moot propose TITLE --text TEXT")
     print_columns(
         [
             [

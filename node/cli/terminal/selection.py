@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar
 import click
 
 from node.api.schemas import CouncilLine, JoinAnswer, MemberAnswer, MotionAnswer, RequestAnswer, Resolved
+from node.cli.terminal.advice import remember_council
 from node.cli.terminal.context import DEFAULT_COUNCIL, CommandContext, store_in_context
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
 from node.client import Client
@@ -122,8 +123,13 @@ def pick_council(client: Client, query: str | None, about: str | None = None, pe
             "council-none",
             "You are not in a council yet. To found one: moot council found --name NAME. To join one: moot join TICKET",
         )
-    if query is None:
-        return _choose_council(client, councils, about, person)
+    line = _choose_council(client, councils, about, person) if query is None else _find_council(councils, query)
+    if len(councils) > 1:
+        remember_council(line.council)
+    return line
+
+
+def _find_council(councils: Sequence[CouncilLine], query: str) -> CouncilLine:
     matches = find_by_name(councils, query, lambda line: [line.name], lambda line: [line.council])
     return _get_single(
         # A council that was founded by mistake, and that everyone has left, does not block its name for the next one.

@@ -6,6 +6,7 @@ import click
 
 from node.api.schemas import ProposalAnswer
 from node.cli.actions.signing import connect_to_node, unlock_signer
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import one_line, print_json, print_lines
@@ -61,7 +62,7 @@ def list_(caller: CommandContext, app: str) -> None:
         title = "(deleted)" if entry.erased else "(not received yet)" if entry.title is None else one_line(entry.title)
         print_lines(f"{title}, {one_line(entry.author)} ({one_line(entry.word)})")
     if not entries:
-        print_lines('There are no entries yet. To add one: moot app say APP WORD "What you say"')
+        print_advice('There are no entries yet. To add one: moot app say APP WORD "What you say"')
     return None
 
 

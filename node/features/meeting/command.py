@@ -6,6 +6,7 @@ from typing import Final
 import click
 
 from node.cli.actions.signing import connect_to_node, unlock_signer
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_lines, clean_text, now_ms, one_line, print_json, print_lines, short_id
@@ -149,7 +150,7 @@ def list_(caller: CommandContext) -> None:
     for meeting in meetings:
         print_lines(f"{short_id(meeting.meeting)}  {format_meeting(meeting)}{_STAGE_TEXTS[meeting.stage]}")
     if not meetings:
-        print_lines('There are no meetings yet. To call one: moot meeting call "Tuesday 7pm"')
+        print_advice('There are no meetings yet. To call one: moot meeting call "Tuesday 7pm"')
     return None
 
 
@@ -197,7 +198,7 @@ def show(caller: CommandContext, meeting: str | None, page: Path | None) -> None
     for number, item in enumerate(details.points, 1):
         print_lines(f"{number}. {clean_text(one_line(item.title, 200))}: {clean_text(item.words)}")
     if not details.points and line.stage in ("called", "on"):
-        print_lines('The agenda is empty. To add a point: moot meeting point "The noise"')
+        print_advice('The agenda is empty. To add a point: moot meeting point "The noise"')
     if details.replies is not None:
         print_lines(_format_replies(details.replies))
     if details.minutes is not None:

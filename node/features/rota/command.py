@@ -8,6 +8,7 @@ from typing import Final
 import click
 
 from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
+from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, pluralize, print_json, print_lines
@@ -71,7 +72,7 @@ def list_(caller: CommandContext) -> None:
     for task in answer.tasks:
         print_lines(f"{clean_text(one_line(task.task, 60))}: {describe_schedule(task, reader.language)}; {task.sort}")
     if not answer.tasks:
-        print_lines("There are no tasks yet. To add one: moot rota task Cooking daily")
+        print_advice("There are no tasks yet. To add one: moot rota task Cooking daily")
     return None
 
 
