@@ -55,20 +55,25 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
         phone.get_by_role("link", name="Shall we?").click()
         expect(phone.get_by_role("heading", name="How should Gus vote?")).to_be_visible()
     hal.get_by_role("radio", name="No", exact=True).check()
-    hal.get_by_role("button", name="Send").click()
+    hal.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(hal.get_by_text("Change my answer")).to_be_visible()  # the page has been reloaded
     expect(hal.locator("#wishes")).to_contain_text("One of us says this.")
     assert find_barriers(hal) == []
     expect(hal.get_by_text("Your answer: none yet")).not_to_be_visible()
     hal.get_by_text("Change my answer").click()
     hal.get_by_role("radio", name="Yes", exact=True).check()
-    hal.get_by_role("button", name="Send").click()
+    hal.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(hal.locator("#wishes")).to_contain_text("Yes")
     expect(hal.locator("#wishes")).not_to_contain_text("No ")
     fay.get_by_role("radio", name="Yes", exact=True).check()
     wait_until_interactive(fay)
-    fay.get_by_role("button", name="Send").press("Enter")
+    # Under older rules the form has this field. Hal's motion has no room for her reason.
+    fay.locator("[data-act=tell]").evaluate(
+        "form => form.append(Object.assign(document.createElement('input'), { name: 'why', value: 'It is time.' }))"
+    )
+    fay.locator("#our-answer").get_by_role("button", name="Send").press("Enter")
     expect(fay.locator("#wishes")).to_contain_text("We have answered: Yes.")
+    expect(fay.locator("#talk")).to_contain_text("It is time.")
     # The delegate is not asked for a vote that the commune has already cast.
     gus = phones.of(GUS, council="Mill Row")
     expect(gus.get_by_text("You represent us in The Valley.")).to_be_visible()
@@ -104,11 +109,18 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     expect(hal.get_by_text(re.compile(r"^Councils that agree: \d of 3\. It takes 2\."))).to_be_visible()
     expect(hal.get_by_text(re.compile(r"^People they represent: \d of 7\. It takes 4\."))).to_be_visible()
     expect(hal.get_by_text("Mill Row is still discussing it.")).to_be_visible()
+    tell = hal.get_by_role("checkbox", name="Tell The Valley, as a member of Mill Row")
+    for words, is_passed in (("Among us.", False), ("We have one.", True), ("It is old.", False)):
+        expect(tell).not_to_be_checked()
+        hal.get_by_label("Your comment").fill(words)
+        tell.set_checked(is_passed)
+        hal.locator("#composer").get_by_role("button", name="Send").click()
+        expect(hal.locator("#talk")).to_contain_text(words)
+    expect(hal.locator(".msg", has_text="passed on")).to_contain_text("We have one.")
     hal.get_by_role("radio", name="No", exact=True).check()
-    hal.get_by_label("Why?").fill("We have one.")
-    hal.get_by_role("button", name="Send").click()
+    hal.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(hal.get_by_text("Change my answer")).to_be_visible()  # the page has been reloaded
-    expect(hal.locator("#wishes")).to_contain_text("No We have one.You said this. One of us says this.")
+    expect(hal.locator("#wishes")).to_contain_text("NoYou said this. One of us says this.")
     assert find_barriers(hal) == []
 
 

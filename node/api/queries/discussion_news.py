@@ -130,7 +130,10 @@ def list_discussion_events(
         first = attachment_text(service, council, id, remark.text) if remark and text else text
         if is_personal := bool(text) and all(get_finder().is_mentioned(me, one) for one in {text, first}):
             kind = "mentioned"
-        elif me in (get_writer(council, on), get_writer(council, find_comment_target(council, on))):
+        elif on not in council.anchors.said and me in (
+            get_writer(council, on),
+            get_writer(council, find_comment_target(council, on)),
+        ):
             is_topic = on in council.talks.said or on in council.talk.proposal_of or on in council.box.ballots
             is_plain = is_topic and remark and parse_objection(comment_text(service, council, id)) is None
             kind, is_personal = "answered", not is_plain

@@ -9,6 +9,7 @@ from node.api.messages.attachments import attachment_text, content_state, load_t
 from node.api.messages.json_data import effect_data, format_ids, to_json_value
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots import find_ballot_title
+from node.api.queries.councils_above import find_item_above
 from node.api.queries.ineffective_operations import reason_without_effect
 from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import ContentAnswer, OperationAnswer, Resolved
@@ -276,8 +277,12 @@ def _get_signing_time(service: CouncilSource, council: Council, id: bytes) -> in
 def find_title(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return the title of a ballot, a talk or a proposal. None if it has none here, or if `id` is none of these.
 
-    id: that of the ballot, the talk, the proposal, or one of its versions or suggestions.
+    id: that of the ballot, the talk, the proposal, or one of its versions or suggestions. An anchor has the title
+        of its subject, if members may read that.
     """
+    if (anchor := council.anchors.said.get(id)) is not None:
+        item = find_item_above(service, council, anchor.body.on)
+        return None if item is None else find_title(service, item.council, item.id)
     if (ballot := council.box.ballots.get(id)) is not None:
         return find_ballot_title(service, council, ballot)
     if (talk := council.talks.said.get(id)) is not None:

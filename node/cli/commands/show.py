@@ -5,6 +5,7 @@ import click
 from node.api.messages import status
 from node.api.schemas import (
     CommentAnswer,
+    CouncilLine,
     FileAnswer,
     MotionAnswer,
     OperationAnswer,
@@ -14,6 +15,7 @@ from node.api.schemas import (
 )
 from node.api.schemas.decisions import SuggestionAnswer
 from node.api.schemas.talks import TalkAnswer, TalkLine
+from node.cli.actions.asked import find_asked, show_arguments, show_asked
 from node.cli.actions.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments, wait_for_ballot
 from node.cli.actions.comment_output import show_comment_files, show_comments, show_talk
 from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
@@ -110,12 +112,15 @@ def command(
     For a proposal, you see its text, and how many members agree. Alternatives and suggestions follow under the names of
     their authors, and then the comments.
 
+    For a question or proposal of a common council, name your own council with -c. You then see the debate there, the
+    arguments from the communes, and your own discussion.
+
     Arguments:
         ITEM: The title of the item, or the first characters of its id. Without ITEM, the command lists the proposals
             and the talks.
 
     JSON:
-    One ProposalAnswer, SuggestionAnswer, TalkAnswer, MotionAnswer, BallotAnswer or OperationAnswer object.
+    One ProposalAnswer, SuggestionAnswer, TalkAnswer, MotionAnswer, BallotAnswer, AskedAnswer or OperationAnswer object.
     Without ITEM, one object with these fields:
         proposals: A list of ProposalLine objects.
         talks: A list of TalkLine objects.
@@ -134,9 +139,18 @@ def command(
     what = diff if what is None else what
     if what is None:
         return _list_proposals(client, caller.council, caller.as_json)
-    line = pick_council(client, caller.council, what)
+    is_plain = not (every or changes or diff or numbered or raw or until or save or details)
+    try:
+        line = pick_council(client, caller.council, what)
+        picked = _pick_item(client, what, line.council, until is not None, seconds)
+    except Refused as refused:
+        if refused.rule == "id-unknown" and is_plain and _show_item_above(caller, client, what):
+            return None
+        raise
+    is_above = line.reads and caller.council is None and not caller.as_json
+    if is_above and is_plain and _show_item_above(caller, client, picked.id):
+        return None
     path = f"/v1/councils/{line.council}"
-    picked = _pick_item(client, what, line.council, until is not None, seconds)
     if save is not None:
         return _save_attachment(client, f"{path}/operations/{picked.id}/contents/{save[0]}", save[1], caller.as_json)
     if diff is not None:
@@ -152,6 +166,7 @@ def command(
             reader = get_member_reader(caller, client, path)
             lines = fetch_changes(client, line.council, [proposal.get_text().version], reader.me)
             show_proposal(proposal, reader, ProposalView(label, picked.id, every, details, numbered, lines))
+            show_arguments(client, line.council, proposal.proposal)
         record_seen_versions(caller, proposal)
     elif picked.kind == "proposal.suggest" and not raw:
         proposal, suggestion = _find_suggestion(client, path, picked.id)
@@ -196,6 +211,25 @@ def command(
     if diff is None and not caller.as_json:
         show_comment_files(client.get(f"{path}/comments/{picked.id}/files", dict[str, list[FileAnswer]]))
     return None
+
+
+def _show_item_above(caller: CommandContext, client: Client, query: str) -> bool:
+    """Print the question or proposal above the user's council that `query` names. Return False if there is none."""
+    councils = (
+        [pick_council(client, caller.council)] if caller.council else client.get("/v1/councils", list[CouncilLine])
+    )
+    found = [
+        (answer, line.council)
+        for line in councils
+        if line.current and not line.reads and (answer := find_asked(client, line.council, query))
+    ]
+    if len(found) > 1:
+        raise Refused("council-several", "Several of your councils can read this. Name the one you mean with -c NAME.")
+    if found and caller.as_json:
+        print_json(found[0][0])
+    elif found:
+        show_asked(*found[0])
+    return bool(found)
 
 
 def _list_proposals(client: Client, council: str | None, as_json: bool) -> None:

@@ -16,6 +16,8 @@ from node.api.queries.discussions import (
     list_contributions,
     list_roots,
 )
+from node.api.queries.foreign_debates import list_received_arguments
+from node.api.schemas.asked import CommuneArguments
 from node.web.components.messages import Message, cite_message, read_message
 from node.web.components.paragraph_notes import QuotedTexts
 from node.web.components.unread_comments import get_reading, read_new
@@ -42,6 +44,7 @@ class Discussion(NamedTuple):
     affected: whether the form has the box "Strongly affects me".
     is_secret: whether it is about a secret or hidden vote. There are no likes and no labels then.
     reading: the value of the header that keeps the page's arrangement in live updates.
+    arguments: what the members of this council's communes passed on.
     """
 
     on: str
@@ -52,6 +55,7 @@ class Discussion(NamedTuple):
     affected: bool
     is_secret: bool
     reading: str
+    arguments: Sequence[CommuneArguments] = ()
 
     @property
     def unread(self) -> Message | None:
@@ -106,6 +110,7 @@ def build_discussion(
         affected=affected,
         is_secret=is_secret,
         reading=",".join(reading.format() for reading in readings),
+        arguments=list_received_arguments(visit.service, council, subjects[0]),
     )
 
 

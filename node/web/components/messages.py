@@ -46,6 +46,7 @@ class Message:
     state: of a change: `open`; `contained` if the text has it; `old` if it was written before the last decision;
         `history` if the text was made from it; `erased` if it or the text on which it is based was erased.
     paragraphs: the indexes of those of the text that it would change.
+    passed: how far it has travelled, if its author passed it on.
     """
 
     id: str
@@ -70,6 +71,7 @@ class Message:
     state: str = ""
     paragraphs: frozenset[int] = frozenset()
     has_conflict: bool = False
+    passed: str = ""
 
 
 def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:

@@ -10,8 +10,11 @@ from node.api.messages.referrals import Referral, find_entry_referral
 from node.api.messages.waiting_effects import quote_effect
 from node.api.queries.ballot_results import find_epoch_effect
 from node.api.queries.binding_decisions import list_endorsement_results
+from node.api.queries.councils_above import list_questions
 from node.api.queries.decisions import list_decisions
+from node.api.queries.mandates import list_mandates
 from node.api.queries.seats import build_seats
+from node.api.schemas.mandates import MandateAnswer
 from node.api.schemas.news import DecidedAnswer
 from node.web.components.matters import get_ballot_matter
 from node.web.rendering import get_reader
@@ -142,6 +145,14 @@ def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer, r
     return decision.title or language.gettext("“%(title)s”", title=capitalize(decision.words, language))
 
 
+def get_mandate(visit: Visit, parent: str) -> MandateAnswer:
+    """Return this council's mandate in a parent council. Raises `AccessDenied` if that is none of its parents."""
+    mandate = next((entry for entry in list_mandates(visit.service, visit.council) if entry.parent == parent), None)
+    if mandate is None:
+        raise AccessDenied
+    return mandate
+
+
 def get_parent_ballot(visit: Visit, ballot_id: str) -> tuple[Council, Ballot]:
     """Return a parent council and its ballot with the id `ballot_id`, if this council has a seat in that ballot.
 
@@ -154,11 +165,4 @@ def get_parent_ballot(visit: Visit, ballot_id: str) -> tuple[Council, Ballot]:
 
 def find_parent_ballot(visit: Visit, id: bytes) -> tuple[Council, Ballot] | None:
     """Return the result of `get_parent_ballot`, or None if that would refuse."""
-    for parent_id in visit.council.head.parents & visit.service.councils.keys():
-        parent = visit.service.councils[parent_id]
-        ballot = parent.box.ballots.get(id)
-        if ballot is not None and any(
-            member.seat is not None and member.person == visit.council.id for member in ballot.roll.values()
-        ):
-            return parent, ballot
-    return None
+    return next((found for found in list_questions(visit.service, visit.council) if found[1].id == id), None)

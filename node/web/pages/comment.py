@@ -119,6 +119,11 @@ def show_paragraph(visit: VisitDependency, proposal: FromPath[str], text: FromQu
 
 def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
     council = visit.council
+    if (argument := council.passes.said.get(id)) is not None and argument.body.seat is not None:
+        name = visit.names.language.gettext("A member of %(name)s", name=visit.names.person(argument.author).name)
+        author = PersonAnswer(name=name, person=None, membership=None, petname=None, own_name=None)
+        text = attachment_text(visit.service, council, id, argument.body.text)
+        return _Comment(format_operation_id(id), "talk.pass", author, argument.time, text, "", bool(council.erased(id)))
     envelope = visit.service.find_envelope(council.id, id)
     if (
         envelope is None
@@ -152,6 +157,9 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
 
 def _get_comment_path(visit: Visit, id: bytes) -> str:
     """Return the path of a comment in its discussion, or that of the app or talk with this text."""
+    if (argument := visit.council.passes.said.get(id)) is not None:
+        on = argument.body.on
+        return visit.get_page_path(on) if on in visit.council else f"{visit.path}/asked/{format_operation_id(on)}"
     annotation = visit.council.beside.said.get(id)
     if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp)):
         return visit.get_page_path(id)

@@ -18,6 +18,7 @@ from node.api.queries.alternatives import Wording
 from node.api.queries.councils import count_voters
 from node.api.queries.discussions import find_discussion, list_contributions
 from node.api.queries.drafts import is_draft
+from node.api.queries.foreign_debates import SubjectReader
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.proposal_status import ProposalStatuses, list_comment_ids
 from node.api.queries.rules_and_tasks import is_rule
@@ -25,6 +26,7 @@ from node.api.queries.seat_status import list_seat_standings
 from node.api.queries.suggestions import is_base_erased, list_suggestions
 from node.api.queries.text_changes import compare_versions
 from node.api.schemas.ballots import BallotLine
+from node.councils.foreign_subjects import find_subject
 from node.pending.feature import ItemKind, PendingItem
 from node.pending.registry import list_pending_items, load_item_kinds
 from node.web.components.counting_status import get_counting_status
@@ -61,6 +63,8 @@ class _Topic(NamedTuple):
     id: bytes
     build_row: Callable[[], TopicRow]
     messages: list[bytes] | None = None
+    anchor: bytes | None = None
+    """Where this council discusses it, if it is a vote of a parent council."""
 
 
 @get("/c/{council:str}/proposals", sync_to_thread=False)
@@ -76,7 +80,7 @@ def show_proposals(visit: VisitDependency, after: FromQuery[int] = 0) -> Respons
     topics += [*_list_proposals(visit, standings), *_list_changes(visit, standings, last, waiting)]
 
     def get_rank(topic: _Topic) -> int:
-        if topic.id not in positions:  # A vote of a parent council is discussed there.
+        if topic.id not in positions:  # A vote of a parent council comes first.
             return len(positions)
         if topic.messages is not None:
             ids = [id for id in topic.messages if read_visible(visit, id) is not None]
@@ -94,7 +98,8 @@ def show_proposals(visit: VisitDependency, after: FromQuery[int] = 0) -> Respons
         row = topic.build_row()
         if topic.messages is None:
             row = row._replace(is_waiting=format_operation_id(topic.id) in waiting)
-        return row._replace(last=build_last_message(visit, topic.id, topic.messages)) if topic.id in positions else row
+        id = topic.anchor or topic.id
+        return row._replace(last=build_last_message(visit, id, topic.messages)) if id in positions else row
 
     shown = sorted(topics, key=get_rank, reverse=True)[start : start + _PAGE_ROWS]
     rows = visit.service.faults.build_each("features", "a line under Topics", shown, build_row)
@@ -113,7 +118,9 @@ def _list_votes(visit: Visit) -> Iterator[_Topic]:
         if seat.council == format_operation_id(council.id) and seat.ballot.state == "open":
             ballot = seat.ballot
             build = partial(_build_vote_row, visit, ballot, seat.title, seat.parent_name, f"asked/{ballot.ballot}")
-            yield _Topic(parse_operation_id(ballot.ballot), build)
+            id = parse_operation_id(ballot.ballot)
+            about = find_subject(service.councils, parse_operation_id(seat.parent), id)
+            yield _Topic(id, build, anchor=next(iter(SubjectReader(service, council, about).list_anchors()), None))
 
 
 def _build_vote_row(visit: Visit, ballot: BallotLine, title: str | None, owner: str | None, page: str) -> TopicRow:

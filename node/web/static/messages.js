@@ -11,13 +11,32 @@ export async function writeComment(context, on, text, files = []) {
   await publishFileNames(context, await context.say("comment.write", { on: parseOperation(on), text: 0 }, contents), files);
 }
 
+// The fields that name the subject of a page about a council above.
+const readSubject = ({ council, on } = byId("about").dataset) => ({ council: parseOperation(council), on: parseOperation(on) });
+
+// Return the anchor of that subject. The first comment creates it.
+const ensureAnchor = ({ say }) => byId("about").firstElementChild?.id ?? say("talk.about", readSubject());
+
+// Comment on that subject as the first of several steps. It is never queued, since the other steps would be lost.
+export async function commentAtHome(context, text) {
+  const on = await ensureAnchor(context);
+  return context.say("comment.write", () => ({ on: parseOperation(on), text: 0 }), { needs: [on], texts: [text] });
+}
+
+async function passOn(context, { limit, long }, text) {
+  if ([...text].length > Number(limit)) throw new Error(long);
+  const source = await commentAtHome(context, text);
+  await context.say("talk.pass", { ...readSubject(), source: parseOperation(source), text: 0 }, { needs: [source], texts: [text] });
+}
+
 // With the box "Strongly affects me", the text is a statement that the others read before they answer.
 export async function comment(context, { on, large }, formData, form) {
   if (formData.has("affected")) return touch(context, { on }, formData);
+  if (formData.has("pass")) return passOn(context, form.elements.pass.dataset, formData.get("text"));
   if (formData.getAll("photos").length > MAX_FILES) throw new Error(large);
   const files = await chosen(form, large), text = formData.get("text");
   const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/messages.py
-  return writeComment(context, formData.get("reply") || on, text.trim() ? text : sign, files);
+  return writeComment(context, formData.get("reply") || on || (await ensureAnchor(context)), text.trim() ? text : sign, files);
 }
 
 export function showQuotation(box, source, words) {
@@ -28,12 +47,12 @@ export function showQuotation(box, source, words) {
 
 // Show what the composer sends besides its text.
 function showExtras() {
-  const { reply, photos, text, affected } = byId("composer").elements, message = byId(reply.value), files = [...photos.files];
+  const { reply, photos, text, affected, pass } = byId("composer").elements, message = byId(reply.value), files = [...photos.files];
   if (!message) reply.value = "";
   showQuotation(byId("replying"), message?.querySelector("b").textContent, message?.querySelector(".bubble > .said")?.innerText);
   showQuotation(byId("attaching"), "", files.map(({ name }) => name).join(document.body.dataset.comma));
   text.required = !files.length;
-  if (affected) affected.disabled = Boolean(message || files.length);
+  for (const box of [affected, pass]) if (box) box.disabled = Boolean(message || files.length);
 }
 
 function setExtra(name, value) {

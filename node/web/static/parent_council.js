@@ -6,12 +6,15 @@ import { encode, join } from "./codec.js";
 import { keep, kept } from "./browser_storage.js";
 import { keyOf, sign } from "./key.js";
 import { parseOperation, parsePerson, personText } from "./ids.js";
+import { commentAtHome } from "./messages.js";
 import { call } from "./submit_operation.js";
 import { seedOf } from "./recovery_words.js";
 
 // Propose an instruction, or assent to the motion that has the same one. Assents to other instructions are withdrawn.
 export async function tell({ path, say }, { ballot }, formData, form) {
-  const { assent, effect, back } = await call(`${path}/asked/${ballot}`, { choice: choiceOf(form), why: formData.get("why") });
+  const why = formData.get("why")?.trim() ?? "";
+  const { assent, effect, back } = await call(`${path}/asked/${ballot}`, { choice: choiceOf(form), why });
+  if (why && !effect) await commentAtHome({ say }, why);  // only a new motion has room for a reason
   for (const id of back) await say("motion.withdraw", { assent: parseOperation(id) }, { needs: [id] });
   for (const id of assent) await say("motion.assent", { motion: parseOperation(id) }, { needs: [id] });
   if (effect) await say("motion.move", { effect: { ...effect, parent: fromHex(effect.parent), ballot: fromHex(effect.ballot) } });

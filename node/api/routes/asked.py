@@ -1,0 +1,44 @@
+"""API routes for the questions and proposals of councils above, and the arguments from councils below."""
+
+from litestar import get
+from litestar.params import FromPath, FromQuery
+
+from node.api.queries.asked import fetch_asked, fetch_asked_lines
+from node.api.queries.foreign_debates import list_received_arguments
+from node.api.routes.dependencies import NodeDependency
+from node.api.schemas.asked import AskedAnswer, AskedLine, CommuneArguments
+from node.errors import Refused
+from node.support.name_matching import find_by_name
+from protocol.ids import parse_operation_id
+
+_BASE = "/v1/councils/{council:str}"
+
+
+@get(f"{_BASE}/asked")
+async def items_above(
+    local: NodeDependency, council: FromPath[str], what: FromQuery[str | None] = None
+) -> list[AskedLine]:
+    """List the ballots and proposals from one or two tiers up that this council's members may read.
+
+    what: part of a title, or the first characters of an id.
+    """
+    lines = await fetch_asked_lines(local.service, local.ask_teller, local.get_council(council))
+    return lines if what is None else find_by_name(lines, what, lambda line: [line.title], lambda line: [line.id])
+
+
+@get(f"{_BASE}/asked/{{operation:str}}")
+async def item_above(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> AskedAnswer:
+    """Return a ballot or proposal from above, with the debate there, the arguments, and this council's discussion."""
+    home, id = local.get_council(council), parse_operation_id(operation)
+    if (answer := await fetch_asked(local.service, local.ask_teller, home, id)) is None:
+        raise Refused("unknown-operation", f"This computer knows no question {operation} that this council may read.")
+    return answer
+
+
+@get(f"{_BASE}/comments/{{operation:str}}/arguments", sync_to_thread=False)
+def arguments_on(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> list[CommuneArguments]:
+    """List the arguments that members of communes passed on about a ballot or proposal of this council."""
+    return list_received_arguments(local.service, local.get_council(council), parse_operation_id(operation))
+
+
+ROUTES = [arguments_on, item_above, items_above]

@@ -1,0 +1,77 @@
+"""Find and print a question or proposal of a council above, and the arguments that communes passed on."""
+
+from collections.abc import Sequence
+
+from node.api.schemas import Resolved
+from node.api.schemas.asked import AskedAnswer, AskedLine, CommuneArguments, ForeignComment
+from node.cli.actions.comment_output import show_comment
+from node.cli.terminal.formatting import format_time, indent, one_line, print_lines, short_id
+from node.client import Client
+from node.errors import Refused
+
+
+def find_asked(client: Client, council: str, query: str) -> AskedAnswer | None:
+    """Return the item above a council that `query` names, or None. Raise `Refused` if the choice is unclear."""
+    path = f"/v1/councils/{council}/asked"
+    lines = client.get(path, list[AskedLine], what=query)
+    lines = [line for line in lines if line.open] or lines
+    if len(lines) > 1:
+        choices = "; ".join(f"{short_id(line.id)} ('{one_line(line.title or '', 40)}')" for line in lines[:5])
+        raise Refused("ambiguous", f"{query!r} matches several: {choices}. Enter the first characters of the id.")
+    # The list has one id for each subject, but its versions and other ballots lead there too.
+    matches: Sequence[AskedLine | Resolved] = lines or client.get("/v1/resolve", list[Resolved], what=query)
+    try:
+        return client.get(f"{path}/{matches[0].id}", AskedAnswer) if len(matches) == 1 else None
+    except Refused as refused:
+        if refused.rule != "unknown-operation":
+            raise
+        return None
+
+
+def show_asked(answer: AskedAnswer, council: str) -> None:
+    """Print an item from above for a member of the council with the id `council`."""
+    name, label = one_line(answer.council_name, 80), f"{short_id(answer.id)} -c {short_id(council)}"
+    print_lines([one_line(answer.title or "(title missing)", 200), f"  From {name}"])
+    if answer.reported_by:
+        print_lines(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
+    print_lines([indent(part) for part in (*answer.changes, answer.text) if part])
+    print_lines([f"    - {one_line(option, 200)}" for option in answer.options])
+    if not answer.readable:
+        print_lines(["", f"The debate in {name} cannot be read here."])
+    for debate in answer.debates:
+        print_lines(["", f"The debate in {one_line(debate.name, 80)}:"] if debate.comments else [])
+        print_lines([f"  (earlier comments left out: {debate.earlier})"] if debate.earlier else [])
+        for foreign in debate.comments:
+            _show_foreign(foreign)
+    _show_groups(answer.arguments)
+    print_lines(["", "Our discussion:"] if answer.discussion else [])
+    for comment in answer.discussion:
+        show_comment(comment)
+        if reader := answer.arrived.get(comment.comment):
+            print_lines(f"    (passed on to {one_line(reader, 80)})")
+    if answer.asks:
+        print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
+    print_lines(["", f"To comment: moot comment {label} --text TEXT"])
+    print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
+    print_lines([f"To answer: moot mandate instruct {label} CHOICE"] if answer.asks and answer.open else [])
+
+
+def show_arguments(client: Client, council: str, id: str) -> None:
+    """Print what the members of its communes have told a council about its ballot or proposal, if anything."""
+    _show_groups(client.get(f"/v1/councils/{council}/comments/{id}/arguments", list[CommuneArguments]))
+
+
+def _show_groups(groups: Sequence[CommuneArguments]) -> None:
+    print_lines(["", "Arguments from the communes:"] if groups else [])
+    for group in groups:
+        for reason in group.reasons:
+            print_lines([f"  {one_line(group.name, 80)} gives this reason", indent(reason)])
+        for argument in group.arguments:
+            _show_foreign(argument, f" (through {one_line(group.through, 80)})" if group.through else "")
+
+
+def _show_foreign(one: ForeignComment, note: str = "") -> None:
+    note += (f" (to {one_line(one.reply_to, 80)})" if one.reply_to else "") + (" (edited)" if one.edited else "")
+    text = one.text if one.hidden is None else f"(hidden: {one_line(one.hidden, 80)})"
+    print_lines(f"  {one_line(one.author, 100)}{note}, {format_time(one.time)}  {short_id(one.id)}")
+    print_lines(indent(text or ("(deleted)" if one.erased else "(not received yet)")))

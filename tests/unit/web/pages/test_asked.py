@@ -1,0 +1,165 @@
+"""Tests of what a commune's members read about a question from above, and of who else can read it."""
+
+import re
+from contextlib import asynccontextmanager
+from functools import partial
+
+import pytest
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.asked import fetch_asked, fetch_asked_lines
+from node.api.queries.discussion_news import list_discussion_events, summarize_events
+from node.cli.actions.asked import show_asked
+from node.p2p.above import ask_teller
+from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
+from tests.delegate_federations import DelegateFederation, read_part
+from tests.endorsing_federations import found_commune, found_federation, found_named_commune
+from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
+from tests.page_client import open_pages
+from tests.passed_arguments import argue, discuss, erase_text, repeat
+from tests.small_councils import Person
+
+pytestmark = pytest.mark.trio
+
+
+def comment(tier, on, words):
+    return tier.world.say(tier.people[0], "comment.write", {"on": on, "text": 0}, (on,), texts=(words,))
+
+
+def carry(parent, place, about, source, *texts):
+    body = {**about, "source": source, "seat": parent.seats[place]}
+    return repeat(parent.world, parent.below[place].world.teller.name, body, *texts)
+
+
+def address(id):
+    return f"/asked/{format_operation_id(id)}"
+
+
+@asynccontextmanager
+async def open_hall(folder, home, *others):
+    async with open_pages(folder, home.world) as hall:
+        for other in others:
+            await submit(hall.node, all_envelopes(other.world))
+        yield hall
+
+
+@pytest.mark.parametrize("visibility", ["seats", "members"])
+async def test_members_read_as_much_as_the_council_above_allows(tmp_path, visibility):
+    valley, other = DelegateFederation("Birch", "Quay", visibility=visibility), found_named_commune("Other", 1)
+    birch, ballot, draft = valley.below[0], valley.open_vote(), valley.world.proposal(valley.people[0], "A weir")
+    about, is_shared = {"council": valley.id, "on": ballot}, visibility == "seats"
+    comment(valley, ballot, "Delegates <b>talk</b>.")
+    erase_text(valley.world, valley.people[0], comment(valley, ballot, "Regretted."))
+    rude = comment(valley, ballot, "Fools.")
+    for number in range(4):
+        point = carry(valley, 1, about, bytes([number]) * 32, f"Quay's point {number}.")
+    for id, reason in ((rude, "Rude"), (point, "Untrue")):
+        valley.world.say(valley.people[1], "talk.hide", {"on": id, "hidden": True, "reason": 0}, (id,), texts=(reason,))
+    valley.instruct(1, ballot, split=[[1, 1, "no"]], why="Too dear.")
+    valley.deliver(1, ballot)
+    carry(valley, 0, about, argue(birch.world, birch.people[0], about, "We need it.")[0], "We need it.")
+    carry(valley, 0, about, argue(birch.world, birch.people[1], about, "I doubt it.")[0], "Altered on the way.")
+    discuss(other.world, other.people[0], about, "What is this?")
+    async with open_hall(tmp_path, birch, valley, other) as hall:
+        page = await hall.page(birch.people[1], address(ballot))
+        debate, ours = read_part(page, "debate"), read_part(page, "ours")
+        for words in ("Delegates <b>talk</b>.", "Hidden: Rude", "point 2. More", "Quay gives this reason Too dear."):
+            assert (words in debate) == is_shared, words
+        assert re.search("A member of Birch .*We need it.", debate)
+        assert re.search("passed on to The valley .*We need it.*not passed on yet .*I doubt it.", ours)
+        assert ("Regretted" in page, 'name="pass"' in page, 'name="why"' in page) == (False, True, False)
+        assert (await hall.asks(birch.people[1], address(draft)))[0] == (200 if is_shared else 403)
+        assert ("A weir" in await hall.page(birch.people[1], f"/above/{format_operation_id(valley.id)}")) == is_shared
+        assert "Hidden: Untrue Quay's point 3." in read_part(
+            await hall.page(valley.people[0], valley.path("/b/", ballot))
+        )
+        assert "Hide this for everyone" in await hall.page(valley.people[0], valley.path("/w/", point))
+        await hall.page(valley.people[0], valley.path(""))
+        assert (await hall.asks(None, address(ballot)))[0] == 403
+        # Declaring a parent gives no seat there.
+        other.decide({"kind": "join", "parent": valley.id})
+        await submit(hall.node, all_envelopes(other.world))
+        for id in (ballot, draft):
+            assert (await hall.asks(other.people[0], f"//c/{format_operation_id(other.id)}{address(id)}"))[0] == 403
+        assert await fetch_asked_lines(hall.node.service, None, hall.node.service.councils[other.id]) == []
+
+
+async def test_under_older_rules_members_discuss_at_home_and_keep_the_field_for_a_reason(tmp_path):
+    valley = DelegateFederation("Birch", rules="folkmoot/6")
+    birch, ballot = valley.below[0], valley.open_vote()
+    about, (first, second) = {"council": valley.id, "on": ballot}, birch.people
+    discuss(birch.world, first, about, "Who pays?")
+    latest = format_operation_id(discuss(birch.world, second, about, "We do."))
+    async with open_hall(tmp_path, birch, valley) as hall:
+        page = await hall.page(first, address(ballot))
+        assert re.search("Who pays.*We do", read_part(page, "ours"))
+        assert ('name="pass"' in page, 'name="why"' in page) == (False, True)
+        assert f"{address(ballot)}#{latest}" in await hall.page(first, f"/w/{latest}")
+        assert f"{address(ballot)}#new" in await hall.page(first)
+        assert "We do." in await hall.page(first, "/proposals")
+        source = hall.node.service, hall.node.service.councils[birch.id]
+        events = list_discussion_events(*source, PeopleNames(*source), membership(birch.world, first), 0)
+        assert [one.title for one in summarize_events(*source, PeopleNames(*source), events)] == ["A ferry?"]
+
+
+class Region:
+    """A change to a text of a region, which a valley relays to its commune, and what is said on each tier."""
+
+    def __init__(self):
+        self.mill = found_commune("mill", 2)
+        self.valley = found_federation(self.mill)
+        self.top = found_federation(self.valley, name="The region")
+        self.proposal, first = self.top.adopt()
+        self.top.endorse(first)
+        version = self.top.adopt(self.proposal)[1]
+        ballot, about = self.top.ask(version), {"council": self.top.id, "on": self.proposal}
+        self.relay = self.valley.ask(version, effect={"kind": "instruct", "parent": self.top.id, "ballot": ballot})
+        comment(self.top, version, "Said in the region.")
+        discuss(self.valley.world, self.valley.people[0], about, "Said in the valley.")
+        # A node without the region's log cannot tell to which proposal the ballot belongs.
+        discuss(self.mill.world, self.mill.people[0], {**about, "on": ballot}, "Said at home.")
+        copy = carry(self.valley, 0, about, argue(self.mill.world, self.mill.people[1], about, "Smoke.")[0], "Smoke.")
+        carry(self.top, 0, about, self.valley.world.council.passes.said[copy].onward_source, "Smoke.", "Mill")
+
+
+@pytest.fixture(scope="module")
+def region():
+    return Region()
+
+
+async def test_question_from_two_tiers_up_has_the_change_first_and_each_debate_once(tmp_path, region):
+    async with open_hall(tmp_path, region.mill, region.valley, region.top) as hall:
+        for id in (region.relay, region.proposal):
+            page = await hall.page(region.mill.people[0], address(id))
+            order = "<ins>Another.*in the region.*in the valley.*A member of Mill.*at home.*passed on to The region"
+            assert re.search(f'{order}.*data-ballot="{format_operation_id(region.relay)}"', page, re.DOTALL)
+            assert read_part(page, "debate").count("Smoke.") == 1
+
+
+async def test_only_a_members_node_gets_the_tellers_report(tmp_path, region, capsys):
+    mill = region.mill
+    run = partial(run_node_of, tmp_path, clock=lambda: region.top.world.clock)
+    async with run(mill.world.teller) as teller, run(mill.people[0]) as member, run(Person("Zed")) as stranger:
+        for node, tiers in ((teller, (region.top, region.valley, mill)), (member, (region.valley, mill))):
+            await submit(node, [one for tier in tiers for one in all_envelopes(tier.world)])
+        source = member.service, partial(ask_teller, member.host), member.service.councils[mill.id]
+        alone = await fetch_asked(*source, region.relay)
+        assert (alone.readable, alone.reported_by, len(alone.debates)) == (False, None, 1)
+        await connect_pairs((member, teller), (stranger, teller))
+        assert await ask_teller(stranger.host, mill.world.council, region.relay) is None
+        assert await fetch_asked(*source, bytes(32)) is None
+        assert "The region" in {line.council_name for line in await fetch_asked_lines(*source)}
+        show_asked(await fetch_asked(*source, region.proposal), format_operation_id(mill.id))
+    order = r"As reported by.*\{\+Another.*in the region.*A member of Mill.*at home.*passed on to The region"
+    assert re.search(order, capsys.readouterr().out, re.DOTALL)
+
+
+@pytest.mark.parametrize("data", [b"{}", b'{"id": "\xff"}', b'{"x":' + b"[" * 100_000], ids=["empty", "bytes", "deep"])
+async def test_invalid_report_leaves_what_the_node_knows_itself(tmp_path, region, data):
+    async def ask(council, id):
+        return bytes(32), data
+
+    async with open_hall(tmp_path, region.mill, region.valley) as hall:
+        answer = await fetch_asked(hall.node.service, ask, hall.node.service.councils[region.mill.id], region.relay)
+        assert (answer.asks, answer.reported_by) == (True, None)
