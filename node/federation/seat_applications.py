@@ -6,6 +6,7 @@ have lost it.
 """
 
 import logging
+import re
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from typing import Final
@@ -14,8 +15,9 @@ import trio
 
 from node.councils.council_service import CouncilService
 from node.councils.event_feed import EventSubject
-from node.councils.seat_applications import ReceivedApplication, has_left
+from node.councils.seat_applications import ReceivedApplication, has_left, was_rescued
 from node.federation.parent_councils import list_parent_addresses
+from node.federation.unreported_replacements import read_rescue
 from node.serialization.seat_application import pack_application, read_application
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.codec import decode, encode
@@ -47,8 +49,9 @@ _MAX_SAVED_BYTES: Final = 4 << 20
 Older ones are left out.
 """
 _CLOSED_REFUSAL: Final = Refusal("closed", "This node does not exchange data about that council with you.")
+_SPLIT_DIGEST: Final = re.compile("[0-9a-f]{64}$")
 
-_Send = Callable[[bytes, bytes, bytes], Awaitable[bool]]
+_Send = Callable[[bytes, bytes, bytes], Awaitable[bool | Refusal]]
 
 
 def build_application(service: CouncilService, council: Council) -> ApplicationParts:
@@ -96,7 +99,7 @@ def verify_application(
 class SeatApplicationExchange:
     """Sends the applications by which this node's councils ask to join parent councils, and receives those of others.
 
-    send: (peer, parent council, application) -> whether the peer has received it.
+    send: (peer, parent council, application) -> whether the peer has received it, or its refusal.
     connected: returns the connected peers.
     changed: returns an event that is set when they change.
     every: seconds between checks.
@@ -183,13 +186,15 @@ class SeatApplicationExchange:
     def _list_due(self) -> Iterator[tuple[Council, bytes]]:
         """Yield `(council, parent id)` for each council that should now apply to become a member of a parent council.
 
-        Such a council has this node as a teller, has decided to join the parent, and has a delegate for it. It was
-        never a member there, has left since, or this node lacks the parent's log, as after a rescue.
+        Such a council has this node as a teller, has decided to join the parent, and has a delegate for it or was
+        rescued. It was never a member there, has left since, or this node lacks the parent's log, as after a rescue.
         """
         for child in list(self._service.councils.values()):
             is_teller = any(teller.node == self._service.node for teller in child.head.tellers)
-            for parent in sorted(child.head.parents & child.head.mandates.keys()) if is_teller else ():
+            for parent in sorted(child.head.parents) if is_teller else ():
                 parent_council = self._service.councils.get(parent)
+                if parent not in child.head.mandates and not was_rescued(child, parent):
+                    continue
                 if (
                     parent_council is None
                     or not parent_council.branch.seats_of(child.id)
@@ -217,10 +222,17 @@ class SeatApplicationExchange:
             self._delivered[peer, parent, child.id] = digest, now
             if peer == self._service.node:
                 self.receive_application(parent, data, peer)
-            elif await self._send(peer, parent, data):
+            elif (answer := await self._send(peer, parent, data)) is True:
+                self._service.seat_applications.note_split(parent, child.id, None)
                 log.info("%s has asked %s for a seat.", child.charter.name, format_node_key(peer))
             else:
                 del self._delivered[peer, parent, child.id]
+                if (
+                    isinstance(answer, Refusal)
+                    and answer.rule == "seat-split"
+                    and (tip := _SPLIT_DIGEST.search(answer.message))
+                ):
+                    self._service.seat_applications.note_split(parent, child.id, bytes.fromhex(tip[0]))
 
     def _is_due(self, key: tuple[bytes, bytes, bytes], digest: bytes, now: float) -> bool:
         sent_digest, sent_at = self._delivered.get(key, (b"", 0.0))
@@ -238,9 +250,16 @@ class SeatApplicationExchange:
         if parent is None or not parent.entitled(self._service.node):
             return _CLOSED_REFUSAL
         try:
-            self._service.seat_applications.add(council, verify_application(self._service, parent, data, peer))
+            application = verify_application(self._service, parent, data, peer)
         except Malformed as error:
             return Refusal(error.rule, error.message)
+        child, applications = application.link.council, self._service.seat_applications
+        seat = next((seat for seat, link in parent.head.seats.items() if link.council == child), b"")
+        rescue = read_rescue(parent, seat, data)
+        if rescue is not None and rescue.goal is None:
+            applications.note_split(council, child, rescue.tip)
+            return Refusal("seat-split", f"The seat follows an epoch that this history lacks: {rescue.tip.hex()}")
+        applications.add(council, application, is_rescue=rescue is not None)
         self._save()
         self._received(council)
         return None

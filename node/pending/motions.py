@@ -14,6 +14,7 @@ from node.api.messages.phrases import format_task
 from node.api.queries.already_voted import PriorVotes
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.parent_membership import find_prior_join_motion, get_shared_page
+from node.api.queries.seat_repair import find_repair
 from node.api.queries.twins import group_twins, list_own_assents
 from node.i18n.languages import gettext_noop
 from node.pending.feature import (
@@ -29,7 +30,7 @@ from node.pending.feature import (
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt, Rekey, Remove
-from protocol.council.operations.seats import Believe, Instruct, SeatChild, Suspend
+from protocol.council.operations.seats import Believe, Instruct, Resume, SeatChild, Suspend
 from protocol.ids import format_operation_id
 
 _LACKS_SHARES: Final = gettext_noop("Everyone has answered, but this needs more shares: %(words)s.")
@@ -58,6 +59,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         for motion in motions
         if find_superseded_reason(council, motion, snapshot.now) is None
     }
+    repair = find_repair(snapshot.service, council) if motions else None
     shared: dict[bytes, _Alike] = {}
     for motion in (motion for motion in motions if motion.id in counts):
         ids = groups.list_alike(motion.id)
@@ -72,6 +74,10 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         count, alike = counts[motion.id], shared[ids[0]]
         asked = NO_MEMBERS if groups.is_variant(motion.id) else _list_possible_supporters(snapshot, motion, count)
         item = _build_item(snapshot, motion, count, asked, prior_votes, alike)
+        if isinstance(motion.effect, Resume):  # Only the repair offers it, together with the repetitions.
+            item, asked = item._replace(can={"comment.write": snapshot.members}), NO_MEMBERS
+        elif repair is not None and motion.effect in repair.effects:
+            asked = NO_MEMBERS
         yield item if asked else item._replace(requests=(), is_optional=True)
 
 

@@ -7,19 +7,22 @@ from functools import partial
 import pytest
 import trio
 
+from node.api.queries.seat_repair import build_repair
 from node.api.queries.seats import build_seats
 from node.home.config import Config
 from node.run import serve
 from node.serialization.key_offers import CouncilAddress
-from node.testing import LOOPBACK, QUICK, give_keys, node_at
+from node.testing import LOOPBACK, QUICK, give_keys
 from protocol.codec import decode, encode
 from protocol.log.operation import Content
-from tests.federations import VALLEY, build_mandate, decide, found_parent, seat_council
+from tests.federations import VALLEY, build_mandate, decide, deliver_epochs, epochs_from, found_parent, seat_council
 from tests.homes import Home
 from tests.hosts import HostHome
 from tests.local_browser import Browser
+from tests.page_client import open_pages
 from tests.phone_copies import PhoneFailure, run_phones
 from tests.rescues import Member, RemotePages, adopt, begin_rescue, comment, found, get_council, open_empty, visit
+from tests.restored_councils import back_up
 from tests.small_councils import Teller, wire
 from tests.tls_certificates import create_certificate
 
@@ -102,13 +105,18 @@ async def test_room_at_a_host_refuses_a_log_above_the_limit_and_takes_a_smaller_
         assert await cleo.agree(room, isElsewhere=True) == {"stage": "moved"}
 
 
-async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_member):
+@pytest.mark.parametrize("lacks_epoch", [False, True])
+async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_member, lacks_epoch):
     (world, members), parent = found(new_member, 3), found_parent()
     people = [member.who for member in members]
     seat = seat_council(parent, world, people)
     decide(world, people, build_mandate(world, parent, people[1]))  # The common council has not heard of this.
-    async with node_at(tmp_path / "valley", keys=keys_of(parent.teller), clock=lambda: parent.clock) as valley:
-        await valley.service.submit([wire(one) for one in parent.said])
+    if lacks_epoch:
+        lost = back_up(world)
+        decide(lost, people, {"kind": "recall", "parent": parent.council.id, "person": people[1].key})
+        deliver_epochs(parent, parent.teller.seed, seat, epochs_from(lost, parent.council.head.seats[seat].number + 1))
+    async with open_pages(tmp_path / "valley", parent, keys=keys_of(parent.teller)) as pages_above:
+        valley = pages_above.node
         nodes = ((parent.teller.node, tuple(one.partition("/p2p/")[0] for one in valley.host.addresses)),)
         comment(world, members[0], world.council.id, CouncilAddress(parent.council.id, "The valley", nodes).text())
         visit(*members)
@@ -116,6 +124,20 @@ async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_me
             await members[0].agree(pages, secret=begin_rescue(pages))
             await members[1].agree(pages)
             await members[1].then(pages, "supplyAttachments")
+            service = pages.node.service
+            assert "The valley has to accept our new counting computers" in await pages.page(people[0], "/unheard")
+            if lacks_epoch:
+                while not (steps := build_repair(service, get_council(pages), None).steps):
+                    await service.changed.wait()
+                assert "Do you agree to repair this?" in await pages.page(people[0])
+                assert "decisions do not count in The valley" in await pages_above.page(VALLEY[0])
+                for envelope in service.list_envelopes(world.council.id):
+                    world.insert(envelope)
+                motion = world.move(people[0], decode(bytes.fromhex(steps[0].effect), 1000))
+                world.assent(people[2], motion)
+                await pages.hears()
+                while motion not in get_council(pages).settled:
+                    await service.changed.wait()
             above, replacement = valley.service.get_council(parent.council.id), get_council(pages).head.digest
             while not (offered := build_seats(valley.service, above).seats[0].replaced):
                 await valley.service.changed.wait()
@@ -127,10 +149,17 @@ async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_me
 
             for envelope in list(valley.service.list_envelopes(above.id))[len(parent.said) :]:
                 parent.insert(envelope)
-            motion = parent.move(VALLEY[0], {"kind": "believe", "seat": seat, "epoch": replacement})
+            assert "Do you accept them?" in await pages_above.page(VALLEY[0])
+            (effect,) = re.findall(r'data-effect="(\w+)"', await pages_above.page(VALLEY[0], "/unheard"))
+            motion = parent.move(VALLEY[0], decode(bytes.fromhex(effect), 1000))
             for who in VALLEY[1:]:
                 parent.assent(who, motion)
             await valley.service.submit([wire(one) for one in parent.said])
             while above.id not in pages.node.service.councils:
                 await pages.node.service.changed.wait()
             assert above.head.seats[seat].digest == replacement
+            while service.councils[above.id].head.digest != above.head.digest:
+                await service.changed.wait()
+            assert ("from representing us" if lacks_epoch else "nothing to repair") in await pages.page(
+                people[0], "/unheard"
+            )

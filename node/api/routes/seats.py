@@ -3,11 +3,12 @@
 from typing import Final
 
 from litestar import Response, get
-from litestar.params import FromPath
+from litestar.params import FromPath, FromQuery
 
 from node.api.queries import seats
+from node.api.queries.seat_repair import build_repair
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.seats import BranchLine, SeatsAnswer
+from node.api.schemas.seats import BranchLine, RepairAnswer, SeatsAnswer
 from node.errors import Refused
 from node.federation.seat_applications import build_application
 from node.serialization.seat_application import pack_application
@@ -20,6 +21,18 @@ _BASE: Final = "/v1/councils/{council:str}"
 def list_seats(local: NodeDependency, council: FromPath[str]) -> SeatsAnswer:
     """List the member councils, those that apply to become members, and the parent councils."""
     return seats.build_seats(local.service, local.get_council(council), local.network)
+
+
+@get(f"{_BASE}/seats/repair", sync_to_thread=False)
+def seat_repair(
+    local: NodeDependency, council: FromPath[str], membership: FromQuery[str | None] = None
+) -> RepairAnswer:
+    """Return what the council has lost, and what it has to decide so that its parent councils follow it again.
+
+    membership: the member who wants to agree.
+    """
+    me = None if membership is None else parse_operation_id(membership)
+    return build_repair(local.service, local.get_council(council), me)
 
 
 @get(f"{_BASE}/application", media_type="application/cbor", sync_to_thread=False)
@@ -51,4 +64,4 @@ def federation(local: NodeDependency) -> list[BranchLine]:
     return seats.list_council_tree(local.service)
 
 
-ROUTES = [application, arrived, federation, list_seats]
+ROUTES = [application, arrived, federation, list_seats, seat_repair]

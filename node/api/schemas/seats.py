@@ -73,6 +73,8 @@ class SeatAnswer(Answer, frozen=True):
 
     Only those that are not accepted here yet.
     """
+    split: bool = False
+    """True if this council follows decisions that contradict the member council's own, which then do not count here."""
 
 
 class ApplicationAnswer(Answer, frozen=True):
@@ -151,6 +153,38 @@ class ParentAnswer(Answer, frozen=True):
     suspended: bool
     reviews: bool
     """True if the parent's charter names this council to review what is adopted there. It then never votes."""
+    split: bool = False
+    """True if the parent follows decisions that this council has lost, and so ignores its new ones."""
+
+
+class RepairStep(Answer, frozen=True):
+    """One of the decisions by which a council repairs its seat in a parent council."""
+
+    words: str
+    effect: str
+    """The change to propose, as canonical CBOR in hex."""
+    motion: str | None
+    """The motion that proposes it; null if there is none yet."""
+    agree: int
+    needed: int | None
+    """The number of members who have to agree; null without a motion."""
+    to_sign: bool
+    """True if the member who was named can agree now."""
+
+
+class RepairAnswer(Answer, frozen=True):
+    """What a council has lost, and what it has to decide so that its decisions count in its parent councils again."""
+
+    splits: list[str]
+    """A sentence for each parent council in which its decisions do not count."""
+    lost: list[str]
+    """The lost decisions in words, as far as this node can read them."""
+    steps: list[RepairStep]
+    """The decisions that are still missing. A member has to sign them in this order."""
+    obstacle: str | None
+    """The reason why no repair is possible now."""
+    needs_rules: str | None
+    """The council that first has to adopt newer rules, if that is the reason."""
 
 
 class SeatsAnswer(Answer, frozen=True):

@@ -179,6 +179,8 @@ def _show_seat(seat: SeatAnswer) -> None:
         print_lines(
             f"    WARNING: the counting computer there has signed {len(rival.digests)} contradictory decisions. The proof is kept here. Ask its members about it."
         )
+    if seat.split and not seat.replaced:
+        print_lines("    WARNING: its decisions do not count here. Ask its members to type: moot seat resume")
     if seat.replaced:
         print_lines(
             f"    its members have replaced its counting computers. If they confirm this, agree to accept it: moot seat believe {short_id(seat.council)}"
@@ -241,12 +243,14 @@ def _show_arrived(application: ArrivedAnswer) -> None:
 def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
 
     print_lines(f"{clean_text(name)} belongs to {clean_text(parent.name)}  {short_id(parent.council)}")
+    if parent.split:
+        print_lines(f"  Its decisions do not count there. To repair this: moot seat resume -c {short_id(council)}")
     if parent.lost:
         print_lines("  It was removed from that council, and no longer has a seat.")
         print_advice("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave")
     elif parent.seat is None and parent.here:
         print_lines("  It has no seat there yet.")
-    elif parent.seat is None:
+    elif parent.seat is None and not parent.unbelieved:
         print_lines(
             "  Its log is not here yet. It arrives once a seat has been granted and one of its computers is connected. To see which are: moot node peers"
             if parent.way

@@ -3,6 +3,7 @@
 import { agree } from "./agreement.js";
 import { noteLeft } from "./revoked_access.js";
 import { clear, forget, kept } from "./browser_storage.js";
+import { decode } from "./codec.js";
 import { chooseOffice } from "./elections.js";
 import { operationText, parseOperation, parsePerson, personText, unhex } from "./ids.js";
 import { person as personOf, preparedEnds } from "./person_key.js";
@@ -48,6 +49,17 @@ export async function renew(context, { membership, person, device, grant, posses
 export async function letterAgain({ path }, { membership }) {
   const { digits } = await call(`${path}/letters/again`, { membership });
   return { go: `${path}/letters/${digits}` };
+}
+
+// Agree to each step of a seat's repair: [its motion or null, its effect in hex CBOR]. Each operation builds on the one
+// before, so that no node has the last without the others.
+export async function resumeSeat({ say }, { steps }) {
+  let needs = [];
+  for (const [motion, effect] of JSON.parse(steps)) {
+    if (motion) needs = [await say("motion.assent", { motion: parseOperation(motion) }, { needs: [motion, ...needs] })];
+    else needs = [await say("motion.move", { effect: decode(unhex(effect)) }, { needs })];
+  }
+  return { go: location.pathname };
 }
 
 // --- about oneself ---

@@ -1,0 +1,89 @@
+"""Find the seats whose decisions do not count in their parent: split ones, and those with tellers not yet believed."""
+
+from node.api.messages.referrals import find_waiting
+from node.councils.lost_epochs import (
+    find_followed_epoch,
+    find_lost_epochs,
+    index_carried_epochs,
+    list_lost_epochs,
+    walk_back,
+)
+from node.councils.seat_applications import was_rescued
+from node.councils.visitor_view import CouncilSource
+from protocol.council.council import Council
+from protocol.council.federation.carried_epochs import CarriedEpochPool
+from protocol.council.operations.seats import Believe
+
+
+def find_split_parents(service: CouncilSource, council: Council) -> dict[bytes, bytes]:
+    """Map each parent that follows an epoch which contradicts a council's chain to the digest of that epoch."""
+    tips = {bytes(one.parent.id): bytes(one.tip.digest) for one in list_lost_epochs(service, council) if one.is_split}
+    for id in council.head.parents:
+        can_read = id in service.councils and service.councils[id].entitled(service.node)
+        if not can_read and (tip := service.seat_applications.find_split(id, council.id)) is not None:
+            tips[id] = tip
+    return tips
+
+
+def is_split(service: CouncilSource, parent: Council, seat: bytes) -> bool:
+    """Return whether a parent follows an epoch that contradicts a member council's chain.
+
+    Without that council's log, its chain is taken to be the one that was carried last.
+    """
+    tip = find_followed_epoch(parent, seat)
+    if (child := service.councils.get(tip.council)) is not None and child.entitled(service.node):
+        lost = find_lost_epochs(parent, child)
+        return lost is not None and lost.is_split
+    if service.seat_applications.find_split(parent.id, tip.council) == tip.digest:
+        return True
+    if next(one for one in reversed(parent.fold.seats.carried.values()) if one.seat == seat).links[-1] == tip.bare():
+        return False
+    links = index_carried_epochs(parent, tip.council)
+    followed = list(walk_back(links, tip.digest))
+    other = list(walk_back(links, next(reversed(links)), {link.digest for link in followed}))
+    given_up = {after for link in followed for after in link.resumes}
+    return bool(other) and other[-1].previous != tip.digest and given_up.isdisjoint(link.digest for link in other)
+
+
+def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
+    """Return the digests of the epochs with new tellers that a seat would follow if its parent believed them."""
+    pool, tip = parent.pending().carried.get(seat, CarriedEpochPool()), parent.head.seats[seat]
+
+    def follow(believed: bytes | None) -> set[bytes]:
+        return {link.digest for link, _ in pool.onwards(tip, believed)}
+
+    followed = follow(parent.head.believed.get(seat))
+    epochs = [one for one in sorted(pool.links) if pool.replaces(one) and one in follow(one) - followed]
+    if len(epochs) < 2:
+        return epochs
+    links = index_carried_epochs(parent, tip.council)
+    known = {link.digest for link in walk_back(links, tip.digest)}
+    chains = {one: list(walk_back(links, one, known)) for one in epochs}
+    # A replacement that a resuming epoch builds on contradicts what the parent's next epoch absorbs.
+    continued = {link.previous for chain in chains.values() for link in chain}
+    epochs = [one for one in epochs if one not in continued]
+    # Any former teller can sign a resuming epoch, which must not hold up what the members have signed.
+    return [one for one in epochs if any(link.by_members for link in chains[one])] or epochs
+
+
+def is_belief_proposed(parent: Council, effect: Believe) -> bool:
+    """Return whether a motion to believe an epoch has supporters, or waits for the member councils."""
+    motions = (motion for motion in parent.pending().motions.values() if motion.effect == effect)
+    return any(parent.count(motion).yes for motion in motions) or find_waiting(parent, effect) is not None
+
+
+def list_unbelieving_parents(service: CouncilSource, council: Council) -> list[bytes]:
+    """List the parents that have yet to believe a council's new tellers, as far as this node can tell.
+
+    After a rescue, the new teller only gets a parent's log once it is believed.
+    """
+    parents = []
+    for id in sorted(council.head.parents):
+        if (parent := service.councils.get(id)) is None:
+            waits = any(one.node == service.node for one in council.head.tellers) and was_rescued(council, id)
+        else:
+            seats = (seat for seat, link in parent.head.seats.items() if link.council == council.id)
+            waits = any(list_believable_epochs(parent, seat) for seat in seats)
+        if waits:
+            parents.append(id)
+    return parents

@@ -1,0 +1,74 @@
+"""`moot seat resume`: repair a seat after its council has lost decisions."""
+
+import click
+import msgspec
+
+from node.api.schemas.seats import RepairAnswer
+from node.cli.actions.motions import wait_for_decision
+from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.common_options import moves_in_council
+from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.dry_run import end_dry_run
+from node.cli.terminal.formatting import clean_text, short_id
+from node.errors import Refused
+from protocol.codec import decode
+from protocol.council.operations.kinds import Effect
+from protocol.log.operation import MAX_PARTS
+
+
+@click.command("resume", short_help="Make your decisions count in a common council again.")
+@yes_option("Do not ask before signing.")
+@moves_in_council
+def resume(caller: CommandContext, /, yes: bool, wait: bool, seconds: float | None) -> None:
+    """Make your decisions count in a common council again, after some of them were lost.
+
+    If your council has restored a backup, a common council may have decisions that your council no longer has. It then
+    ignores your new ones.
+
+    This command lists what was lost. You agree to repeat the lost recalls, choices of delegates, subjects taken back
+    and instructions for open votes, and then to go on without the rest. As many members have to agree as for a text.
+
+    JSON: the RepairAnswer.
+    """
+    signer = unlock_signer(caller)
+    repair = _fetch_repair(signer)
+    if repair.obstacle is not None:
+        advice = (
+            f" To propose them: moot motion charter --rules folkmoot/7 -c {short_id(repair.needs_rules)}"
+            if repair.needs_rules
+            else ""
+        )
+        raise Refused("seat-split", " ".join([*repair.splits, repair.obstacle]) + advice)
+    if any(step.to_sign for step in repair.steps) and not caller.as_json:
+        lines = [*repair.splits, *(f"Lost: {line}." for line in repair.lost)]
+        lines += [f"You agree to this: {step.words}." for step in repair.steps if step.to_sign]
+        confirm(lines, "Do you agree?" if is_at_terminal(caller, yes=yes) else None)
+    motion = None
+    for step in repair.steps:
+        if step.to_sign and step.motion is None:
+            effect = msgspec.convert(decode(bytes.fromhex(step.effect), MAX_PARTS), Effect, builtin_types=(bytes,))
+            motion = signer.sign("motion.move", effect=effect)
+        elif step.to_sign:
+            signer.sign("motion.assent", motion=step.motion)
+        motion = step.motion or motion
+    end_dry_run()
+    if wait and motion is not None:
+        wait_for_decision(signer, motion, seconds)
+    after = _fetch_repair(signer)
+    counts = [
+        f"{step.agree} of the {step.needed} members needed agree: {clean_text(step.words)}."
+        for step in after.steps
+        if step.needed
+    ]
+    if after.steps:
+        counts.append(f"The others agree with: moot seat resume -c {short_id(signer.council.council)}")
+    elif after.obstacle is not None:
+        counts.append(clean_text(after.obstacle))
+    elif repair.steps or repair.splits:
+        counts.append("The repair is decided. To see whether the common council has followed: moot doctor")
+    caller.print_answer(after, "\n".join(counts) or "As far as this computer knows, there is nothing to repair.")
+
+
+def _fetch_repair(signer: Signer) -> RepairAnswer:
+    return signer.client.get(f"{signer.path}/seats/repair", RepairAnswer, membership=signer.me.membership)

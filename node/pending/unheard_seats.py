@@ -1,0 +1,60 @@
+"""Pending items for seats whose decisions do not count in their parent, in both councils."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.api.queries.seat_repair import describe_split, find_repair, list_effects_to_sign
+from node.api.queries.unheard_seats import (
+    is_belief_proposed,
+    is_split,
+    list_believable_epochs,
+    list_unbelieving_parents,
+)
+from node.i18n.languages import gettext_noop
+from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from protocol.council.operations.seats import Believe
+from protocol.ids import format_operation_id
+
+
+def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    yield from _list_own_items(snapshot)
+    council, names = snapshot.council, snapshot.names
+    for seat, link in sorted(council.head.seats.items()):
+        if epochs := list_believable_epochs(council, seat):
+            if any(is_belief_proposed(council, Believe(seat, epoch)) for epoch in epochs):
+                continue  # The motion is the pending item.
+            request = ActionRequest("believe", snapshot.voters - {seat}, words=names.council(link.council))
+        elif is_split(snapshot.service, council, seat):
+            request = ActionRequest("seat-split", snapshot.members)
+        else:
+            continue
+        title = describe_split(names, link.council, council.id)
+        yield PendingItem(format_operation_id(link.council), (request,), title, is_optional=True)
+
+
+def _list_own_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    council, names = snapshot.council, snapshot.names
+    repair, unbelieving = find_repair(snapshot.service, council), list_unbelieving_parents(snapshot.service, council)
+    if repair is not None and (repair.effects or repair.obstacle or not unbelieving):
+        snapshot.has_passed(repair.quiet_at)
+        asked = [member for member in snapshot.voters if list_effects_to_sign(council, repair, member)]
+        told = snapshot.members if repair.parents else ()
+        title = " ".join(describe_split(names, council.id, parent) for parent in repair.parents)
+        requests = (ActionRequest("resume", asked), ActionRequest("seat-split", told))
+        yield PendingItem(format_operation_id(council.id), requests, title or None, is_optional=True)
+        return
+    for parent in unbelieving:
+        request = ActionRequest("unbelieved", snapshot.members, words=names.council(parent))
+        title = describe_split(names, council.id, parent)
+        yield PendingItem(format_operation_id(parent), (request,), title, is_optional=True)
+
+
+FEATURE: Final = Feature(
+    list_items=_list_items,
+    item_kinds={
+        "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
+        "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
+        "believe": ItemKind(6, gettext_noop("New counting computers sign for %(words)s. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
+        "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
+    },
+)  # fmt: skip

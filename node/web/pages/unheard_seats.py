@@ -1,0 +1,67 @@
+"""The page about decisions that do not count in a common council: repair a split seat, or accept new tellers."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from litestar import Response, get
+
+from node.api.messages.referrals import find_waiting
+from node.api.queries.seat_repair import build_repair, describe_split
+from node.api.queries.unheard_seats import is_split, list_believable_epochs, list_unbelieving_parents
+from node.web.rendering import render_page
+from node.web.visits import Visit, VisitDependency
+from protocol.codec import encode
+from protocol.council.operations.seats import Believe
+
+
+class _SeatRow(NamedTuple):
+    """A member council whose decisions do not count here.
+
+    replacements: how many changes of its tellers could be believed.
+    effect: the `believe` that the visitor can move, as hex CBOR, or empty.
+    motion: the open motion for it.
+    is_waiting: whether it waits for the member councils.
+    """
+
+    name: str
+    title: str
+    replacements: int
+    effect: str = ""
+    motion: str | None = None
+    is_waiting: bool = False
+
+
+@get("/c/{council:str}/unheard", sync_to_thread=False)
+def show_unheard_seats(visit: VisitDependency) -> Response[str]:
+    """Show why this council's decisions, or those of its member councils, do not count, and offer the repair."""
+    repair = build_repair(visit.service, visit.council, visit.me)
+    return render_page(
+        visit,
+        "unheard_seats.html",
+        "now",
+        repair=repair,
+        to_sign=[[step.motion, step.effect] for step in repair.steps if step.to_sign],
+        unbelieving=[visit.names.council(id) for id in list_unbelieving_parents(visit.service, visit.council)],
+        seats=list(_list_seat_rows(visit)),
+        has_older_rules=not visit.council.charter.behaviour.resumes_seats,
+    )
+
+
+def _list_seat_rows(visit: Visit) -> Iterator[_SeatRow]:
+    council, names = visit.council, visit.names
+    for seat, link in sorted(council.head.seats.items()):
+        epochs = list_believable_epochs(council, seat)
+        row = _SeatRow(names.council(link.council), describe_split(names, link.council, council.id), len(epochs))
+        if len(epochs) == 1:
+            effect = Believe(seat, epochs[0])
+            can_move = seat != visit.me and council.head.members[visit.me].has_vote
+            yield row._replace(
+                effect=encode(effect.data()).hex() if can_move else "",
+                motion=visit.find_open_motion(effect),
+                is_waiting=find_waiting(council, effect) is not None,
+            )
+        elif epochs or is_split(visit.service, council, seat):
+            yield row
+
+
+ROUTES = [show_unheard_seats]

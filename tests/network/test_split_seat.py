@@ -1,0 +1,68 @@
+"""A commune restores a backup, and gets control of its seat back, with real nodes and `moot`."""
+
+import re
+
+import pytest
+
+from tests.homes import PATIENCE, Home, run_in_thread
+
+pytestmark = pytest.mark.long
+
+WAIT = ("--wait", "--seconds", PATIENCE)
+GLEN, VALLEY = ("-c", "Glen"), ("-c", "Valley")
+NOTICE = "Glen's decisions do not count in Valley."
+
+
+def wait_for(home, condition):
+    return home.client().wait(None, lambda: condition() or None, float(PATIENCE))
+
+
+def get_seats(home):
+    return home.moot("seat", "list", *VALLEY, "--json").json
+
+
+def read_ballot(home):
+    return home.moot("ballot", "show", "Repair the weir?", *VALLEY).out
+
+
+def test_instruction_and_recall_count_after_a_restore(tmp_path):
+    backup = str(tmp_path / "glen.backup")
+    with run_in_thread(tmp_path / "valley") as above:
+        vera = above.home
+        vera.person("vera")
+        vera.sign("council", "found", "--template", "federation", "--name", "Valley", "--min", "1", "--notice", "0", "--discussion", "0", "--grace", "1s")  # fmt: skip
+        with run_in_thread(tmp_path / "old") as old:
+            glen = old.home
+            glen.person("gil")
+            glen.sign("council", "found", "--name", "Glen", "--min", "1", "--reason", "few")
+            glen.sign("seat", "join", vera.moot("seat", "invite", "--json").json["way"], "--delegate", "me", *WAIT)
+            wait_for(vera, lambda: get_seats(vera)["arrived"])
+            vera.sign("seat", "grant", "Glen", *WAIT)
+            vera.sign("ballot", "open", "Repair the weir?", "--in", "1d", *WAIT)
+            wait_for(glen, lambda: read_ballot(glen))
+            assert glen.moot("backup", backup).code == 0
+            before = get_seats(vera)["seats"][0]["epoch"]
+            glen.sign("mandate", "instruct", "Repair the weir?", "yes", *GLEN, *WAIT)
+            wait_for(vera, lambda: get_seats(vera)["seats"][0]["epoch"] > before)
+
+        assert Home(tmp_path / "new").moot("restore", backup).code == 0
+        with run_in_thread(tmp_path / "new") as new:
+            glen = new.home
+            wait_for(glen, lambda: get_seats(glen)["seats"][0]["epoch"] > before)
+            advice = re.findall(r"--without \w+", glen.moot("node", "resume", *GLEN).err)
+            assert glen.moot("node", "resume", *GLEN, *" ".join(advice).split()).code == 0
+            glen.sign("mandate", "instruct", "Repair the weir?", "no", *GLEN, *WAIT)
+            glen.sign("ballot", "cast", "Repair the weir?", "yes", *VALLEY)
+            glen.sign("mandate", "recall", "gil", *GLEN, *WAIT)
+            wait_for(vera, lambda: get_seats(vera)["seats"][0]["split"])
+            assert get_seats(vera)["seats"][0]["speaks"]
+            for home in (glen, vera):
+                assert NOTICE in home.moot("doctor").out
+
+            repair = glen.sign("seat", "resume", *GLEN, *WAIT)
+            assert "Lost: our answer to 'Repair the weir?' in Valley is: yes." in repair.err
+            for home in (glen, vera):
+                wait_for(home, lambda home=home: not get_seats(home)["seats"][0]["speaks"])
+                assert NOTICE not in home.moot("doctor").out
+            wait_for(vera, lambda: "instructed to vote no, which counts as its vote" in read_ballot(vera))
+            assert "former delegate voted yes, which no longer counts" in read_ballot(vera)

@@ -1,0 +1,192 @@
+"""Tests of what both councils are told about a split seat, and of the repair that members are offered."""
+
+from itertools import count
+
+import pytest
+
+from node.api.queries.seat_repair import QUIET_MS, build_repair
+from node.api.queries.unheard_seats import list_believable_epochs
+from node.pending.inbox import list_inbox_items
+from node.pending.registry import get_member_actions
+from protocol.codec import decode
+from protocol.council.epoch.signatures import sign_replacement
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.attacks.councils import new_tellers
+from tests.federation_ballots import YES, FederationBallot
+from tests.federations import build_mandate, decide, deliver_epochs, epochs_from
+from tests.homes import open_service
+from tests.restored_councils import back_up, build_resume, carry_all
+from tests.small_councils import Teller, World, build_epoch_operation
+
+NO = [[1, 1, "no"]]
+NOTICE = "Mill Lane's decisions do not count in The valley."
+
+
+class Restore(FederationBallot):
+    """`child` makes the decisions that are lost, and `restored` goes on from a backup."""
+
+    def __init__(self, folder, **more):
+        super().__init__(**more)
+        self.folders = (folder / str(number) for number in count())
+        self.restored = back_up(self.child)
+
+    def effect(self, kind, **fields):
+        return {"kind": kind, "parent": self.parent.council.id, **fields}
+
+    def lose(self, *effects):
+        for effect in effects:
+            assert decide(self.child, self.people, effect)["kind"] == effect["kind"]
+        self.bring()
+
+    def diverge(self, effect=None):
+        self.restored.clock = self.parent.clock + 1
+        cook = {"kind": "office", "office": "cook", "members": [self.restored.council.id]}
+        motion = self.restored.move(self.people[0], effect or cook)
+        for who in self.people[1:]:
+            self.restored.assent(who, motion)
+        World.epoch(self.restored, self.restored.clock)
+        self.parent.clock = self.restored.clock + 1
+        self.carry(self.restored)
+
+    def carry(self, world):
+        start = self.parent.council.fold.seats.carried[self.seat].links[-1].number + 1
+        deliver_epochs(self.parent, self.parent.teller.seed, self.seat, epochs_from(world, start), after=self.seat)
+        self.parent.epoch()
+
+    def ask(self, query, *args, above=False):
+        (folder := next(self.folders)).mkdir()
+        worlds = [self.parent] if above else [self.parent, self.restored]
+        with open_service(folder, *worlds) as service:
+            service.clock = lambda: self.parent.clock
+            return query(service, service.councils[worlds[-1].council.id], *args)
+
+    def membership(self, who):
+        return next(id for id, member in self.restored.council.head.members.items() if member.person == who.key)
+
+    def cards(self, who=None):
+        items = self.ask(list_inbox_items, who and self.membership(who), above=who is None)
+        return [(item.kind, item.title) for item in items if item.page == "unheard" or item.kind == "motion"]
+
+    def press(self, who):
+        """Sign what the page offers to a member, and return the kinds of these effects."""
+        kinds = []
+        for step in self.ask(build_repair, self.membership(who)).steps:
+            effect = decode(bytes.fromhex(step.effect), 10_000)
+            if step.to_sign:
+                kinds.append(effect["kind"])
+                if step.motion:
+                    self.restored.assent(who, parse_operation_id(step.motion))
+                else:
+                    self.restored.move(who, effect)
+        World.epoch(self.restored, self.restored.clock)
+        return kinds
+
+
+@pytest.fixture
+def valley(tmp_path):
+    return Restore(tmp_path)
+
+
+def test_one_press_each_repeats_a_lost_recall_and_instruction(valley):
+    valley.says("yes")
+    valley.lose(
+        valley.effect("instruct", ballot=valley.ballot, split=YES),
+        valley.effect("instruct", ballot=valley.ballot, split=NO),
+        valley.effect("instruct", ballot=bytes(32), split=NO),
+        valley.effect("recall", person=valley.ben.key),
+        valley.effect("hand-up", matter="roads", handed=True),
+    )
+    assert valley.cards(valley.cyd) == valley.cards() == [], "the epochs may still arrive"
+    valley.diverge()
+    assert len(valley.ask(build_repair, None).lost) == 5
+    assert valley.press(valley.people[0]) == ["recall", "instruct", "resume"]
+    assert valley.cards(valley.cyd) == [("resume", NOTICE)]
+    assert valley.cards(valley.people[0]) == valley.cards() == [("seat-split", NOTICE)]
+    for who in valley.people[1:]:
+        valley.press(who)
+    valley.carry(valley.restored)
+    valley.tells()
+    decide(valley.child, valley.people, valley.effect("recall", person=valley.cyd.key))
+    valley.carry(valley.child)  # The old computer wakes up.
+    assert valley.cards(valley.cyd) == valley.cards() == []
+    assert valley.answers() == {"voted": 5, "no": 5}
+
+
+def test_what_was_decided_anew_is_not_repeated(valley):
+    valley.lose(valley.effect("instruct", ballot=valley.ballot, split=YES))
+    valley.diverge(valley.effect("instruct", ballot=valley.ballot, split=NO))
+    assert valley.press(valley.cyd) == ["resume"]
+
+
+def test_a_lost_mandate_is_repeated_without_those_who_were_recalled(valley):
+    ana = valley.people[0]
+    valley.lose(
+        build_mandate(valley.child, valley.parent, valley.ben, ana), valley.effect("recall", person=valley.ben.key)
+    )
+    valley.diverge()
+    for who in valley.people:
+        valley.press(who)
+    valley.carry(valley.restored)
+    head = valley.parent.council.head
+    assert head.seats[valley.seat].digest == valley.restored.council.head.digest
+    assert head.members[valley.seat].devices == {ana.device(5)}
+
+
+def test_a_subject_is_taken_back_again(valley):
+    valley.lose(valley.effect("hand-up", matter="roads", handed=True))
+    valley.restored = back_up(valley.child)
+    valley.lose(valley.effect("hand-up", matter="roads", handed=False))
+    valley.diverge()
+    assert valley.press(valley.cyd) == ["hand-up", "resume"]
+
+
+def test_a_delegate_cannot_get_the_resume_ahead_of_his_recall(valley):
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    valley.diverge()
+    alone = valley.restored.move(valley.ben, {"kind": "resume", "after": valley.child.council.head.digest})
+    actions = valley.ask(get_member_actions, format_operation_id(alone), valley.membership(valley.cyd))
+    assert "motion.assent" not in actions.allowed
+    for who in valley.people:
+        if who is not valley.ben:
+            valley.press(who)
+    kinds = [entry["kind"] for link in valley.restored.council.branch.links for entry in link.effects]
+    assert kinds[-2:] == ["recall", "resume"]
+
+
+def test_repetitions_are_still_offered_after_a_resume(valley):
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    valley.diverge({"kind": "resume", "after": valley.child.council.head.digest})
+    assert valley.cards(valley.cyd) == [("resume", None)]
+    assert valley.press(valley.cyd) == ["recall"]
+
+
+def test_no_repair_while_the_lost_chain_grows(valley):
+    valley.instruct(split=YES)
+    valley.diverge()
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    repair = valley.ask(build_repair, None)
+    assert (repair.steps, "Another computer still signs" in repair.obstacle) == ([], True)
+    valley.parent.clock += QUIET_MS
+    assert valley.press(valley.cyd) == ["recall", "resume"]
+
+
+def test_older_rules_report_the_split_and_the_way_out(tmp_path):
+    valley = Restore(tmp_path, hidden=True)
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    valley.diverge()
+    assert valley.cards(valley.cyd) == valley.cards() == [("seat-split", NOTICE)]
+    repair = valley.ask(build_repair, None)
+    assert (repair.steps, repair.needs_rules) == ([], format_operation_id(valley.parent.council.id))
+
+
+def test_a_former_teller_does_not_hold_up_the_members_replacement(valley):
+    child, thief = valley.child, valley.restored
+    valley.lose({"kind": "tellers", **new_tellers(child.council, Teller("barn")).data()})
+    decide(thief, valley.people, build_resume(valley.parent, valley.seat))
+    carry_all(valley.parent, thief, valley.seat)
+    record = child.council.compose_replacement(new_tellers(child.council, Teller("shed")))
+    signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in valley.people]
+    child.insert(build_epoch_operation(child.council, record, signed, valley.cyd.device_seed()))
+    carry_all(valley.parent, child, valley.seat)
+    assert list_believable_epochs(valley.parent.council, valley.seat) == [record.digest]
+    assert valley.cards() == [("believe", NOTICE)]
