@@ -83,7 +83,8 @@ def list_unbelieving_parents(service: CouncilSource, council: Council) -> list[b
             waits = any(one.node == service.node for one in council.head.tellers) and was_rescued(council, id)
         else:
             seats = (seat for seat, link in parent.head.seats.items() if link.council == council.id)
-            waits = any(list_believable_epochs(parent, seat) for seat in seats)
+            epochs = {epoch for seat in seats for epoch in list_believable_epochs(parent, seat)}
+            waits = bool(epochs) and any(link.digest in epochs for link in council.branch.links)
         if waits:
             parents.append(id)
     return parents

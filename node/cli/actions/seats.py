@@ -183,7 +183,7 @@ def _show_seat(seat: SeatAnswer) -> None:
         print_lines("    WARNING: its decisions do not count here. Ask its members to type: moot seat resume")
     if seat.replaced:
         print_lines(
-            f"    its members have replaced its counting computers. If they confirm this, agree to accept it: moot seat believe {short_id(seat.council)}"
+            f"    new counting computers sign for it. If its members confirm this, agree to accept it: moot seat believe {short_id(seat.council)}"
         )
 
 
@@ -214,7 +214,7 @@ def _show_application(application: ApplicationAnswer) -> None:
         print_lines(indent(application.letter))
     if application.replaced:
         print_lines(
-            f"  Its members have replaced its counting computers. What it has decided since then only counts here once this is accepted. If its members confirm it: moot seat believe {short_id(application.council)}"
+            f"  New counting computers sign for it. What it has decided since then only counts here once this is accepted. If its members confirm it: moot seat believe {short_id(application.council)}"
         )
     if application.lacks:
         print_lines(f"  {describe_outdated_council(application)}")

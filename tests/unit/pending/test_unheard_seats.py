@@ -184,9 +184,12 @@ def test_a_former_teller_does_not_hold_up_the_members_replacement(valley):
     valley.lose({"kind": "tellers", **new_tellers(child.council, Teller("barn")).data()})
     decide(thief, valley.people, build_resume(valley.parent, valley.seat))
     carry_all(valley.parent, thief, valley.seat)
+    valley.restored = child
+    assert valley.cards(valley.cyd) == [], "the members are not asked to vouch for the thief"
     record = child.council.compose_replacement(new_tellers(child.council, Teller("shed")))
     signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in valley.people]
     child.insert(build_epoch_operation(child.council, record, signed, valley.cyd.device_seed()))
     carry_all(valley.parent, child, valley.seat)
     assert list_believable_epochs(valley.parent.council, valley.seat) == [record.digest]
     assert valley.cards() == [("believe", NOTICE)]
+    assert valley.cards(valley.cyd) == [("unbelieved", NOTICE)]

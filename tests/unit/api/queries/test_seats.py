@@ -97,7 +97,7 @@ def test_the_seat_list_asks_to_verify_a_replacement_of_tellers(
         answer = build_seats(service, service.councils[parent.council.id])
     assert answer.seats[0].replaced == [record.digest.hex()]
     show_seats("The valley", answer)
-    assert "its members have replaced its counting computers" in capsys.readouterr().out
+    assert "new counting computers sign for it" in capsys.readouterr().out
     (tmp_path / "mill").mkdir()
     with open_service(tmp_path / "mill", parent, child) as service:
         own = build_seats(service, service.councils[child.council.id])
