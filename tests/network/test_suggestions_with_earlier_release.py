@@ -1,4 +1,4 @@
-"""A node that knows no suggestions, likes or talks, between two current nodes of the same council."""
+"""A node that knows no suggestions, likes or talks, or no anchors or passes, between two current nodes."""
 
 import signal
 from collections.abc import Iterator
@@ -12,20 +12,23 @@ from tests.node_processes import NodeProcess
 from tests.small_councils import Person, World, small_charter
 
 from .councils import HALL, all_envelopes, keys_of, make_people
-from .earlier_releases import WITHOUT_SUGGESTIONS, extract_release, wait_for_agreement
+from .earlier_releases import WITHOUT_DOOR, WITHOUT_SUGGESTIONS, extract_release, wait_for_agreement
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 ADA, BEN = make_people(2)
 
 
-@pytest.fixture
-def nodes(tmp_path: Path) -> Iterator[tuple[World, NodeProcess, NodeProcess, NodeProcess]]:
+@pytest.fixture(params=[(WITHOUT_SUGGESTIONS, "folkmoot/5"), (WITHOUT_DOOR, "folkmoot/6")], ids=["5", "6"])
+def nodes(
+    tmp_path: Path, request: pytest.FixtureRequest
+) -> Iterator[tuple[World, NodeProcess, NodeProcess, NodeProcess]]:
     """A council, and the nodes of its teller, which has the earlier program, of Ada and of Ben. None has started."""
-    world = World(founder=ADA, charter=small_charter(rules=["folkmoot/5"]))
+    release, rules = request.param
+    world = World(founder=ADA, charter=small_charter(rules=[rules]))
     world.admit(BEN, ADA)
     old, ada, ben = made = [NodeProcess(tmp_path / str(n), keys_of(who)) for n, who in enumerate((HALL, ADA, BEN))]
-    old.program = extract_release(WITHOUT_SUGGESTIONS, tmp_path / "program")
+    old.program = extract_release(release, tmp_path / "program")
     for node in made:
         node.hold(all_envelopes(world))
     yield world, old, ada, ben

@@ -3,12 +3,15 @@
 import click
 
 from node.api.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
+from node.api.schemas.asked import AskedAnswer
 from node.api.schemas.ballots import BallotAnswer
+from node.cli.actions.asked import find_asked
+from node.cli.actions.passed_arguments import ensure_anchor, pass_comment, pass_option, pick_question_to_pass
 from node.cli.actions.proposals import get_named_version, sign_file_names
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import indent, print_notes, short_id
+from node.cli.terminal.formatting import clean_text, indent, print_notes, short_id
 from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
@@ -39,6 +42,7 @@ _TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.sugg
     default=None,
     help="Instead of writing, say that you like a comment or a suggestion, or no longer do. This decides nothing.",
 )
+@pass_option
 @signs_in_council
 def command(
     caller: CommandContext,
@@ -48,6 +52,7 @@ def command(
     line: int | None,
     likes: bool | None,
     files: tuple[str, ...],
+    passes: bool,
 ) -> None:
     """Comment on a proposal, a suggestion, a talk, a motion, a vote or another comment.
 
@@ -55,6 +60,9 @@ def command(
 
     \b
       moot comment "Quiet hours" --text "Could we say 11pm on Saturdays?"
+
+    To discuss a common council's proposal or vote, name your own council with -c. Your comment stays there, unless you
+    add --pass. You can pass on one argument per question. A new one replaces it, at most once an hour.
 
     Arguments:
         ITEM: What you are commenting on. For a proposal, a vote or a talk, enter its title. For anything else, enter
@@ -68,6 +76,8 @@ def command(
         on: The id of the comment or suggestion.
         likes: True for --like, and false for --unlike.
     """
+    if passes and (likes is not None or files):
+        raise click.UsageError("Only words are passed on. Use --pass without --like, --unlike and --attach.")
     if likes is not None:
         if text is not None or file is not None or line is not None or files:
             raise click.UsageError("Use --like and --unlike without --text, --file, --line and --attach.")
@@ -75,10 +85,14 @@ def command(
     if len(files) > _MAX_FILES:
         raise Refused("attachments", f"There are too many attachments. The limit is {_MAX_FILES}.")
     body, contents = read_text_option(text, file), [read_attachment(path) for path in files]
-    signer = unlock_signer(caller, about=on)
-    picked = _pick_subject(signer, on)
+    signer = unlock_signer(caller, about=None if passes else on)
+    picked = pick_question_to_pass(signer, on, body) if passes else _pick_here_or_above(signer, on)
     subject, lines = picked.id, ["Comment added."]
-    if picked.kind in PROPOSAL_KINDS:
+    if isinstance(picked, AskedAnswer):
+        if line is not None:
+            raise Refused("id-kind", "--line only works with a proposal of your own council.")
+        subject, lines = ensure_anchor(signer, picked), [f"Comment added in {clean_text(signer.council.name)}."]
+    elif picked.kind in PROPOSAL_KINDS:
         proposal = signer.client.get(f"{signer.path}/proposals/{subject}", ProposalAnswer, newest=0)
         version = get_named_version(proposal, subject)
         subject = version.version
@@ -94,7 +108,19 @@ def command(
         attached.add(content)
     comment = signer.sign_body("comment.write", fields, attached, needs)
     sign_file_names(signer, comment, files)
+    if passes and isinstance(picked, AskedAnswer):
+        lines += pass_comment(signer, picked, comment, body)
     return caller.print_answer({"comment": comment, "on": subject}, lines)
+
+
+def _pick_here_or_above(signer: Signer, query: str) -> Resolved | AskedAnswer:
+    """Return what `query` names in the signer's council, or else the question of a council above."""
+    try:
+        return _pick_subject(signer, query)
+    except Refused as refused:
+        if refused.rule != "id-unknown" or not (question := find_asked(signer.client, signer.council.council, query)):
+            raise
+        return question
 
 
 def _pick_subject(signer: Signer, query: str) -> Resolved:

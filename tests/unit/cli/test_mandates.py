@@ -48,6 +48,30 @@ def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: TwoComputers)
 
 
 @pytest.mark.long
+def test_words_leave_the_council_only_with_pass_and_no_reason_is_lost(valley: TwoComputers) -> None:
+    def is_above(words: str) -> bool:
+        return any(words.encode() in file.read_bytes() for file in valley.above.path.glob("*.db*"))
+
+    valley.asks("Mend the weir?", runs="10m")
+    comment = ("comment", "Mend the weir", "-c", "mill", "--text")
+    assert valley.sign("ana", *comment, "Between us.").out == "Comment added in Mill.\n"
+    assert "the limit is 2000" in valley.no("cleo", *comment, "w" * 2001, "--pass")
+    passed = valley.sign("cleo", *comment, "It leaks badly.", "--pass", "--json").json["comment"]
+    instruct = ("mandate", "instruct", "Mend the weir", "yes", "--reason")
+    assert "Your reason stays in Mill." in valley.sign("ana", *instruct, "Our own reason.").err
+    assert "'A member of Mill'" in valley.sign("ben", *instruct, "The fish need it.", "--pass", *WAIT).err
+    wait_until(valley.mill, lambda: "instructed" in valley.stands("Mend the weir?")[0])
+    late = valley.sign("cleo", *instruct, "A late reason.", "--json").json["motion"]
+    assert "A late reason." in valley.look("show", late, "-c", "mill")
+    wait_until(valley.above, lambda: is_above("It leaks badly.") and is_above("The fish need it."))
+    assert not any(map(is_above, ("Between us.", "Our own reason.", "A late reason.")))
+    valley.sign("cleo", "erase", passed)
+    wait_until(valley.above, lambda: not is_above("It leaks badly."))
+    valley.sign("vera", "ballot", "cast", "Mend the weir", "yes", "-c", "valley")
+    valley.final("Mend the weir")
+
+
+@pytest.mark.long
 def test_giving_an_already_proposed_mandate_assents_to_it(valley: TwoComputers) -> None:
     offer = valley.sign("cleo", "mandate", "stand", "--json").json["offer"]
     give = ("mandate", "give", offer, "--for", "40d")
