@@ -1,7 +1,7 @@
 """Passes: arguments that members tell a council above, and their copies in its log. They decide nothing."""
 
 from collections import Counter
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Callable, Container, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -55,6 +55,8 @@ class Passes:
         self._talk, self._branch, self._charters, self._erased = talk, branch, charters, erased
         self.said: dict[bytes, Argument] = {}
         self._copies: dict[tuple[bytes | None, bytes], set[bytes]] = {}
+        # The copies that were seen to lack their text, so that checking an argument need not read all of them.
+        self._endings: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         self._attachments: dict[bytes, frozenset[int]] = {}  # Also of the passes without effect.
 
     def judge(self, fact: GoverningOperation, deps: Sequence[bytes], contents: Sequence[ContentRef]) -> Refusal | None:
@@ -92,6 +94,7 @@ class Passes:
         """Forget the pass with this id, if there is one that has an effect."""
         if (argument := self.said.pop(operation, None)) is not None:
             self._copies[argument.body.seat, argument.body.source].remove(operation)
+            self._endings.get((argument.body.seat, argument.body.source), set()).discard(operation)
             del self._attachments[operation]
 
     def copies(self, seat: bytes | None, source: bytes) -> list[Argument]:
@@ -101,10 +104,13 @@ class Passes:
     def is_ended(self, argument: Argument) -> bool:
         """Return whether one of an argument's passes has no text, or its text or its comment was erased."""
         seat, source = argument.body.seat, argument.body.source
-        texts = [(copy.id, copy.body.text) for copy in self.copies(seat, source)]
-        if seat is None:
-            texts.append((source, self._talk.remarks[source].text))
-        return any(index is None or index in self._erased(id) for id, index in texts)
+        if seat is None and self._talk.remarks[source].text in self._erased(source):
+            return True
+        return any(map(self._lacks_text, self._endings.get((seat, source), ())))
+
+    def _lacks_text(self, operation: bytes) -> bool:
+        index = self.said[operation].body.text
+        return index is None or index in self._erased(operation)
 
     def arguments(self) -> list[Argument]:
         """Return the first pass of each argument, ended or not, in the order of the log."""
@@ -137,13 +143,15 @@ class Passes:
             return frozenset()
         return self._attachments.get(operation, frozenset())
 
-    def told(self, operation: bytes) -> Iterator[AttachmentsErased]:
-        """Yield the events that tell a node which passes' words to delete, after a change to a pass or a comment."""
-        argument = self.said.get(operation)
-        key = (None, operation) if argument is None else (argument.body.seat, argument.body.source)
-        for id in sorted({operation, *self._copies.get(key, ())}):
-            if indices := self.erased(id):
-                yield AttachmentsErased(id, indices)
+    def note_change(self, operation: bytes) -> list[AttachmentsErased]:
+        """Note that a pass arrived, or that part of any operation was erased. Return which passes' words to delete."""
+        argument, affected = self.said.get(operation), {operation, *self._copies.get((None, operation), ())}
+        if argument is not None and self._lacks_text(operation):
+            key = (argument.body.seat, argument.body.source)
+            if argument.body.text is not None or not self.is_ended(argument):
+                affected = self._copies[key]
+            self._endings.setdefault(key, set()).add(operation)
+        return [AttachmentsErased(id, indices) for id in sorted(affected) if (indices := self.erased(id))]
 
 
 def _get_order(argument: Argument) -> tuple[int, bytes]:

@@ -62,6 +62,8 @@ def test_copies_are_shown_once_and_end_together_for_good(by_motion):
         decide(valley, VALLEY, {"kind": "erase", "operation": copies[1], "attachment": 0}, copies[1])
     else:
         repeat(valley, "mill 0", body)
+    assert list_standing(valley) == []
+    repeat(valley, "mill 0", body)
     copies.append(repeat(valley, "mill 0", body, "The weir"))
     assert (list_standing(valley), [valley.council.erased(id) for id in copies]) == ([], [{0}] * 3)
 
