@@ -52,7 +52,8 @@ def pass_comment(signer: Signer, question: AskedAnswer, comment: str, words: str
         clean_text(
             f"Your counting computer will pass this on to {question.council_name}, from 'A member of {signer.council.name}'."
         ),
-        clean_text(f"It can be read in: {', '.join(question.readers)}."),
+        clean_text(f"It goes to: {', '.join(question.readers)}. Member councils there may read it too."),
+        *(["Anyone else can read it too, because one of these is public."] if question.public else []),
         f"To take it back: moot erase {short_id(comment)}",
     ]
 

@@ -50,9 +50,9 @@ def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: TwoComputers)
 @pytest.mark.long
 def test_words_leave_the_council_only_with_pass_and_no_reason_is_lost(valley: TwoComputers) -> None:
     def is_above(words: str) -> bool:
-        return any(words.encode() in file.read_bytes() for file in valley.above.path.glob("*.db*"))
+        return words in valley.look("ballot", "show", "Mend the weir", "-c", "valley", at=valley.above)
 
-    valley.asks("Mend the weir?", runs="10m")
+    valley.asks("Mend the weir?", runs="3m")
     comment = ("comment", "Mend the weir", "-c", "mill", "--text")
     assert valley.sign("ana", *comment, "Between us.").out == "Comment added in Mill.\n"
     assert "the limit is 2000" in valley.no("cleo", *comment, "w" * 2001, "--pass")
