@@ -21,6 +21,12 @@ def examine_gate_connection(status: LookAnswer, ip: str = "") -> Iterator[Findin
     if not status.name:
         yield build_problem_finding("gate", status.trouble)
         return
+    if not status.shares:
+        yield build_note_finding(
+            "meeting",
+            f"The gate's version of Folkmoot is too old to share {status.name}, so that name only works while this computer is on.",
+            "Ask its administrator to update it, or to invite a second home: moot gate invite NAME --meeting",
+        )
     if status.meeting:
         yield _examine_meeting_point(status)
         return

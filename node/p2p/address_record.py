@@ -11,6 +11,8 @@ from protocol.errors import Malformed
 from protocol.keys import derive_public_key, sign, verify
 
 MAX_ADDRESSES: Final = 4
+MAX_NAMES: Final = 3
+"""The most names in the record of a node that also has a public IP address."""
 MAX_RECORD_BYTES: Final = 1024
 MAX_COUNTER: Final = (1 << 63) - 1
 MAX_KNOWN: Final = 1024
@@ -43,8 +45,9 @@ def select_public_addresses(addresses: Iterable[str]) -> tuple[str, ...]:
         for text in dict.fromkeys(addresses)
         if is_public_address(text) and (address := parse_address(text)).peer is None and is_allowed_port(address.port)
     ]
+    surplus = [text for text in public if not text.startswith("/ip")][MAX_NAMES:]
     selected: list[str] = []
-    for text in sorted(public, key=lambda text: (text.startswith("/ip"), text.startswith("/ip6"))):
+    for text in sorted(public, key=lambda text: (text in surplus, text.startswith("/ip"), text.startswith("/ip6"))):
         if len(selected) < MAX_ADDRESSES and len("".join(selected) + text) <= _MAX_ADDRESS_BYTES:
             selected.append(text)
     return tuple(selected)

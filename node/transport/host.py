@@ -107,6 +107,8 @@ class Host:
         """An event that is set the next time that this computer's addresses change, and is then replaced."""
         self.may_see_addresses: Callable[[PeerKey], bool] = lambda _: False
         """Returns whether a peer that asks gets all addresses of this node. Others get only its names at gateways."""
+        self.connect_public = settings.connect_public
+        """Opens a TCP connection to an address that a peer chose, if it may be dialled."""
         self._settings = settings
         self._bound = [listener.socket.getsockname() for listener in listeners]
         self._list_addresses = list_addresses

@@ -7,7 +7,7 @@ import shutil
 import socket
 import ssl
 from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager, closing
+from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 from typing import Any
 
@@ -16,15 +16,11 @@ import trio
 
 from node.api.http_connection_limits import ConnectionLimits
 from node.api.schemas.gate import LookAnswer
-from node.demo.village import free_ports
 from node.errors import Refused
 from node.gateway.byte_relay import PHONE_PROTOCOL
 from node.gateway.client import GatewayClient
-from node.gateway.name_registry import NameRegistry
-from node.gateway.server import GatewayServer
 from node.home.config import Config, Settings
 from node.maintenance.gate_doctor import examine_gate_connection
-from node.storage.store import Store
 from node.support.isolated_tasks import FaultCounter
 from node.support.peer_addresses import peer_id_text
 from node.testing import LOOPBACK, node_at
@@ -37,6 +33,7 @@ from protocol.codec import encode
 from tests.tls_certificates import create_certificate
 
 from .libp2p_hosts import host_settings, run_hosts
+from .loopback_gates import lead_names_here, run_gateway
 
 pytestmark = pytest.mark.trio
 NAME = "mill.gate.test"
@@ -44,32 +41,7 @@ NAME = "mill.gate.test"
 
 @pytest.fixture(autouse=True)
 def _names_lead_here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    tmp_path.chmod(0o700)
-    real_getaddrinfo = socket.getaddrinfo
-
-    def resolve_locally(host: Any, *args: Any, **kwargs: Any) -> Any:
-        name = host.decode() if isinstance(host, bytes) else host
-        return real_getaddrinfo("127.0.0.1" if str(name).endswith(".test") else host, *args, **kwargs)
-
-    monkeypatch.setattr(socket, "getaddrinfo", resolve_locally)
-
-
-@asynccontextmanager
-async def run_gateway(folder: Path, host: Host) -> AsyncIterator[GatewayServer]:
-    """Run a gateway, which gives councils' web servers names below `run_gateway.test` and forwards phones to them."""
-    with closing(Store(folder / "gate.db")) as store:
-        (port,) = free_ports(1)
-        server = GatewayServer(
-            host,
-            NameRegistry(folder / "names.json", store),
-            "gate.test",
-            (f"/ip4/127.0.0.1/tcp/{port}",),
-            FaultCounter(),
-        )
-        async with trio.open_nursery() as nursery:
-            await nursery.start(server.run)
-            yield server
-            nursery.cancel_scope.cancel()
+    lead_names_here(tmp_path, monkeypatch)
 
 
 @asynccontextmanager
@@ -78,7 +50,7 @@ async def run_hall(home: Path, node_settings: Settings = LOOPBACK) -> AsyncItera
     async with node_at(home) as node, trio.open_nursery() as nursery:
         config = Config(home, node_settings)
         client = GatewayClient(
-            node.host, node.peer_connections, node.store, config, node.keys.host_seed, FaultCounter()
+            node.host, node.peer_connections, node.store, config, node.keys.host_seed, FaultCounter(), node.service
         )
         await nursery.start(client.run)
 
@@ -172,7 +144,9 @@ async def test_meeting_point_serves_nodes_but_no_phones_beside_a_halls_own_name(
         gateway.end("mill")
         assert "no longer lends its name" in (await examine(client))[0][1]
 
-        await client.use(gateway.invite("barn")[0], meeting=True)
+        name = await client.use(gateway.invite("barn")[0], meeting=True)
+        await client.use(gateway.invite("yard")[0], meeting=True)
+        assert address not in host.addresses, "the dead name has made room"
         with pytest.raises(Refused, match="already has two meeting points"):
             await client.use(gateway.invite("quay")[0], meeting=True)
         with pytest.raises(Refused, match="phones store their keys"):
@@ -180,7 +154,7 @@ async def test_meeting_point_serves_nodes_but_no_phones_beside_a_halls_own_name(
         with pytest.raises(Refused, match="moot gate leave --meeting"):
             client.leave()
         assert client.leave(meeting=True) == name
-        assert address not in host.addresses
+        assert [text.split("/")[2] for text in host.gateway_addresses] == ["yard.gate.test"]
 
 
 async def examine(client: GatewayClient) -> list[tuple[str, str]]:

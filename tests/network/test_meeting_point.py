@@ -41,7 +41,9 @@ def test_two_homes_connect_with_one_invitation_and_again_after_both_addresses_ch
 
     # Barn's name arrives in its record, and is all that is left when Mill gives up its own.
     use_meeting_point(gate, barn)
-    lab.wait_until(lambda: "/dns/barn.moot.test/tcp/443" in mill.find_peer(barn)["addresses"], "Mill learns the name")
+    lab.wait_until(
+        lambda: "/dns/barn.moot.test/tcp/443" in mill.find_peer(barn)["addresses"], "Mill learns the name", hurry=True
+    )
     mill.do("gate", "leave", "--meeting")
     mill.kill_node()
     propose(barn, "Mill", "From Barn")

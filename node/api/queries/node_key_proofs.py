@@ -15,10 +15,12 @@ def build_key_proofs(local: NodeContext, context: bytes) -> OfferAnswer:
     context: 32 bytes that are signed too, such as the id of an invitation, so that the proofs are not valid elsewhere.
     """
     node, teller = derive_public_key(local.keys.host_seed), derive_public_key(local.keys.teller_seed)
+    # A roll would keep a shared name after it has died, and would call this computer by another one's name.
+    shared = () if local.gate_client is None else local.gate_client.list_shared_addresses()
     return OfferAnswer(
         node=node.hex(),
         node_possession=sign(local.keys.host_seed, NODE_DOMAIN, node_message(context, node)).hex(),
-        addresses=list(local.network.list_own_addresses()),
+        addresses=[text for text in local.network.list_own_addresses() if text not in shared],
         teller=teller.hex(),
         teller_possession=sign(local.keys.teller_seed, TELLER_DOMAIN, teller_message(context, teller, node)).hex(),
     )

@@ -37,6 +37,7 @@ _NAMES: Final = {
     "delete ~/away": "unhideCouncil",
     "post /v1/following": "followCouncil",
     "post /v1/gate/ended": "withdrawHostName",
+    "post /v1/gate/ended/all": "withdrawSharedHostName",
     "post /v1/gate/invitations": "createGatewayInvitation",
     "post /v1/hall/doors": "createSignInLink",
     "post /v1/hall/gate": "useGateway",

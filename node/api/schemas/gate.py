@@ -15,6 +15,8 @@ class NameLine(Answer, frozen=True):
     connections: int
     """The number of connections by phones since the node started."""
     bytes: int
+    keepers: int = 0
+    """The number of other nodes that may answer at this name."""
 
 
 class GateAnswer(Answer, frozen=True):
@@ -142,3 +144,5 @@ class LookAnswer(Answer, frozen=True):
     """The nodes of its gateways, the present one first. They store nothing from the councils on this node."""
     meeting: bool = False
     """True if the name is only a meeting point for nodes, without pages."""
+    shares: bool = True
+    """False if the gateway is too old to let other nodes share the name."""

@@ -1,0 +1,46 @@
+"""Run a gateway on loopback, with names that lead to it."""
+
+import socket
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, closing
+from pathlib import Path
+from typing import Any
+
+import pytest
+import trio
+
+from node.demo.village import free_ports
+from node.gateway.name_registry import NameRegistry
+from node.gateway.server import GatewayServer
+from node.storage.store import Store
+from node.support.isolated_tasks import FaultCounter
+from node.transport import Host
+
+
+def lead_names_here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    tmp_path.chmod(0o700)
+    real_getaddrinfo = socket.getaddrinfo
+
+    def resolve_locally(host: Any, *args: Any, **kwargs: Any) -> Any:
+        name = host.decode() if isinstance(host, bytes) else host
+        return real_getaddrinfo("127.0.0.1" if str(name).endswith(".test") else host, *args, **kwargs)
+
+    monkeypatch.setattr(socket, "getaddrinfo", resolve_locally)
+
+
+@asynccontextmanager
+async def run_gateway(folder: Path, host: Host) -> AsyncIterator[GatewayServer]:
+    """Run a gateway, which gives councils' web servers names below `run_gateway.test` and forwards phones to them."""
+    with closing(Store(folder / "gate.db")) as store:
+        (port,) = free_ports(1)
+        server = GatewayServer(
+            host,
+            NameRegistry(folder / "names.json", store),
+            "gate.test",
+            (f"/ip4/127.0.0.1/tcp/{port}",),
+            FaultCounter(),
+        )
+        async with trio.open_nursery() as nursery:
+            await nursery.start(server.run)
+            yield server
+            nursery.cancel_scope.cancel()

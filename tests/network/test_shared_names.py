@@ -1,0 +1,155 @@
+"""Nodes that listen nowhere answer at a name that a gateway has lent to one of them."""
+
+import ssl
+from contextlib import asynccontextmanager
+from pathlib import Path
+
+import pytest
+import trio
+
+from node.gateway.circles import derive_circle
+from node.gateway.client import GatewayClient
+from node.gateway.lease import NameLease
+from node.gateway.name_offers import MEET_PROTOCOL, Offer, encode_offers
+from node.home.config import Config, Settings
+from node.run import open_node, read_clock
+from node.support.peer_addresses import parse_address, peer_id_text
+from node.testing import LOOPBACK, QUICK, give_keys
+from node.transport import HostSettings
+from tests.small_councils import World
+
+from .councils import GUARD, HALL, all_envelopes, keys_of, make_people, submit
+from .libp2p_hosts import host_settings, run_hosts
+from .loopback_gates import lead_names_here, run_gateway
+
+pytestmark = pytest.mark.trio
+
+ADA, BEN = make_people(2)
+
+
+@pytest.fixture(autouse=True)
+def _names_lead_here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    lead_names_here(tmp_path, monkeypatch)
+
+
+@pytest.fixture
+def world():
+    world = World(founder=ADA)
+    world.admit(BEN, ADA)
+    return world
+
+
+@asynccontextmanager
+async def run_home(folder, who, world, *, days=0, relay=True, connect=trio.open_tcp_stream):
+    config = Config(folder / who.name, Settings(listen=(), mdns=False, api_port=0, relay=relay))
+    if not config.home.exists():
+        give_keys(config, keys_of(who))
+    async with (
+        open_node(
+            config, retry_intervals=QUICK, connect=connect, clock=lambda: read_clock() + days * 86_400_000
+        ) as node,
+        trio.open_nursery() as nursery,
+    ):
+        await submit(node, all_envelopes(world))
+        client = GatewayClient(
+            node.host,
+            node.peer_connections,
+            node.store,
+            config,
+            node.keys.host_seed,
+            node.arrival_counts.faults,
+            node.service,
+        )
+        await nursery.start(client.run)
+        with trio.fail_after(GUARD):
+            yield client, node.host
+        nursery.cancel_scope.cancel()
+
+
+async def wait_for_names(host, *labels):
+    while [text.split("/")[2].partition(".")[0] for text in host.gateway_addresses] != list(labels):
+        await host.addresses_changed.wait()
+
+
+async def share_name(folder, world, gateway, host):
+    """Let the teller take a name and share it with a running node, and switch the teller off."""
+    async with run_home(folder, HALL, world) as (client, holder):
+        await client.use(gateway.invite("mill")[0], meeting=True)
+        await host.dial(holder.addresses[0])
+        await wait_for_names(host, "mill")
+
+
+async def test_keeper_answers_without_the_holder_until_the_name_is_ended_for_all(tmp_path, world):
+    async with run_hosts(*map(host_settings, (1, 2))) as (gate, caller), run_gateway(tmp_path, gate) as gateway:
+        async with run_home(tmp_path, BEN, world) as (_, ben):
+            await share_name(tmp_path, world, gateway, ben)
+        gateway.end("mill")
+        async with run_home(tmp_path, BEN, world) as (client, ben):
+            for host, peer in ((ben, gate.peer), (gate, ben.peer)):
+                while peer not in host.list_direct_peers():
+                    await host.peers_changed.wait()
+            assert await caller.dial(ben.addresses[0]) == BEN.node
+            assert [status.answers for status in await client.look()] == ["hall"]
+
+            address, context = parse_address(ben.addresses[0]), ssl.create_default_context()
+            context.set_alpn_protocols(["http/1.1", peer_id_text(BEN.node)])
+            async with await trio.open_tcp_stream(address.host, address.port) as phone:
+                with pytest.raises(trio.BrokenResourceError):
+                    await trio.SSLStream(phone, context, server_hostname=address.host).do_handshake()
+
+            gateway.end("mill", keepers=True)
+            while BEN.node in caller.list_connected_peers():
+                await caller.peers_changed.wait()
+        async with run_home(tmp_path, BEN, world) as (_, ben):
+            await wait_for_names(ben)
+
+
+async def test_keeper_can_decline_and_give_up_a_name(tmp_path, world):
+    async with run_hosts(host_settings(1)) as (gate,), run_gateway(tmp_path, gate) as gateway:
+        async with run_home(tmp_path, BEN, world) as (_, ben), run_home(tmp_path, ADA, world) as (client, ada):
+            await share_name(tmp_path, world, gateway, ben)
+            await ada.dial(ben.addresses[0])
+            await wait_for_names(ada, "mill")
+            assert client.leave(meeting=True).startswith("mill.gate.test")
+            assert ada.addresses == []
+        async with run_home(tmp_path, BEN, world, relay=False) as (_, ben):
+            assert ben.addresses == []
+
+
+async def test_silent_name_is_dropped_after_thirty_days_if_another_way_works(tmp_path, world):
+    async with (
+        run_hosts(host_settings(1)) as (gate,),
+        run_gateway(tmp_path, gate) as gateway,
+        run_home(tmp_path, BEN, world) as (_, ben),
+    ):
+        await share_name(tmp_path, world, gateway, ben)
+    async with (
+        run_home(tmp_path, BEN, world, days=31) as (_, ben),
+        run_hosts(HostSettings(ADA.node_seed, listen=LOOPBACK.listen, mdns=False)) as (ada,),
+    ):
+        assert ben.gateway_addresses
+        await ben.dial(ada.addresses[0])
+        await wait_for_names(ben)
+
+
+async def test_member_gets_two_names_tried_at_public_addresses_and_a_stranger_none(tmp_path, world, monkeypatch):
+    sender, attempts = trio.open_memory_channel(1000)
+
+    async def refuse(host, port, list_own_addresses):
+        sender.send_nowait(host)
+        raise OSError("not public")
+
+    monkeypatch.setattr("node.run.connect_to_public", refuse)
+    member = HostSettings(ADA.node_seed, listen=LOOPBACK.listen, mdns=False)
+    async with run_hosts(host_settings(1), member) as hosts, run_home(tmp_path, BEN, world, connect=None) as (_, ben):
+        for host, domain in zip(hosts, ("stranger", "ada"), strict=True):
+            await ben.dial(host.addresses[0])
+            while ben.peer not in host.list_connected_peers():
+                await host.peers_changed.wait()
+            leases = [NameLease(bytes([n]) * 32, 4747, f"mill.{domain}{n}.test") for n in range(5)]
+            async with await host.open(ben.peer, MEET_PROTOCOL) as stream:
+                await stream.send(encode_offers([Offer(derive_circle(world.council.id), lease) for lease in leases]))
+                await stream.finish()
+                await stream.receive(0)
+        assert {await attempts.receive() for _ in range(6)} == {"gate.ada0.test", "gate.ada1.test"}
+        assert ben.addresses == []
