@@ -13,6 +13,7 @@ import trio
 from node.p2p.peer_connections import PeerConnections
 from node.p2p.reachability import Reach
 from node.p2p.single_points import Way
+from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from node.support.peer_addresses import Address, is_public_address, is_public_ip, parse_address
 from node.transport import DialTarget, Host
 from node.transport.errors import HostError
@@ -60,6 +61,7 @@ class WayTester:
     peers: PeerConnections
     report_reach: Callable[[], Reach]
     relays: bool
+    faults: FaultCounter
 
     async def survey(self, nodes: Sequence[bytes]) -> Survey:
         """Test the ways in to these nodes. If there are too many, those of the first nodes are tested."""
@@ -67,10 +69,11 @@ class WayTester:
         survey = Survey(self._list_own_ports(), [], {own}, set() if self.relays else {own})
         trials = [(node, target) for node in nodes for target in self._list_targets(node)]
         async with trio.open_nursery() as nursery:
+            tasks = IsolatedNursery(nursery, "peers", self.faults)
             for node, target in trials[:_MAX_TRIALS]:
-                nursery.start_soon(self._try_way, node, target, survey, limiter)
+                tasks.start_isolated(self._try_way, node, target, survey, limiter)
             for node in set(nodes[:_MAX_TRIALS]) & self.host.list_connected_peers():
-                nursery.start_soon(self._ask_relay, node, survey)
+                tasks.start_isolated(self._ask_relay, node, survey)
         survey.nearby.update(node for node in nodes if (ip := self.host.find_direct_ip(node)) and not is_public_ip(ip))
         return survey
 

@@ -6,6 +6,7 @@ from node.api.schemas.ways import WaysAnswer, WaysAsked
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import clean_text
 from node.client import Client
+from node.client.connection import UnknownPath
 
 
 def show_single_points(client: Client, council: str, change: WaysAsked) -> None:
@@ -14,7 +15,11 @@ def show_single_points(client: Client, council: str, change: WaysAsked) -> None:
 
     if is_dry_run():
         return
-    answer = client.post(f"/v1/councils/{council}/ways", change, WaysAnswer)
+    try:
+        answer = client.post(f"/v1/councils/{council}/ways", change, WaysAnswer)
+    except UnknownPath:
+        click.echo("The ways in were not tested, because an older version of the node is still running.", err=True)
+        return
     if answer.state != "local":
         lead = "After this change," if (change.tellers or change.leaving) and answer.state != "stopped" else ""
         parts = (lead, describe_single_points(answer), describe_failed_ways(answer), advise_on_ways(answer))

@@ -200,7 +200,7 @@ async def check_node(hall: HallDependency, request: BrowserRequest) -> NodeRepor
 async def _describe_ways(hall: Hall, language: Language) -> list[str]:
     texts = []
     for council in [one for one in hall.service.councils.values() if hall.service.node in one.head.entitled()]:
-        names = PeopleNames(VisitorView(hall.service, language), council)
+        names = PeopleNames(VisitorView(hall.local.service, language), council)
         answer = await survey_ways(hall.local, council, names, WaysAsked())
         if answer.state != "local":
             texts.append(f"{describe_single_points(answer, language)} {describe_failed_ways(answer, language)}".strip())

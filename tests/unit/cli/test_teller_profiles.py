@@ -12,6 +12,7 @@ from node.cli.actions.founding import choose_teller_profile
 from node.errors import Refused
 from tests.clocks import Clock
 from tests.homes import PATIENCE, Home, RunningNode, admit_all, run_in_thread
+from tests.local_browser import Browser
 from tests.table_tests import for_each_row
 
 NAMES = ("ana", "ben", "cleo")
@@ -92,6 +93,9 @@ def test_a_secret_vote_is_counted_while_one_of_three_tellers_is_offline(
     ticket = ana.sign("invite", "--uses", "2", "--json").json["ticket"]
     admit_all(homes, ticket)
 
+    (forecast,) = Browser.at(ana.config).ask("POST", "/keeper/look", {}).said["ways"]
+    assert forecast.startswith("Mill stops if ")
+    assert all(name in forecast for name in NAMES)
     council = read_json(ana, "council", "show")["council"]
     offers = [read_json(home, "node", "teller", council)["offer"] for home in homes.values()]
     moved = ana.sign("motion", "tellers", *offers, "--may-be-off", "1").out
