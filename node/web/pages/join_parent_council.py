@@ -4,7 +4,7 @@ Afterwards they show the progress of joining.
 """
 
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
@@ -21,6 +21,7 @@ from node.api.queries.parent_membership import find_prior_join_motion, list_join
 from node.api.queries.seats import list_parents
 from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import MandateAnswer
+from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.serialization.key_offers import CouncilAddress, parse_seat_invitation
 from node.web.components.parent_membership import encode_delegates
 from node.web.rendering import get_reader, render_page
@@ -31,9 +32,6 @@ from protocol.council.operations.seats import Join, Mandated
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.mandate import Delegate
-
-_DEFAULT_TERM_SECONDS: Final = 365 * 86_400
-"""How long a delegate represents us if our rules set no term, in seconds."""
 
 
 class _DelegateConsent(NamedTuple):
@@ -60,7 +58,7 @@ def _build_delegate_consent(visit: Visit, parent: bytes, others: Sequence[Delega
         format_operation_id(parent),
         format_did_key(visit.person),
         " ".join(format_did_key(device) for device in sorted(list_used_delegate_keys(council, parent))),
-        _DEFAULT_TERM_SECONDS if limits is None else limits.term,
+        DEFAULT_TERM_SECONDS if limits is None else limits.term,
         encode_delegates(others),
     )
 

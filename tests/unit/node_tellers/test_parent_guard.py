@@ -6,6 +6,8 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+import trio
+import trio.testing
 
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
@@ -173,3 +175,15 @@ async def test_hosted_teller_waits_for_no_administrator(store: Store) -> None:
     glen.lose("water")
     await glen.start(restored=True, asks_parents=False)
     assert await glen.signs()
+
+
+async def test_resuming_just_after_the_start_waits_for_the_parents_answer(store: Store) -> None:
+    glen = Glen(store)
+    await glen.start(restored=True)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(glen.teller.recovery.wait_for_parents, glen.id)
+        await trio.testing.wait_all_tasks_blocked()
+        assert nursery.child_tasks
+        await glen.sync_parent()
+        await trio.testing.wait_all_tasks_blocked()
+        assert not nursery.child_tasks
