@@ -143,7 +143,7 @@ def endorse_on_phone(phone: Page, title: str, words: str) -> None:
     open_pending_item(phone, title)
     expect(phone.get_by_text(words)).to_be_visible()
     phone.get_by_role("radio", name="Yes", exact=True).check()
-    press_button(phone, "Send")
+    phone.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(phone.locator("#wishes")).to_contain_text("Yes")
 
 

@@ -140,7 +140,7 @@ async def test_question_from_two_tiers_up_has_the_change_first_and_each_debate_o
 async def test_only_a_members_node_gets_the_tellers_report(tmp_path, region, capsys):
     mill = region.mill
     run = partial(run_node_of, tmp_path, clock=lambda: region.top.world.clock)
-    async with run(mill.world.teller) as teller, run(mill.people[0]) as member, run(Person("Zed")) as stranger:
+    async with run(mill.world.teller) as teller, run(mill.people[1]) as member, run(Person("Zed")) as stranger:
         for node, tiers in ((teller, (region.top, region.valley, mill)), (member, (region.valley, mill))):
             await submit(node, [one for tier in tiers for one in all_envelopes(tier.world)])
         source = member.service, partial(ask_teller, member.host), member.service.councils[mill.id]
