@@ -14,7 +14,8 @@ from node.p2p.above import ask_teller
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.delegate_federations import DelegateFederation, read_part
-from tests.endorsing_federations import found_commune, found_federation, found_named_commune
+from tests.endorsing_federations import TieredWorld, found_commune, found_federation, found_named_commune
+from tests.federations import found_test_commune
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
 from tests.page_client import open_pages
 from tests.passed_arguments import argue, discuss, erase_text, repeat
@@ -87,20 +88,38 @@ async def test_members_read_as_much_as_the_council_above_allows(tmp_path, visibi
 
 async def test_under_older_rules_members_discuss_at_home_and_keep_the_field_for_a_reason(tmp_path):
     valley = DelegateFederation("Birch", rules="folkmoot/6")
-    birch, ballot = valley.below[0], valley.open_vote()
+    birch, ballot = valley.below[0], valley.open_vote(deadline=valley.world.clock + 86_400_000)
     about, (first, second) = {"council": valley.id, "on": ballot}, birch.people
     discuss(birch.world, first, about, "Who pays?")
-    latest = format_operation_id(discuss(birch.world, second, about, "We do."))
     async with open_hall(tmp_path, birch, valley) as hall:
+        await hall.page(first)
+        cookies = hall.given
+        birch.world.clock += 3_600_000
+        latest = format_operation_id(discuss(birch.world, second, about, "We do."))
+        await hall.hears()
         page = await hall.page(first, address(ballot))
         assert re.search("Who pays.*We do", read_part(page, "ours"))
         assert ('name="pass"' in page, 'name="why"' in page) == (False, True)
         assert f"{address(ballot)}#{latest}" in await hall.page(first, f"/w/{latest}")
-        assert f"{address(ballot)}#new" in await hall.page(first)
+        assert f"{address(ballot)}#new" in await hall.page(first, **cookies)
         assert "We do." in await hall.page(first, "/proposals")
         source = hall.node.service, hall.node.service.councils[birch.id]
         events = list_discussion_events(*source, PeopleNames(*source), membership(birch.world, first), 0)
         assert [one.title for one in summarize_events(*source, PeopleNames(*source), events)] == ["A ferry?"]
+
+
+async def test_guests_of_public_councils_read_nothing_from_another_tier(tmp_path):
+    mill = TieredWorld(*found_test_commune("mill", visibility="public"))
+    valley = found_federation(mill, visibility="public")
+    proposal = valley.world.proposal(valley.people[0], "A weir")
+    about = {"council": valley.id, "on": proposal}
+    carry(valley, 0, about, argue(mill.world, mill.people[0], about, "Eels.")[0], "Eels.")
+    async with open_hall(tmp_path, mill, valley) as hall:
+        assert "Anyone may read these words" in await hall.page(mill.people[0], address(proposal))
+        for path in ("", "/decided", address(proposal)):
+            assert "A weir" not in (await hall.asks(None, path))[1]
+        above = f"//c/{format_operation_id(valley.id)}/p/{format_operation_id(proposal)}"
+        assert ["Eels." in await hall.page(who, above) for who in (valley.people[0], None)] == [True, False]
 
 
 class Region:
@@ -115,6 +134,7 @@ class Region:
         version = self.top.adopt(self.proposal)[1]
         ballot, about = self.top.ask(version), {"council": self.top.id, "on": self.proposal}
         self.relay = self.valley.ask(version, effect={"kind": "instruct", "parent": self.top.id, "ballot": ballot})
+        self.top.world.proposal(self.top.people[0], "A railway")
         comment(self.top, version, "Said in the region.")
         discuss(self.valley.world, self.valley.people[0], about, "Said in the valley.")
         # A node without the region's log cannot tell to which proposal the ballot belongs.
@@ -149,7 +169,7 @@ async def test_only_a_members_node_gets_the_tellers_report(tmp_path, region, cap
         await connect_pairs((member, teller), (stranger, teller))
         assert await ask_teller(stranger.host, mill.world.council, region.relay) is None
         assert await fetch_asked(*source, bytes(32)) is None
-        assert "The region" in {line.council_name for line in await fetch_asked_lines(*source)}
+        assert "A railway" in {line.title for line in await fetch_asked_lines(*source)}
         show_asked(await fetch_asked(*source, region.proposal), format_operation_id(mill.id))
     order = r"As reported by.*\{\+Another.*in the region.*A member of Mill.*at home.*passed on to The region"
     assert re.search(order, capsys.readouterr().out, re.DOTALL)
