@@ -149,6 +149,12 @@ class SharedNames:
             self._drop(offer)
         self._publish()
 
+    def renew_soon(self, host: str) -> None:
+        """Ask the gateway of a host name again whether this node is in its circles."""
+        for offer, share in self._shares.items():
+            if offer.lease.host == host:
+                share.woken.set()
+
     def update_soon(self) -> None:
         """Look again at this node's own names, the rolls and the offers."""
         self._outdated.set()

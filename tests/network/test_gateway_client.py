@@ -143,10 +143,10 @@ async def test_meeting_point_serves_nodes_but_no_phones_beside_a_halls_own_name(
         assert await examine(client) == [("ok", f"Other computers can reach this one through the gate, at {name}.")]
         gateway.end("mill")
         assert "no longer lends its name" in (await examine(client))[0][1]
+        assert address not in host.addresses
 
         name = await client.use(gateway.invite("barn")[0], meeting=True)
-        await client.use(gateway.invite("yard")[0], meeting=True)
-        assert address not in host.addresses, "the dead name has made room"
+        await client.use(gateway.invite("yard")[0], meeting=True)  # This replaces the dead name.
         with pytest.raises(Refused, match="already has two meeting points"):
             await client.use(gateway.invite("quay")[0], meeting=True)
         with pytest.raises(Refused, match="phones store their keys"):
