@@ -29,7 +29,7 @@ from node.api.queries.instructions import own_instruction
 from node.api.queries.operations import find_title
 from node.api.queries.proposal_status import ProposalStatuses
 from node.api.queries.seats import find_seat
-from node.api.schemas.asked import AskedAnswer, AskedLine, CommuneArguments
+from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments
 from node.councils.foreign_subjects import can_pass, find_subject
 from node.councils.visitor_view import CouncilSource, VisitorView
 from node.documents.instruction_text import describe_instruction
@@ -44,11 +44,11 @@ AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | No
 """See `node.p2p.above.ask_teller`."""
 
 
-async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedAnswer | None:
+async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedItem | None:
     """Return a ballot or proposal above as the members of `home` read it. None if it is unknown, or not for them."""
     answer, names = await _build_answer(service, home, id), PeopleNames(service, home)
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
-    if not is_here and (report := await _fetch_report(ask, home, id, AskedAnswer)):
+    if not is_here and (report := await _fetch_report(ask, home, id, AskedItem)):
         # A teller must not replace the question that a member is about to answer.
         own = {"id": answer.id, "title": answer.title, "text": answer.text} if answer and answer.asks else {}
         answer = replace(report[1], reported_by=names.computer(report[0]), **own)
@@ -76,7 +76,7 @@ async def build_report(service: VisitorView, home: Council, id: bytes | None) ->
     return None if answer is None else msgspec.json.encode(answer)
 
 
-def read_at_home(service: CouncilSource, home: Council, answer: AskedAnswer) -> SubjectReader:
+def read_at_home(service: CouncilSource, home: Council, answer: AskedItem) -> SubjectReader:
     """Return the reader for the anchors and passes that `home` has on the subject of an answer."""
     about = About(parse_operation_id(answer.council), parse_operation_id(answer.on))
     item = find_item_above(service, home, parse_operation_id(answer.id))
@@ -135,7 +135,7 @@ def _build_line(service: CouncilSource, council: Council, id: bytes, is_open: bo
     )
 
 
-async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> AskedAnswer | None:
+async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> AskedItem | None:
     if (item := find_item_above(service, home, id)) is None:
         return None
     council, about, path = item.council, item.about, item.path
@@ -148,7 +148,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     readers = list(dict.fromkeys([*(one.id for one in path), about.council]))
     question = None if ballot is None else build_shown_question(names, ballot)
     instruction = own_instruction(home, council.id, item.id)
-    return AskedAnswer(
+    return AskedItem(
         **asdict(line),
         on=format_operation_id(about.on),
         text=text,
@@ -197,7 +197,7 @@ def _list_arguments(tiers: Sequence[SubjectReader]) -> list[CommuneArguments]:
 
 
 def _trace_passes(tiers: Sequence[SubjectReader]) -> dict[str, str]:
-    """Return `AskedAnswer.arrived`. A copy with other words does not count."""
+    """Return `AskedItem.arrived`. A copy with other words does not count."""
     arrived = dict[str, str]()
     for own in tiers[0].list_passes():
         source, words = own.onward_source, tiers[0].read_pass(own)

@@ -6,7 +6,7 @@ from litestar.params import FromPath, FromQuery
 from node.api.queries.asked import fetch_asked, fetch_asked_lines
 from node.api.queries.foreign_debates import list_received_arguments
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.asked import AskedAnswer, AskedLine, CommuneArguments
+from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments
 from node.errors import Refused
 from node.support.name_matching import find_by_name
 from protocol.ids import parse_operation_id
@@ -27,7 +27,7 @@ async def items_above(
 
 
 @get(f"{_BASE}/asked/{{operation:str}}")
-async def item_above(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> AskedAnswer:
+async def item_above(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> AskedItem:
     """Return a ballot or proposal from above, with the debate there, the arguments, and this council's discussion."""
     home, id = local.get_council(council), parse_operation_id(operation)
     if (answer := await fetch_asked(local.service, local.ask_teller, home, id)) is None:

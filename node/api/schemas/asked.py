@@ -59,7 +59,7 @@ class AskedLine(Answer, frozen=True):
     """True for a running ballot, and for a proposal that is undecided or being changed."""
 
 
-class AskedAnswer(AskedLine, frozen=True):
+class AskedItem(AskedLine, frozen=True):
     """A ballot or proposal of a council above, with what is said about it there and at home."""
 
     on: _Id

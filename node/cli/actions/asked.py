@@ -3,14 +3,14 @@
 from collections.abc import Sequence
 
 from node.api.schemas import Resolved
-from node.api.schemas.asked import AskedAnswer, AskedLine, CommuneArguments, ForeignComment
+from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
 from node.cli.actions.comment_output import show_comment
 from node.cli.terminal.formatting import format_time, indent, one_line, print_lines, short_id
 from node.client import Client
 from node.errors import Refused
 
 
-def find_asked(client: Client, council: str, query: str) -> AskedAnswer | None:
+def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
     """Return the item above a council that `query` names, or None. Raise `Refused` if the choice is unclear."""
     path = f"/v1/councils/{council}/asked"
     lines = client.get(path, list[AskedLine], what=query)
@@ -21,14 +21,14 @@ def find_asked(client: Client, council: str, query: str) -> AskedAnswer | None:
     # The list has one id for each subject, but its versions and other ballots lead there too.
     matches: Sequence[AskedLine | Resolved] = lines or client.get("/v1/resolve", list[Resolved], what=query)
     try:
-        return client.get(f"{path}/{matches[0].id}", AskedAnswer) if len(matches) == 1 else None
+        return client.get(f"{path}/{matches[0].id}", AskedItem) if len(matches) == 1 else None
     except Refused as refused:
         if refused.rule != "unknown-operation":
             raise
         return None
 
 
-def show_asked(answer: AskedAnswer, council: str) -> None:
+def show_asked(answer: AskedItem, council: str) -> None:
     """Print an item from above for a member of the council with the id `council`."""
     name, label = one_line(answer.council_name, 80), f"{short_id(answer.id)} -c {short_id(council)}"
     print_lines([one_line(answer.title or "(title missing)", 200), f"  From {name}"])

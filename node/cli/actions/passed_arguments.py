@@ -2,7 +2,7 @@
 
 import click
 
-from node.api.schemas.asked import AskedAnswer
+from node.api.schemas.asked import AskedItem
 from node.cli.actions.asked import find_asked
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, short_id
@@ -17,7 +17,7 @@ pass_option = click.option(
 )
 
 
-def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedAnswer:
+def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedItem:
     """Return the question from above that `query` names. Raise `Refused` if these words cannot be passed on to it."""
     from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH
 
@@ -40,12 +40,12 @@ def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedAnswer
     return question
 
 
-def ensure_anchor(signer: Signer, question: AskedAnswer) -> str:
+def ensure_anchor(signer: Signer, question: AskedItem) -> str:
     """Return the id of the anchor on which to comment about a question, signing one if there is none."""
     return question.anchor or signer.sign("talk.about", **_name_subject(question))
 
 
-def pass_comment(signer: Signer, question: AskedAnswer, comment: str, words: str) -> list[str]:
+def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) -> list[str]:
     """Sign the pass of the signer's comment, and return the lines that say who will read it."""
     signer.sign("talk.pass", **_name_subject(question), source=comment, text=words)
     return [
@@ -58,6 +58,6 @@ def pass_comment(signer: Signer, question: AskedAnswer, comment: str, words: str
     ]
 
 
-def _name_subject(question: AskedAnswer) -> dict[str, bytes]:
+def _name_subject(question: AskedItem) -> dict[str, bytes]:
     # As text, these ids would become deps, but they are in another log.
     return {"council": parse_operation_id(question.council), "on": parse_operation_id(question.on)}

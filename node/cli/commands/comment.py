@@ -3,7 +3,7 @@
 import click
 
 from node.api.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
-from node.api.schemas.asked import AskedAnswer
+from node.api.schemas.asked import AskedItem
 from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.asked import find_asked
 from node.cli.actions.passed_arguments import ensure_anchor, pass_comment, pass_option, pick_question_to_pass
@@ -88,7 +88,7 @@ def command(
     signer = unlock_signer(caller, about=None if passes else on)
     picked = pick_question_to_pass(signer, on, body) if passes else _pick_here_or_above(signer, on)
     subject, lines = picked.id, ["Comment added."]
-    if isinstance(picked, AskedAnswer):
+    if isinstance(picked, AskedItem):
         if line is not None:
             raise Refused("id-kind", "--line only works with a proposal of your own council.")
         subject, lines = ensure_anchor(signer, picked), [f"Comment added in {clean_text(signer.council.name)}."]
@@ -108,12 +108,12 @@ def command(
         attached.add(content)
     comment = signer.sign_body("comment.write", fields, attached, needs)
     sign_file_names(signer, comment, files)
-    if passes and isinstance(picked, AskedAnswer):
+    if passes and isinstance(picked, AskedItem):
         lines += pass_comment(signer, picked, comment, body)
     return caller.print_answer({"comment": comment, "on": subject}, lines)
 
 
-def _pick_here_or_above(signer: Signer, query: str) -> Resolved | AskedAnswer:
+def _pick_here_or_above(signer: Signer, query: str) -> Resolved | AskedItem:
     """Return what `query` names in the signer's council, or else the question of a council above."""
     try:
         return _pick_subject(signer, query)

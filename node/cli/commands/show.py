@@ -120,7 +120,7 @@ def command(
             and the talks.
 
     JSON:
-    One ProposalAnswer, SuggestionAnswer, TalkAnswer, MotionAnswer, BallotAnswer, AskedAnswer or OperationAnswer object.
+    One ProposalAnswer, SuggestionAnswer, TalkAnswer, MotionAnswer, BallotAnswer, AskedItem or OperationAnswer object.
     Without ITEM, one object with these fields:
         proposals: A list of ProposalLine objects.
         talks: A list of TalkLine objects.

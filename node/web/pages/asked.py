@@ -28,7 +28,7 @@ from node.api.queries.endorsements import get_endorsement
 from node.api.queries.instructions import ProposedInstruction, build_instruction_plan, list_proposed_instructions
 from node.api.queries.matters import is_bound_by
 from node.api.queries.pledges_between_councils import find_matching_ballot, sum_own_pledges
-from node.api.schemas.asked import AskedAnswer
+from node.api.schemas.asked import AskedItem
 from node.api.schemas.ballots import BallotAnswer, QuestionAnswer, VoterAnswer
 from node.api.schemas.mandates import TellingAnswer
 from node.i18n.languages import Language
@@ -114,7 +114,7 @@ async def show_item_above(visit: VisitDependency, ballot: FromPath[str]) -> Resp
     )
 
 
-def _build_home_discussion(visit: Visit, above: AskedAnswer) -> Discussion:
+def _build_home_discussion(visit: Visit, above: AskedItem) -> Discussion:
     reader, language = read_at_home(visit.service, visit.council, above), visit.names.language
     first, *others = reader.list_anchors() or [parse_operation_id(above.on)]
     discussion = build_discussion(visit, first, first, related=others)
