@@ -48,8 +48,8 @@ class CommuneArguments(Answer, frozen=True):
     arguments: list[ForeignComment]
 
 
-class AskedLine(Answer, frozen=True):
-    """A ballot or proposal of a council above."""
+class _Heading(Answer, frozen=True):
+    """The fields that name a ballot or proposal of a council above."""
 
     id: _Id
     title: str | None
@@ -59,7 +59,11 @@ class AskedLine(Answer, frozen=True):
     """True for a running ballot, and for a proposal that is undecided or being changed."""
 
 
-class AskedItem(AskedLine, frozen=True):
+class AskedLine(_Heading, frozen=True):
+    """A ballot or proposal of a council above, in a list."""
+
+
+class AskedItem(_Heading, frozen=True):
     """A ballot or proposal of a council above, with what is said about it there and at home."""
 
     on: _Id

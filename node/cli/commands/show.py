@@ -147,9 +147,6 @@ def command(
         if refused.rule == "id-unknown" and is_plain and _show_item_above(caller, client, what):
             return None
         raise
-    is_above = line.reads and caller.council is None and not caller.as_json
-    if is_above and is_plain and _show_item_above(caller, client, picked.id):
-        return None
     path = f"/v1/councils/{line.council}"
     if save is not None:
         return _save_attachment(client, f"{path}/operations/{picked.id}/contents/{save[0]}", save[1], caller.as_json)
@@ -210,6 +207,8 @@ def command(
         return None
     if diff is None and not caller.as_json:
         show_comment_files(client.get(f"{path}/comments/{picked.id}/files", dict[str, list[FileAnswer]]))
+        if line.reads and picked.kind in (*PROPOSAL_KINDS, *BALLOT_KINDS):
+            print_lines(["", "To see your own council's discussion of this, name your council with -c NAME."])
     return None
 
 
