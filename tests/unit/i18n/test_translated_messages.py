@@ -153,6 +153,7 @@ class SampleFederation:
             {"kind": "ask", "subject": version, "text": "Why?", **parent}, {"kind": "stay", "subject": version, "text": "Loud.", **parent},
             {"kind": "answer", "subject": version, "question": bytes(32), "text": "So."}, {"kind": "stayed", "subject": version},
             {"kind": "endorsed", **text}, {"kind": "referred", "subject": charter, "effect": Join(above).data()},
+            {"kind": "resume", "after": bytes(32)},
             {"kind": "seat", "seat": seat}, {"kind": "suspend", "seat": seat, "suspended": True}, {"kind": "believe", "seat": seat},
             {"kind": "suspend", "seat": seat, "suspended": False}, {"kind": "carried", "seat": seat, "left": True, "number": 1, "child": above},
             {"kind": "carried", "seat": seat, "left": False, "number": 1, "child": above},
