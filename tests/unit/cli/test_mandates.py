@@ -65,6 +65,8 @@ def test_words_leave_the_council_only_with_pass_and_no_reason_is_lost(valley: Tw
     assert "A late reason." in valley.look("show", late, "-c", "mill")
     wait_until(valley.above, lambda: is_above("It leaks badly.") and is_above("The fish need it."))
     assert not any(map(is_above, ("Between us.", "Our own reason.", "A late reason.")))
+    above, _, ours = valley.look("show", "Mend the weir", "-c", "mill").partition("Our discussion:")
+    assert ("A member of Mill" in above, "Between us." in ours, "(passed on to The valley)" in ours) == (True,) * 3
     valley.sign("cleo", "erase", passed)
     wait_until(valley.above, lambda: not is_above("It leaks badly."))
     valley.sign("vera", "ballot", "cast", "Mend the weir", "yes", "-c", "valley")
