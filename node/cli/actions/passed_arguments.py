@@ -1,5 +1,7 @@
 """Comment at home on a question of a council above, and pass the comment on to it."""
 
+from typing import Any
+
 import click
 
 from node.api.schemas.asked import AskedItem
@@ -42,12 +44,12 @@ def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedItem:
 
 def ensure_anchor(signer: Signer, question: AskedItem) -> str:
     """Return the id of the anchor on which to comment about a question, signing one if there is none."""
-    return question.anchor or signer.sign("talk.about", (), **_name_subject(question))
+    return question.anchor or signer.sign("talk.about", **_name_subject(question))
 
 
 def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) -> list[str]:
     """Sign the pass of the signer's comment, and return the lines that say who will read it."""
-    signer.sign("talk.pass", (), **_name_subject(question), source=comment, text=words)
+    signer.sign("talk.pass", **_name_subject(question), source=comment, text=words)
     return [
         clean_text(
             f"Your counting computer will pass this on to {question.council_name}, from 'A member of {signer.council.name}'."
@@ -58,6 +60,6 @@ def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) 
     ]
 
 
-def _name_subject(question: AskedItem) -> dict[str, bytes]:
+def _name_subject(question: AskedItem) -> dict[str, Any]:
     # As text, these ids would become deps, but they are in another log.
     return {"council": parse_operation_id(question.council), "on": parse_operation_id(question.on)}
