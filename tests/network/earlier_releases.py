@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+from contextlib import AbstractContextManager
 from pathlib import Path
 from threading import Event
 from typing import Any
@@ -13,6 +14,7 @@ from protocol.ids import format_operation_id
 from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home
 from tests.node_processes import ROOT, NodeProcess
 from tests.small_councils import World
+from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 from .councils import GUARD
 
@@ -26,6 +28,7 @@ __all__ = [
     "Installation",
     "extract_release",
     "found_mill",
+    "preload_release",
     "wait_for_agreement",
     "wait_until_in_sync",
 ]
@@ -42,16 +45,26 @@ WITHOUT_DOOR = "6ac6de82"
 """The commit of a program whose newest rules are `folkmoot/6`."""
 
 
-def extract_release(commit: str, folder: Path) -> Path:
-    """Extract the program of a commit into `folder`, and return the folder; skip the test if the commit is missing."""
+def extract_release(commit: str, folder: Path, *more: str) -> Path:
+    """Extract the program of a commit into `folder`, and return the folder; skip the test if the commit is missing.
+
+    more: further paths to extract.
+    """
     packed = subprocess.run(
-        ["git", "archive", commit, "cli.py", "node", "protocol"], cwd=ROOT, capture_output=True, check=False
+        ["git", "archive", commit, "cli.py", "node", "protocol", *more], cwd=ROOT, capture_output=True, check=False
     )
     if packed.returncode:
         pytest.skip(f"the history of this checkout does not reach back to {commit}")
     folder.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", folder], input=packed.stdout, check=True)
     return folder
+
+
+def preload_release(commit: str, folder: Path, beside: PreloadedMoot) -> AbstractContextManager[PreloadedMoot]:
+    """Start the preloaded `moot` of a commit in `folder`, with the same clock as `beside`."""
+    program = extract_release(commit, folder / "program", ":(glob)tests/*.py", "tests/warm_moot")
+    (folder / "clock").symlink_to(beside.folder / "clock")
+    return start_preloaded_moot(folder, program)
 
 
 class Installation:

@@ -1,27 +1,32 @@
 """Steps that people take on the lab's computers: set up a gate, found councils, and join them."""
 
 import re
+import tomllib
 from collections.abc import Sequence
 from functools import partial
 
-from .lab import Computer, Lab, run_together
+from .lab import Computer, Lab, Program, run_together
 
 QUICK = ("--min", "2", "--reason", "few", "--notice", "0", "--discussion", "0", "--grace", "1s")
 DOMAIN = "moot.test"
 
 
-def add_gate(lab: Lab) -> Computer:
+def add_gate(lab: Lab, domain: str = DOMAIN, *, program: Program = None) -> Computer:
     """Add a running gate, with the setting that `moot service gate` writes."""
-    gate = lab.add_server("gate")
-    gate.write_settings(f'gate = "{DOMAIN}"')
-    lab.set_name(f"gate.{DOMAIN}", gate.ip)
+    gate = lab.add_server(domain.partition(".")[0], program=program)
+    gate.write_settings(f'gate = "{domain}"')
+    lab.set_name(f"gate.{domain}", gate.ip)
     gate.do("node", "start")
     return gate
 
 
+def get_domain(gate: Computer) -> str:
+    return tomllib.loads((gate.home / "settings.toml").read_text())["gate"]
+
+
 def use_meeting_point(gate: Computer, computer: Computer) -> str:
     """Type on a computer the line that the gate prints for it, and return the answer."""
-    gate.lab.set_name(f"{computer.name}.{DOMAIN}", gate.ip)
+    gate.lab.set_name(f"{computer.name}.{get_domain(gate)}", gate.ip)
     _, *words = gate.do("gate", "invite", computer.name, "--meeting").out.splitlines()[-1].split()
     return computer.do(*words).out
 
@@ -46,10 +51,26 @@ def admit_members(founder: Computer, council: str, others: Sequence[Computer]) -
     wait_for_sync(council, founder, *others)
 
 
-def found_common_council(computer: Computer, name: str) -> str:
+def found_common_council(computer: Computer, name: str, *options: str) -> str:
     """Found a common council, and return its invitation."""
-    done = computer.sign(computer.name, "council", "found", "--name", name, "--template", "federation", *QUICK)
+    done = computer.sign(
+        computer.name, "council", "found", "--name", name, "--template", "federation", *QUICK, *options
+    )
     return re.findall(r"mootway1\w+", done.out)[0]
+
+
+def join_parent(council: str, way: str, parent: str, members: list[tuple[Computer, str]]) -> None:
+    """Let the members of a council agree to join a parent, with the first of them as their delegate."""
+    (computer, delegate), *others = members
+    computer.sign(delegate, "seat", "join", way, "--delegate", "me", "--for", "180d", "-c", council)
+    for other, who in others:
+        wait_for_sync(council, computer, other)
+        other.sign(who, "seat", "join", parent, "--delegate", delegate, "-c", council, "--wait")
+
+
+def grant_seats(computer: Computer, parent: str, *councils: str) -> None:
+    computer.do("seat", "list", "-c", parent, "--wait-for", str(len(councils)))
+    computer.sign(computer.name, "seat", "grant", *councils, "-c", parent, "--wait")
 
 
 def propose(computer: Computer, council: str, title: str, who: str | None = None) -> None:

@@ -4,7 +4,7 @@ from functools import partial
 
 from tests.hosts import HostHome
 
-from .lab import LAB_MARKS, Computer, Lab, run_together
+from .lab import LAB_MARKS, Lab, run_together
 from .lab_councils import (
     DOMAIN,
     QUICK,
@@ -12,6 +12,8 @@ from .lab_councils import (
     admit_members,
     found_common_council,
     found_council,
+    grant_seats,
+    join_parent,
     propose,
     use_meeting_point,
     wait_for_sync,
@@ -61,20 +63,6 @@ def test_host_of_councils_is_a_meeting_point_too(lab: Lab) -> None:
     assert "Other computers can now reach this one at mill.moot.test." in use_meeting_point(server, mill)
     found_council(mill, [barn])
     assert barn.is_connected(mill)
-
-
-def join_parent(council: str, way: str, parent: str, members: list[tuple[Computer, str]]) -> None:
-    """Let the members of a council agree to join a parent, with the first of them as their delegate."""
-    (computer, delegate), *others = members
-    computer.sign(delegate, "seat", "join", way, "--delegate", "me", "--for", "180d", "-c", council)
-    for other, who in others:
-        wait_for_sync(council, computer, other)
-        other.sign(who, "seat", "join", parent, "--delegate", delegate, "-c", council, "--wait")
-
-
-def grant_seats(computer: Computer, parent: str, *councils: str) -> None:
-    computer.do("seat", "list", "-c", parent, "--wait-for", str(len(councils)))
-    computer.sign(computer.name, "seat", "grant", *councils, "-c", parent, "--wait")
 
 
 def test_two_tiers_of_homes_stay_in_sync_after_every_address_changed(lab: Lab) -> None:

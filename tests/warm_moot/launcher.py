@@ -67,17 +67,21 @@ class Command:
 
 
 @contextlib.contextmanager
-def start_preloaded_moot(folder: Path) -> Iterator[PreloadedMoot]:
-    """Start the preloaded `moot` process, and on exit stop it with every command and node that it started."""
+def start_preloaded_moot(folder: Path, program: Path | None = None) -> Iterator[PreloadedMoot]:
+    """Start the preloaded `moot` process, and on exit stop it with every command and node that it started.
+
+    program: the folder of an earlier release, with its own `tests.warm_moot`; None for this one.
+    """
     clock = Clock(folder / "clock")
     # Without site-packages (-IS), Python starts in 10 ms.
     script = f"#!{sys.executable} -IS\n{CLIENT_SCRIPT.read_text()}"
     for name in ("moot", "python"):
-        program = folder / name
-        program.write_text(script.replace("PLACE", str(folder)).replace("PYTHON", sys.executable))
-        program.chmod(0o700)
+        client = folder / name
+        client.write_text(script.replace("PLACE", str(folder)).replace("PYTHON", sys.executable))
+        client.chmod(0o700)
     command = [sys.executable, "-P", "-m", "tests.warm_moot.server", str(folder)]
-    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
+    env = None if program is None else {**os.environ, "PYTHONPATH": str(program)}
+    with subprocess.Popen(command, cwd=ROOT, env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
         assert server.stdout is not None
         assert server.stdout.readline() == b"warm\n"
         yield PreloadedMoot(folder, clock)
