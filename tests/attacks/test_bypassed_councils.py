@@ -12,7 +12,7 @@ from tests.endorsing_federations import TieredWorld, found_commune, found_federa
 from tests.federations import VALLEY, build_mandate, found_parent
 from tests.former_tellers import copy_world
 from tests.real_charters import EarlyWitness
-from tests.vectors.council_histories import cast_in_ballot, run_tellers
+from tests.vectors.council_histories import accept_anyway, cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.versions("folkmoot/7")
 
@@ -56,6 +56,43 @@ def test_tellers_decline_a_ballot_from_before_a_seat_was_restored():
     assert ballot() == endorsement() == ["epoch"]
     assert find_endorsement_ballot(valley.world.council, text, 0) is None  # So the tellers ask again.
     assert valley.endorse(text)["kind"] == "in-force"
+
+
+@pytest.mark.parametrize(
+    ("share", "people", "is_enough"),
+    [((3, 4), 1, False), ((2, 3), 3, False), ((2, 3), 2, True)],
+    ids=["councils", "people", "neither"],
+)
+def test_a_council_that_was_left_out_counts_against_the_threshold(share, people, is_enough):
+    communes = found_commune("mill", 2), found_commune("barn", 2), found_commune("weir", people)
+    valley = found_federation(*communes, endorsement={"threshold": ["at_least", *share], "notice": 0})
+    valley.enact(Suspend(valley.seats[2], True).data())
+    world, (_, text) = valley.world, valley.adopt()
+    publish = prepare_ballot(valley, text)
+    valley.enact(Suspend(valley.seats[2], False).data())
+    assert publish() == ["epoch"]
+    *_, ballot = world.council.box.ballots
+    accept_anyway(world, valley.tellers, ballot)
+    assert valley.hear(ballot).get("why") == (None if is_enough else lapse_reasons.TOO_FEW_AGREED)
+    assert world.council.head.is_version_in_force(text) == is_enough
+    assert is_enough or valley.endorse(text)["kind"] == "in-force"
+
+
+def test_only_a_refusal_undoes_the_yes_of_a_relay():
+    valley = found_federation()
+    valley.enact({"kind": "join", "parent": LAND})
+    valley.below = found_commune("mill", 1), found_commune("barn", 1), found_commune("weir", 2)
+    valley.seats = [*map(valley.seat, valley.below)]
+
+    def relay(answers, question=QUESTION):
+        ballot = valley.ask(question, effect={"kind": "instruct", "parent": LAND, "ballot": question})
+        entry = valley.hear(ballot, answers)
+        return entry["why"] if entry["kind"] == "lapse" else entry["split"][0][2]
+
+    assert relay({0: "no", 1: "yes", 2: "yes"}) == "yes"
+    assert relay({}) == relay({0: "no"}) == lapse_reasons.COUNCILS_ANSWERED
+    assert relay({}, b"o" * 32) == "no"
+    assert relay({2: "no"}) == "no"  # One council of three, but half of the people.
 
 
 def test_tellers_decline_an_endorsement_from_before_a_council_handed_its_matter_up():

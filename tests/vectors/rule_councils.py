@@ -37,6 +37,7 @@ from tests.vectors.waiting_seats import (
     waiting_ballots_vector,
     waiting_delegates_vector,
     waiting_founding_vector,
+    waiting_recount_vector,
     waiting_reviews_vector,
     waiting_seats_vector,
 )
@@ -72,6 +73,7 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-riders-assembly": riders_assembly_vector,
     "rules-waiting": waiting_vector,
     "rules-waiting-age": waiting_age_vector,
+    "rules-waiting-recount": waiting_recount_vector,
     "rules-waiting-ballots": waiting_ballots_vector,
     "rules-waiting-delegates": waiting_delegates_vector,
     "rules-waiting-founding": waiting_founding_vector,

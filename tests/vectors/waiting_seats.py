@@ -8,7 +8,7 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id
 from tests.assembly_evenings import SHARED_RULES
-from tests.federations import build_mandate
+from tests.federations import build_mandate, deliver_epochs, epochs_from
 from tests.small_councils import Person
 from tests.vectors.door_cases import DOOR_RULES
 from tests.vectors.rule_cases import ADA, BEN, adoption_effect, office_effect
@@ -19,6 +19,7 @@ __all__ = [
     "waiting_ballots_vector",
     "waiting_delegates_vector",
     "waiting_founding_vector",
+    "waiting_recount_vector",
     "waiting_reviews_vector",
     "waiting_seats_vector",
 ]
@@ -81,6 +82,40 @@ def waiting_seats_vector() -> dict[str, Any]:
     cases.answer(cases.refer(cases.lose_teller("barn")), mill="yes")
     cases.expect("15.6, about a seat: one of two councils can believe the other", "believe")
     return cases.describe("Decisions about a seat (15.6)")
+
+
+def waiting_recount_vector() -> dict[str, Any]:
+    """Return the vector of answers that are counted again, in a federation that needs three quarters."""
+    cases = WaitingCases.federate("mill", "barn", endorsement={"threshold": ["at_least", 3, 4], "notice": 0})
+    two, three = dict.fromkeys(("mill", "barn"), "yes"), dict.fromkeys(("mill", "barn", "weir"), "yes")
+    cases.answer(cases.refer(build_upward("join")), **two)
+    cases.epoch()
+
+    def relay() -> bytes:
+        return cases.ask_councils(PARENT, effect=build_upward("instruct", ballot=PARENT))
+
+    def count(ballot: bytes, answers: dict[str, str], shows: str, outcome: str) -> None:
+        cases.count(ballot, cases.hear(ballot, **answers))
+        cases.expect(f"15.6, {shows}", outcome)
+
+    of_two = relay()
+    cases.enact(cases.apply_for_seat("weir"))
+    count(of_two, two, "recount: too few councils, with one that was not asked", TOO_FEW_AGREED)
+    of_three, outgrown = relay(), relay()
+    cases.enact(cases.apply_for_seat("well"))
+    count(of_three, three, "recount: enough without the one that was not asked", "instruct")
+    of_all, well, seat = relay(), cases.communes["well"], cases.seats["well"]
+    well.admit(BEN, well.founder)
+    deliver_epochs(cases, cases.teller.seed, seat, epochs_from(well, cases.council.head.seats[seat].number + 1))
+    count(outgrown, three, "recount: too few people, with those who were not asked", TOO_FEW_AGREED)
+    count(of_all, three, "recount: a council that was asked has grown", "instruct")
+    ballot = relay()
+    cases.count(ballot, [cases.tell(ballot, "well")])
+    cases.expect("15.6, asked again: a standpoint without an answer is silence", COUNCILS_ANSWERED)
+    count(relay(), {"mill": "no"}, "asked again: too few refuse to undo a yes", COUNCILS_ANSWERED)
+    count(relay(), {"mill": "no", "barn": "abstain"}, "asked again: enough refuse or abstain", "instruct")
+    count(relay(), {}, "asked again: silence after a no", "instruct")
+    return cases.describe("The recount of an endorsement (15.6)")
 
 
 def waiting_ballots_vector() -> dict[str, Any]:

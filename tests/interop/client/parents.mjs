@@ -72,12 +72,12 @@ const instruction = (state, { parent, ballot, split = [], allowed = [], why = ""
   return { parent, ballot, ...Object.fromEntries(filled) };
 };
 
-const questionOf = ({ parent, ballot }) => `${hex(parent)} ${hex(ballot)}`;
+export const questionOf = ({ parent, ballot }) => `${hex(parent)} ${hex(ballot)}`;
 
 /** Note the answer of a relay, and return the fields of its instruction. */
 export const relay = (state, reply) => {
   const fields = instruction(state, reply);
-  if (hasDoor(state.charter)) state.relayed.add(questionOf(reply));
+  if (hasDoor(state.charter)) state.relayed.set(questionOf(reply), reply.split[0][2]);
   return fields;
 };
 

@@ -51,8 +51,8 @@ export const foundingState = (operation, charter) => {
     // `waiting` holds the facts that did not fit into the epoch.
     items: new Set(), results: new Map(), holds: new Map(), reserved: new Set(), shares: new Map(), last: new Map(), against: new Map(), takenBack: new Map(), decisionsIn: [], waiting: [],
     // For `folkmoot/7`: `begun` maps an accepted ballot to its start, and `pending` a subject to the effect that waits.
-    // `relayed` has the parents' ballots that a relay has answered.
-    begun: new Map(), pending: new Map(), relayed: new Set(),
+    // `relayed` maps the parents' ballots that a relay has answered to that answer.
+    begun: new Map(), pending: new Map(), relayed: new Map(),
   };
 };
 

@@ -7,6 +7,7 @@ import { hasDoor } from "./charter.mjs";
 import { TOO_FEW_AGREED, TOO_FEW_ASKED, hasMost, todayOf } from "./door.mjs";
 import { isBound, isInForce, isReferring, waitingMatter } from "./endorsing.mjs";
 import { unless } from "./lapse.mjs";
+import { questionOf } from "./parents.mjs";
 import { isForming, sortedEntries } from "./state.mjs";
 import { decidedBy, thingsOf, withoutDefaults } from "./things.mjs";
 import { meets } from "./threshold.mjs";
@@ -74,15 +75,36 @@ const isGiven = (state, { subject, adopted, yes, asked }) => {
   return (agreeing === others || meets(state.charter.endorsement.threshold, agreeing, others)) && 2 * yes.length > asked.length;
 };
 
+const peopleOf = (members) => members.reduce((all, { seat }) => all + BigInt(seat[2] || 1), 0n);
+
+/** Count again among the seats that are bound today. Return why the answer lapses, or null. */
+const recount = (state, answer, { asked, signers, voted }, bound) => {
+  const { threshold } = state.charter.endorsement;
+  const byCouncils = (members) => meets(threshold, members.length, bound.length);
+  const byPeople = (members) => meets(threshold, peopleOf(members), peopleOf(bound));
+  if (isGiven(state, answer)) {
+    const agreeing = bound.filter(({ membership }) => signers.has(membership));
+    const [yes, all] = [agreeing, bound].map((members) => members.map(({ membership }) => membership));
+    const isSame = asked.size === all.length && all.every((who) => asked.has(who));
+    const adopted = byCouncils(agreeing) && (isSame || byPeople(agreeing));
+    return isGiven(state, { ...answer, adopted, yes, asked: all }) ? null : TOO_FEW_AGREED;
+  }
+  if (answer.reply === null || state.relayed.get(questionOf(answer.reply)) !== "yes") return null;
+  const unopposed = bound.filter(({ membership }) => signers.has(membership) || !voted.has(membership));
+  return byCouncils(unopposed) && byPeople(unopposed) ? "the member councils have already answered" : null;
+};
+
 /** Return why the door refuses the councils' answer, or null. */
-export const whyNotEndorsed = (state, answer, { asked, signers }) => {
+export const whyNotEndorsed = (state, answer, consent) => {
+  const { asked, signers } = consent;
   const matter = answer.reply === null ? waitingMatter(state, answer.subject) : "";
   if (matter === null) return null;
   const bound = todayOf(state).filter((member) => isBound(state, member, matter));
   if (!hasMost(asked, bound)) return TOO_FEW_ASKED;
   const effect = state.pending.get(answer.subject)?.effect;
   const heard = bound.filter(({ membership }) => effect?.kind !== "believe" || membership !== hex(effect.seat));
-  return !isGiven(state, answer) || heard.length === 0 || hasMost(signers, heard) ? null : TOO_FEW_AGREED;
+  if (isGiven(state, answer) && heard.length > 0 && !hasMost(signers, heard)) return TOO_FEW_AGREED;
+  return state.charter.endorsement === undefined ? null : recount(state, answer, consent, bound);
 };
 
 const awaitsJoin = (state, { kind, parent }) =>
