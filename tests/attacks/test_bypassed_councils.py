@@ -4,7 +4,7 @@ import pytest
 
 from node.federation.endorsement_ballots import find_endorsement_ballot
 from protocol.council import lapse_reasons
-from protocol.council.operations.seats import Suspend
+from protocol.council.operations.seats import Instruct, Suspend
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import membership
 from tests.delegate_federations import DELEGATE_DEVICE, DelegateFederation
@@ -90,9 +90,21 @@ def test_only_a_refusal_undoes_the_yes_of_a_relay():
         return entry["why"] if entry["kind"] == "lapse" else entry["split"][0][2]
 
     assert relay({0: "no", 1: "yes", 2: "yes"}) == "yes"
+    *_, first = valley.world.council.box.ballots.values()
     assert relay({}) == relay({0: "no"}) == lapse_reasons.COUNCILS_ANSWERED
+    assert find_endorsement_ballot(valley.world.council, QUESTION, 0, Instruct(LAND, QUESTION)) is first
     assert relay({}, b"o" * 32) == "no"
     assert relay({2: "no"}) == "no"  # One council of three, but half of the people.
+
+
+def test_a_running_relay_counts_after_the_charter_has_dropped_endorsements():
+    valley = DelegateFederation("mill")
+    valley.enact({"kind": "join", "parent": LAND})
+    effect = {"kind": "instruct", "parent": LAND, "ballot": QUESTION}
+    relay = valley.ask(QUESTION, effect=effect, deadline=valley.world.clock + 3_600_000)
+    valley.enact(valley.build_charter_change(endorsement=None))
+    assert valley.world.council.charter.endorsement is None
+    assert valley.hear(relay)["split"] == [[1, 1, "yes"]]
 
 
 def test_tellers_decline_an_endorsement_from_before_a_council_handed_its_matter_up():
