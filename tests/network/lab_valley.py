@@ -88,6 +88,15 @@ class Valley:
 
         self.lab.wait_until(is_agreed, "the homes have the same digest", hurry=True)
 
+    def wait_for_tellers(self) -> None:
+        """Wait until all homes agree, and all tellers sign. After a power cut, a teller first asks all the others."""
+        self.wait_for_agreement(self.homes)
+        self.lab.wait_until(
+            lambda: not any(one["silent"] for home in self.homes for one in self.get(home)["tellers"] if one["here"]),
+            "all tellers sign",
+            hurry=True,
+        )
+
     def choose_tellers(self, tellers: Sequence[Computer]) -> None:
         offers = [re.findall(r"mootteller1\w+", home.do("node", "teller", "Valley").out)[0] for home in tellers]
         agree_as_delegates(self.homes, "tellers", *offers)
