@@ -4,14 +4,15 @@ import copy
 from typing import Any
 
 from protocol.codec import decode
+from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.federation.epochs_to_carry import find_next_carriage
 from protocol.log.operation import MAX_PARTS
 
-from .attacks.councils import copy_council
+from .attacks.councils import copy_council, new_tellers
 from .federations import deliver_epochs
-from .small_councils import World
+from .small_councils import Person, Teller, World, build_epoch_operation
 
-__all__ = ["back_up", "build_resume", "carry_all", "sign_effects"]
+__all__ = ["back_up", "build_resume", "carry_all", "replace_teller", "sign_effects"]
 
 
 def back_up(world: World) -> World:
@@ -32,6 +33,14 @@ def sign_effects(commune: World, *effects: dict[str, Any]) -> bytes:
         commune.move(commune.founder, effect)
     assert commune.epoch() is not None
     return commune.council.head.digest
+
+
+def replace_teller(commune: World, people: list[Person], name: str) -> None:
+    """Let these members replace a commune's teller by their signatures."""
+    record = commune.council.compose_replacement(new_tellers(commune.council, Teller(name)))
+    signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in people]
+    commune.insert(build_epoch_operation(commune.council, record, signed, people[0].device_seed()))
+    commune.tellers = (Teller(name),)
 
 
 def carry_all(parent: World, child: World, seat: bytes) -> list[bytes]:

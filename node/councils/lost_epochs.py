@@ -32,6 +32,11 @@ class LostEpochs(NamedTuple):
         """The last lost epoch."""
         return self.links[-1]
 
+    @property
+    def given_up_fact(self) -> str:
+        """The name of the fact that a teller's node saves when its administrator goes on without these epochs."""
+        return f"teller-without:{self.tip.digest.hex()}"
+
 
 def find_followed_epoch(parent: Council, seat: bytes) -> EpochLink:
     """Return the epoch at which a seat will be after the parent's next epoch."""

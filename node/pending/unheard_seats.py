@@ -21,7 +21,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council, names = snapshot.council, snapshot.names
     for seat, link in sorted(council.head.seats.items()):
         if epochs := list_believable_epochs(council, seat):
-            if any(is_belief_proposed(council, Believe(seat, epoch)) for epoch in epochs):
+            if all(is_belief_proposed(council, Believe(seat, epoch)) for epoch in epochs):
                 continue  # The motion is the pending item.
             request = ActionRequest("believe", snapshot.voters - {seat}, words=names.council(link.council))
         elif is_split(snapshot.service, council, seat):

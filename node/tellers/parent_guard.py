@@ -4,15 +4,12 @@ Such a rival would split the seat: the parent would take none of the council's l
 """
 
 from collections.abc import Callable, Collection
-from typing import Final
 
 from node.councils.council_service import CouncilService
 from node.councils.lost_epochs import LostEpochs, list_lost_epochs
 from node.storage.store import Store
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
-
-_GIVEN_UP_FACT_PREFIX: Final = "teller-without:"
 
 
 class ParentGuard:
@@ -77,14 +74,15 @@ class ParentGuard:
             if not lost.is_split
             # One of several tellers could show an epoch to the parent alone. The others have to finish it at home.
             and not (agreed is not None and lost.tip.digest in agreed.records)
-            and self._store.load_fact(_GIVEN_UP_FACT_PREFIX + lost.tip.digest.hex()) is None
+            and self._store.load_fact(lost.given_up_fact) is None
         ]
 
     def give_up(self, council: bytes, digests: Collection[bytes]) -> None:
         """Stop waiting for the lost chains that end in these digests."""
         for lost in self.list_lost(council):
             if lost.tip.digest in digests:
-                self._store.save_fact(_GIVEN_UP_FACT_PREFIX + lost.tip.digest.hex(), b"")
+                self._store.save_fact(lost.given_up_fact, b"")
+                self._service.signal_change()
 
     def get_name(self, parent: bytes) -> str:
         """Return a parent's name, or its id if its log is not here."""

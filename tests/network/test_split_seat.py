@@ -4,7 +4,13 @@ import re
 
 import pytest
 
-from tests.homes import PATIENCE, Home, run_in_thread
+from node.api.messages.phrases import format_epoch_code
+from node.federation.seat_applications import build_application
+from node.serialization.seat_application import pack_application
+from protocol.ids import parse_operation_id
+from tests.federations import decide, found_test_commune
+from tests.homes import PASSPHRASE, PATIENCE, Home, open_service, run_in_thread
+from tests.restored_councils import replace_teller
 
 pytestmark = pytest.mark.long
 
@@ -51,6 +57,7 @@ def test_instruction_and_recall_count_after_a_restore(tmp_path):
             wait_for(glen, lambda: get_seats(glen)["seats"][0]["epoch"] > before)
             advice = re.findall(r"--without \w+", glen.moot("node", "resume", *GLEN).err)
             assert glen.moot("node", "resume", *GLEN, *" ".join(advice).split()).code == 0
+            assert NOTICE in glen.moot("doctor").out
             glen.sign("mandate", "instruct", "Repair the weir?", "no", *GLEN, *WAIT)
             glen.sign("ballot", "cast", "Repair the weir?", "yes", *VALLEY)
             glen.sign("mandate", "recall", "gil", *GLEN, *WAIT)
@@ -66,3 +73,19 @@ def test_instruction_and_recall_count_after_a_restore(tmp_path):
                 assert NOTICE not in home.moot("doctor").out
             wait_for(vera, lambda: "instructed to vote no, which counts as its vote" in read_ballot(vera))
             assert "former delegate voted yes, which no longer counts" in read_ballot(vera)
+
+
+def test_believe_accepts_only_the_replacement_with_the_given_code(tmp_path):
+    (mill, people), file = found_test_commune("mill"), tmp_path / "mill.application"
+    with run_in_thread(tmp_path / "valley") as above:
+        vera = above.home
+        vera.person("vera")
+        vera.sign("council", "found", "--template", "federation", "--name", "Valley", "--min", "1")
+        decide(mill, people, {"kind": "join", "parent": parse_operation_id(get_seats(vera)["council"])})
+        replace_teller(mill, people, "shed")
+        with open_service(tmp_path, mill) as service:
+            file.write_bytes(pack_application(build_application(service, service.get_council(mill.council.id))))
+        vera.sign("seat", "bring", str(file))
+        wrong, right = (("--code", format_epoch_code(one)) for one in (bytes(32), mill.council.head.digest))
+        assert "have another code" in vera.moot("seat", "believe", "Mill", *wrong, passphrase=PASSPHRASE).err
+        assert "we accepted" in vera.sign("seat", "believe", "Mill", *wrong, *right, "--alone", *WAIT).out

@@ -6,7 +6,7 @@ A seat is the place of a member council in its parent council, where a delegate 
 from collections.abc import Iterable, Mapping
 from typing import Any, Final, Protocol
 
-from node.api.messages.phrases import format_one_line, format_term
+from node.api.messages.phrases import format_epoch_code, format_one_line, format_term
 from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.operations.base import Body
@@ -80,9 +80,13 @@ def describe_seat_motion(council: Council, names: NameLookup, effect: SeatEffect
             if suspended:
                 return language.gettext("stop %(council)s from voting here for now", council=name)
             return language.gettext("let %(council)s vote here again", council=name)
-        case Believe(seat, _):
+        case Believe(seat, epoch):
             name = _get_council_name(council, names, seat)
-            return language.gettext("accept that %(council)s has changed its counting computers", council=name)
+            return language.gettext(
+                "accept that %(council)s has changed its counting computers (code %(code)s)",
+                council=name,
+                code=format_epoch_code(epoch),
+            )
         case Resume():
             return language.gettext("go on without our lost decisions, so that our new ones count in common councils")
         case Mandated(parent, delegates, since, until):

@@ -11,6 +11,7 @@ from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import list_subjects
 from protocol.council.operations.seats import HandUp, Instruct, Mandated, Recall
+from protocol.light_client.instruction import check_instruction
 
 Repetition = Recall | Mandated | HandUp | Instruct
 _KINDS: Final[dict[str, type[Repetition]]] = {
@@ -48,9 +49,11 @@ def _read_effects(entries: Iterable[Mapping[str, Any]]) -> Iterator[Repetition]:
         if (kind := _KINDS.get(str(entry.get("kind")))) is not None:
             fields = {name: entry[name] for name in kind.__struct_fields__ if name in entry}
             try:
-                yield msgspec.convert(fields, kind, builtin_types=(bytes,))
+                effect = msgspec.convert(fields, kind, builtin_types=(bytes,))
             except msgspec.ValidationError:
                 continue  # Only a dishonest teller signs such an entry, and the parent ignored it too.
+            if not isinstance(effect, Instruct) or check_instruction(effect.split, effect.allowed) is None:
+                yield effect
 
 
 def _restore_delegates(

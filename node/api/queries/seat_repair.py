@@ -12,15 +12,16 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.referrals import find_waiting
 from node.api.queries.repeated_decisions import Repetition, list_repetitions
 from node.api.queries.twins import group_twins
-from node.api.queries.unheard_seats import find_split_parents
+from node.api.queries.unheard_seats import find_split_parents, list_splits
 from node.api.schemas.seats import RepairAnswer, RepairStep
-from node.councils.lost_epochs import LostEpochs, find_lost_epochs, list_lost_epochs
+from node.councils.lost_epochs import LostEpochs, find_lost_epochs
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import list_subjects
 from protocol.council.epoch.record import Motion
+from protocol.council.epoch.twins import compute_twin_key
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.seats import Resume
 from protocol.ids import format_operation_id
@@ -33,7 +34,7 @@ _REPEAT_MS: Final = 30 * 86_400_000
 
 SPLIT_NOTICE: Final = gettext_noop("%(name)s’s decisions do not count in %(council)s.")
 OLDER_RULES: Final = gettext_noop(
-    "This can only be repaired once both councils have adopted the newest rules. %(council)s has not adopted them yet."
+    "This can only be repaired once both councils use the newest rules. %(council)s does not use them yet."
 )
 _STILL_GROWS: Final = gettext_noop(
     "Another computer still signs decisions in our name, and %(council)s follows it. It may be our old counting computer. Switch it off for good. You can repair this an hour after its last decision."
@@ -63,7 +64,7 @@ def find_repair(service: CouncilSource, council: Council) -> SeatRepair | None:
     tips = find_split_parents(service, council)
     if not (tips or council.head.parents):
         return None
-    splits = [lost for lost in list_lost_epochs(service, council) if lost.is_split]
+    splits = list_splits(service, council)
     resumed = dict(_list_resumed(service, council))
     earlier = (
         find_lost_epochs(service.councils[parent], council, tip)
@@ -106,13 +107,17 @@ def _list_obstacles(service: CouncilSource, council: Council, splits: list[LostE
             yield _JOIN_LOST, lost.parent.id
         if service.clock() < _find_quiet_time(service, council, lost):
             yield _STILL_GROWS, lost.parent.id
-    for one in (council, *(lost.parent for lost in splits)):
-        if not one.charter.behaviour.resumes_seats:
-            yield OLDER_RULES, one.id
+    if not council.charter.behaviour.resumes_seats:
+        yield OLDER_RULES, council.id
+    # One parent must not hold up the repair in another. It follows once it has changed its rules.
+    if splits and not any(lost.parent.charter.behaviour.resumes_seats for lost in splits):
+        yield OLDER_RULES, splits[0].parent.id
 
 
 def _find_quiet_time(service: CouncilSource, council: Council, lost: LostEpochs) -> int:
     """Return when a lost chain counts as ended, in ms. 0 if its last epoch reached the parent before the split."""
+    if not lost.is_split:
+        return 0
     carried = lost.parent.fold.seats.carried.items()
     arrived = min(
         _get_time(service, lost.parent, id)
@@ -125,7 +130,8 @@ def _find_quiet_time(service: CouncilSource, council: Council, lost: LostEpochs)
 
 
 def _find_motion(council: Council, effect: Repetition | Resume) -> Motion | None:
-    motions = (motion for motion in group_twins(council).pending if motion.effect == effect)
+    key = compute_twin_key(effect)  # `==` takes the choice `true` for the option 1.
+    motions = (motion for motion in group_twins(council).pending if motion.twin_key == key)
     return max(motions, key=lambda one: (council.passed(one.id), len(council.count(one).yes), one.id), default=None)
 
 

@@ -1,7 +1,9 @@
 """Find the seats whose decisions do not count in their parent: split ones, and those with tellers not yet believed."""
 
+from node.api.messages.phrases import format_epoch_code
 from node.api.messages.referrals import find_waiting
 from node.councils.lost_epochs import (
+    LostEpochs,
     find_followed_epoch,
     find_lost_epochs,
     index_carried_epochs,
@@ -12,12 +14,25 @@ from node.councils.seat_applications import was_rescued
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
-from protocol.council.operations.seats import Believe
+from protocol.council.operations.seats import Believe, Resume
+from protocol.light_client.epoch_link import read_resumed_epochs
+
+
+def list_splits(service: CouncilSource, council: Council) -> list[LostEpochs]:
+    """List the lost epochs without which a council has gone on, or is about to."""
+    return [
+        lost
+        for lost in list_lost_epochs(service, council)
+        if lost.is_split
+        or service.load_fact(lost.given_up_fact) is not None
+        # Other nodes than the teller's learn of that from the first member who agrees to the repair.
+        or any(motion.effect == Resume(lost.tip.digest) for motion in council.pending().motions.values())
+    ]
 
 
 def find_split_parents(service: CouncilSource, council: Council) -> dict[bytes, bytes]:
     """Map each parent that follows an epoch which contradicts a council's chain to the digest of that epoch."""
-    tips = {bytes(one.parent.id): bytes(one.tip.digest) for one in list_lost_epochs(service, council) if one.is_split}
+    tips = {bytes(one.parent.id): bytes(one.tip.digest) for one in list_splits(service, council)}
     for id in council.head.parents:
         can_read = id in service.councils and service.councils[id].entitled(service.node)
         if not can_read and (tip := service.seat_applications.find_split(id, council.id)) is not None:
@@ -58,12 +73,11 @@ def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
         return epochs
     links = index_carried_epochs(parent, tip.council)
     known = {link.digest for link in walk_back(links, tip.digest)}
-    chains = {one: list(walk_back(links, one, known)) for one in epochs}
     # A replacement that a resuming epoch builds on contradicts what the parent's next epoch absorbs.
-    continued = {link.previous for chain in chains.values() for link in chain}
+    continued = {link.previous for one in epochs for link in walk_back(links, one, known)}
     epochs = [one for one in epochs if one not in continued]
-    # Any former teller can sign a resuming epoch, which must not hold up what the members have signed.
-    return [one for one in epochs if any(link.by_members for link in chains[one])] or epochs
+    # A former teller or a founder can sign a resuming epoch, which must not hold up what today's members have signed.
+    return [one for one in epochs if links[one].by_members] or epochs
 
 
 def is_belief_proposed(parent: Council, effect: Believe) -> bool:
@@ -72,19 +86,24 @@ def is_belief_proposed(parent: Council, effect: Believe) -> bool:
     return any(parent.count(motion).yes for motion in motions) or find_waiting(parent, effect) is not None
 
 
-def list_unbelieving_parents(service: CouncilSource, council: Council) -> list[bytes]:
-    """List the parents that have yet to believe a council's new tellers, as far as this node can tell.
+def list_unbelieving_parents(service: CouncilSource, council: Council) -> dict[bytes, list[str]]:
+    """Map each parent that has yet to believe a council's new tellers to the codes of the epochs that it may believe.
 
     After a rescue, the new teller only gets a parent's log once it is believed.
     """
-    parents = []
+    parents = {}
     for id in sorted(council.head.parents):
-        if (parent := service.councils.get(id)) is None:
-            waits = any(one.node == service.node for one in council.head.tellers) and was_rescued(council, id)
-        else:
+        epochs: list[bytes] = []
+        if (parent := service.councils.get(id)) is not None:
             seats = (seat for seat, link in parent.head.seats.items() if link.council == council.id)
-            epochs = {epoch for seat in seats for epoch in list_believable_epochs(parent, seat)}
-            waits = bool(epochs) and any(link.digest in epochs for link in council.branch.links)
-        if waits:
-            parents.append(id)
+            if believable := {epoch for seat in seats for epoch in list_believable_epochs(parent, seat)}:
+                epochs = [link.digest for link in council.branch.links if link.digest in believable]
+        elif any(one.node == service.node for one in council.head.tellers) and was_rescued(council, id):
+            epochs = [
+                link.digest
+                for link in council.branch.links
+                if read_resumed_epochs(link.effects) or any(entry.get("by") == "members" for entry in link.effects)
+            ]
+        if epochs:
+            parents[id] = list(map(format_epoch_code, epochs))
     return parents

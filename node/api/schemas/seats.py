@@ -155,6 +155,8 @@ class ParentAnswer(Answer, frozen=True):
     """True if the parent's charter names this council to review what is adopted there. It then never votes."""
     split: bool = False
     """True if the parent follows decisions that this council has lost, and so ignores its new ones."""
+    codes: list[str] | None = None
+    """If `unbelieved`, the codes by which the parent's members can tell this council's new tellers from impostors."""
 
 
 class RepairStep(Answer, frozen=True):

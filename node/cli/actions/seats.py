@@ -264,7 +264,8 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
         print_lines(
             "  Its members have replaced its counting computers. What it has decided since then only counts there once that council accepts this."
         )
-        print_lines(f"  Ask the members there to type: moot seat believe {short_id(council)}")
+        codes = "".join(f" --code {code}" for code in parent.codes or ())
+        print_lines(f"  Ask the members there to type: moot seat believe {short_id(council)}{codes}")
     elif parent.behind:
         print_lines(f"  {pluralize(parent.behind, 'epoch')} still to be sent there. This happens automatically.")
 

@@ -42,6 +42,10 @@ def resume(caller: CommandContext, /, yes: bool, wait: bool, seconds: float | No
         raise Refused("seat-split", " ".join([*repair.splits, repair.obstacle]) + advice)
     if any(step.to_sign for step in repair.steps) and not caller.as_json:
         lines = [*repair.splits, *(f"Lost: {line}." for line in repair.lost)]
+        if repair.lost:
+            lines.append(
+                "Only your counting computers vouch for this list. If you never decided one of these, decide that question first. It is then not repeated."
+            )
         lines += [f"You agree to this: {step.words}." for step in repair.steps if step.to_sign]
         confirm(lines, "Do you agree?" if is_at_terminal(caller, yes=yes) else None)
     motion = None

@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from litestar import Response, get
 
+from node.api.messages.phrases import format_epoch_code
 from node.api.messages.referrals import find_waiting
 from node.api.queries.seat_repair import build_repair, describe_split
 from node.api.queries.unheard_seats import is_split, list_believable_epochs, list_unbelieving_parents
@@ -14,21 +15,26 @@ from protocol.codec import encode
 from protocol.council.operations.seats import Believe
 
 
-class _SeatRow(NamedTuple):
-    """A member council whose decisions do not count here.
+class _Claim(NamedTuple):
+    """New tellers who sign for a member council.
 
-    replacements: how many changes of its tellers could be believed.
     effect: the `believe` that the visitor can move, as hex CBOR, or empty.
     motion: the open motion for it.
     is_waiting: whether it waits for the member councils.
     """
 
+    code: str
+    effect: str
+    motion: str | None
+    is_waiting: bool
+
+
+class _SeatRow(NamedTuple):
+    """A member council whose decisions do not count here."""
+
     name: str
     title: str
-    replacements: int
-    effect: str = ""
-    motion: str | None = None
-    is_waiting: bool = False
+    claims: list[_Claim]
 
 
 @get("/c/{council:str}/unheard", sync_to_thread=False)
@@ -41,7 +47,10 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
         "now",
         repair=repair,
         to_sign=[[step.motion, step.effect] for step in repair.steps if step.to_sign],
-        unbelieving=[visit.names.council(id) for id in list_unbelieving_parents(visit.service, visit.council)],
+        unbelieving=[
+            (visit.names.council(id), codes)
+            for id, codes in list_unbelieving_parents(visit.service, visit.council).items()
+        ],
         seats=list(_list_seat_rows(visit)),
         has_older_rules=not visit.council.charter.behaviour.resumes_seats,
     )
@@ -50,18 +59,19 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
 def _list_seat_rows(visit: Visit) -> Iterator[_SeatRow]:
     council, names = visit.council, visit.names
     for seat, link in sorted(council.head.seats.items()):
-        epochs = list_believable_epochs(council, seat)
-        row = _SeatRow(names.council(link.council), describe_split(names, link.council, council.id), len(epochs))
-        if len(epochs) == 1:
-            effect = Believe(seat, epochs[0])
-            can_move = seat != visit.me and council.head.members[visit.me].has_vote
-            yield row._replace(
-                effect=encode(effect.data()).hex() if can_move else "",
-                motion=visit.find_open_motion(effect),
-                is_waiting=find_waiting(council, effect) is not None,
-            )
-        elif epochs or is_split(visit.service, council, seat):
-            yield row
+        claims = [_build_claim(visit, Believe(seat, epoch)) for epoch in list_believable_epochs(council, seat)]
+        if claims or is_split(visit.service, council, seat):
+            yield _SeatRow(names.council(link.council), describe_split(names, link.council, council.id), claims)
+
+
+def _build_claim(visit: Visit, effect: Believe) -> _Claim:
+    can_move = effect.seat != visit.me and visit.council.head.members[visit.me].has_vote
+    return _Claim(
+        code=format_epoch_code(effect.epoch),
+        effect=encode(effect.data()).hex() if can_move else "",
+        motion=visit.find_open_motion(effect),
+        is_waiting=find_waiting(visit.council, effect) is not None,
+    )
 
 
 ROUTES = [show_unheard_seats]

@@ -214,6 +214,7 @@ def test_the_doctor_asks_to_verify_a_communes_replacement_of_tellers(tmp_path: P
         ((message, advice),) = list_findings(mill.home, "seats")
         assert "has not accepted that yet" in message
         assert advice.startswith("Ask the members there to type: moot seat believe bafyrei")
+        assert advice.endswith(f" --code {record.digest[:10].hex('-', 2)}")
 
 
 def submit_all(home: Home, world: World) -> None:

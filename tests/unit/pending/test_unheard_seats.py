@@ -6,17 +6,30 @@ import pytest
 
 from node.api.queries.seat_repair import QUIET_MS, build_repair
 from node.api.queries.unheard_seats import list_believable_epochs
+from node.councils.lost_epochs import list_lost_epochs
 from node.pending.inbox import list_inbox_items
 from node.pending.registry import get_member_actions
 from protocol.codec import decode
-from protocol.council.epoch.signatures import sign_replacement
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.attacks.councils import new_tellers
+from tests.attacks.councils import copy_council, forge_epoch, new_tellers
 from tests.federation_ballots import YES, FederationBallot
-from tests.federations import build_mandate, decide, deliver_epochs, epochs_from
+from tests.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    pack_seals,
+    seat_council,
+    submit_application,
+)
 from tests.homes import open_service
-from tests.restored_councils import back_up, build_resume, carry_all
-from tests.small_councils import Teller, World, build_epoch_operation
+from tests.restored_councils import back_up, build_resume, carry_all, replace_teller
+from tests.small_councils import Teller, World
+from tests.vectors.rule_cases import office_effect
+from tests.vectors.waiting_cases import WaitingCases
 
 NO = [[1, 1, "no"]]
 NOTICE = "Mill Lane's decisions do not count in The valley."
@@ -29,6 +42,7 @@ class Restore(FederationBallot):
         super().__init__(**more)
         self.folders = (folder / str(number) for number in count())
         self.restored = back_up(self.child)
+        self.other_parents = []
 
     def effect(self, kind, **fields):
         return {"kind": kind, "parent": self.parent.council.id, **fields}
@@ -37,6 +51,24 @@ class Restore(FederationBallot):
         for effect in effects:
             assert decide(self.child, self.people, effect)["kind"] == effect["kind"]
         self.bring()
+
+    def forge(self, *entries):
+        """Let the teller show the parent an epoch that no member has agreed to."""
+        record = forge_epoch(self.child, list(entries)).data
+        deliver_epochs(
+            self.parent, self.parent.teller.seed, self.seat, [(record, pack_seals(record, self.child.teller), None)]
+        )
+        self.parent.epoch()
+
+    def join_coast(self, **charter):
+        self.other_parents.append(coast := found_parent(name="The coast", **charter))
+        return coast, seat_council(coast, self.child, self.people)
+
+    def repair(self):
+        for who in self.people:
+            self.press(who)
+        self.carry(self.restored)
+        assert self.parent.council.head.seats[self.seat].digest == self.restored.council.head.digest
 
     def diverge(self, effect=None):
         self.restored.clock = self.parent.clock + 1
@@ -55,7 +87,7 @@ class Restore(FederationBallot):
 
     def ask(self, query, *args, above=False):
         (folder := next(self.folders)).mkdir()
-        worlds = [self.parent] if above else [self.parent, self.restored]
+        worlds = [self.parent] if above else [self.parent, *self.other_parents, self.restored]
         with open_service(folder, *worlds) as service:
             service.clock = lambda: self.parent.clock
             return query(service, service.councils[worlds[-1].council.id], *args)
@@ -186,10 +218,148 @@ def test_a_former_teller_does_not_hold_up_the_members_replacement(valley):
     carry_all(valley.parent, thief, valley.seat)
     valley.restored = child
     assert valley.cards(valley.cyd) == [], "the members are not asked to vouch for the thief"
-    record = child.council.compose_replacement(new_tellers(child.council, Teller("shed")))
-    signed = [(who.device(), sign_replacement(who.device_seed(), record.digest)) for who in valley.people]
-    child.insert(build_epoch_operation(child.council, record, signed, valley.cyd.device_seed()))
+    replace_teller(child, valley.people, "shed")
     carry_all(valley.parent, child, valley.seat)
-    assert list_believable_epochs(valley.parent.council, valley.seat) == [record.digest]
+    assert list_believable_epochs(valley.parent.council, valley.seat) == [child.council.head.digest]
     assert valley.cards() == [("believe", NOTICE)]
     assert valley.cards(valley.cyd) == [("unbelieved", NOTICE)]
+
+
+def test_the_press_joins_no_motion_that_only_looks_like_the_lost_one(valley):
+    valley.lose(valley.effect("instruct", ballot=valley.ballot, split=[[1, 1, 1]]))
+    valley.diverge()
+    valley.restored.move(valley.ben, valley.effect("instruct", ballot=valley.ballot, split=[[1, 1, True]]))
+    assert [step.motion for step in valley.ask(build_repair, None).steps] == [None, None]
+
+
+def test_the_reason_of_a_repeated_instruction_is_shown(valley):
+    valley.forge(valley.effect("instruct", ballot=valley.ballot, split=NO, why="Birch steals"))
+    valley.diverge()
+    assert "Birch steals" in valley.ask(build_repair, None).steps[0].words
+
+
+def test_invalid_lost_entries_neither_hide_an_instruction_nor_block_the_repair(valley):
+    valley.forge(
+        valley.effect("instruct", ballot=valley.ballot, split=NO),
+        valley.effect("instruct", ballot=valley.ballot, split=YES + YES),
+        valley.effect("instruct", ballot=valley.ballot, split=[[1, 1, "x" * 20_000]]),
+    )
+    valley.diverge()
+    valley.repair()
+    valley.tells()
+    assert valley.answers() == {"voted": 5, "no": 5}
+
+
+def test_a_quiet_commune_is_offered_the_repair_once_its_administrator_goes_on(valley):
+    def give_up(service, council):
+        service.save_fact(list_lost_epochs(service, council)[0].given_up_fact, b"")
+        return build_repair(service, council, None).steps
+
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    for step in valley.ask(give_up):
+        valley.restored.move(valley.cyd, decode(bytes.fromhex(step.effect), 1000))
+    assert valley.cards(valley.people[0]) == [("resume", NOTICE)], "on another node"
+    valley.repair()
+    assert valley.parent.council.head.members[valley.seat].devices == {valley.cyd.device(5)}
+
+
+def test_a_recall_survives_two_restores_in_a_row(valley):
+    backup = back_up(valley.child)
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    for restored in (valley.restored, backup):
+        valley.restored = restored
+        valley.diverge()
+        valley.repair()
+        assert valley.parent.council.head.members[valley.seat].devices == {valley.cyd.device(5)}
+
+
+@pytest.mark.parametrize("rules", ["folkmoot/6", "folkmoot/7"])
+def test_each_of_two_parents_follows_as_soon_as_its_own_rules_allow(valley, rules):
+    coast, seat = valley.join_coast(rules=[rules])
+    valley.restored = back_up(valley.child)
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    carry_all(coast, valley.child, seat)
+    coast.epoch()
+    valley.instruct(split=NO)
+    valley.diverge()
+    valley.repair()
+    if rules == "folkmoot/6":
+        carry_all(coast, valley.restored, seat)
+        assert valley.ask(build_repair, None).needs_rules == format_operation_id(coast.council.id)
+        charter = coast.council.charter
+        newer = charter.data() | {"rules": ["folkmoot/7"]}
+        decide(coast, VALLEY, {"kind": "charter", "charter": newer, "replaces": charter.digest()})
+    carry_all(coast, valley.restored, seat)
+    coast.epoch()
+    assert coast.council.head.seats[seat].digest == valley.restored.council.head.digest
+    assert valley.cards(valley.cyd) == []
+
+
+def test_a_lost_join_is_decided_again_before_the_repair(valley):
+    coast, _ = valley.join_coast()
+    valley.lose(valley.effect("recall", person=valley.ben.key))
+    valley.diverge()
+    assert "join The coast was lost" in valley.ask(build_repair, None).obstacle
+    valley.diverge({"kind": "join", "parent": coast.council.id})
+    valley.repair()
+
+
+def test_the_repair_is_offered_again_if_its_epoch_changed_the_tellers(valley):
+    valley.instruct(split=NO)
+    valley.diverge()
+    mill, barn = valley.restored, Teller("barn")
+    for effect in (build_resume(valley.parent, valley.seat), new_tellers(mill.council, barn).data()):
+        motion = mill.move(valley.people[0], effect)
+        for who in valley.people[1:]:
+            mill.assent(who, motion)
+    assert [entry["kind"] for entry in mill.epoch().effects] == ["resume", "tellers"]
+    assert valley.press(valley.people[0]) == ["instruct", "resume"]
+
+
+def test_a_founder_does_not_hold_up_the_members_replacement(valley):
+    thief, _ = found_test_commune("mill")
+    thief.said = thief.said[:1]
+    thief.council = copy_council(thief)
+    replace_teller(thief, valley.people[:1], "den")
+    decide(thief, valley.people[:1], build_resume(valley.parent, valley.seat))
+    carry_all(valley.parent, thief, valley.seat)
+    assert list_believable_epochs(valley.parent.council, valley.seat) == [thief.council.head.digest]
+    replace_teller(valley.child, valley.people, "shed")
+    carry_all(valley.parent, valley.child, valley.seat)
+    assert list_believable_epochs(valley.parent.council, valley.seat) == [valley.child.council.head.digest]
+
+
+def test_a_middle_council_resumes_after_its_communes_have_endorsed_the_repetitions(valley):
+    top, middle = valley.parent, WaitingCases.federate("oak")
+
+    def endorse():
+        middle.base = middle.council.branch.links[-1].operation
+        for subject in list(middle.council.head.pending):
+            middle.answer(subject, oak="yes")
+            middle.epoch()
+
+    def enact(kind, **fields):
+        middle.refer(valley.effect(kind, **fields))
+        endorse()
+
+    enact("join")
+    enact("hand-up", matter="roads", handed=True)
+    seat = submit_application(top, top.founder, middle)
+    decide(top, VALLEY, {"kind": "seat", "application": seat}, seat)
+    valley.restored = back_up(middle)
+    enact("hand-up", matter="roads", handed=False)
+    carry_all(top, middle, seat)
+    top.epoch()
+    middle = valley.restored
+    middle.enact(office_effect("Cook", middle.council.id))
+    top.clock += 2 * QUIET_MS
+    for kind in ("hand-up", "resume"):
+        assert valley.press(middle.founder) == [kind]
+        assert valley.press(middle.founder) == []
+        endorse()
+    carry_all(top, middle, seat)
+    top.epoch()
+    assert (top.council.head.seats[seat].digest, top.council.head.seats[seat].matters) == (
+        middle.council.head.digest,
+        set(),
+    )

@@ -60,7 +60,10 @@ def test_every_seat_motion_is_described(valley: tuple[World, World, bytes]) -> N
         (SeatChild(other), "give a seat to an unknown council"),
         (Suspend(seat_id, True), f"suspend {mill}"),
         (Suspend(seat_id, False), f"end the suspension of {mill}"),
-        (Believe(seat_id, other), f"accept that {mill} has changed its counting computers"),
+        (
+            Believe(seat_id, other),
+            f"accept that {mill} has changed its counting computers (code {other[:10].hex('-', 2)})",
+        ),
         (
             Mandated(other, [make_delegate(Person("Eva"), child.council.id, other)], 0, 172_800_000),
             f"let {Person('Eva').key.hex()} represent us in {format_council(other)} for 2 days",
@@ -86,6 +89,7 @@ def test_every_seat_effect_is_described(valley: tuple[World, World, bytes]) -> N
         ({"kind": "seat", "seat": seat_id}, f"{mill} has a seat here"),
         ({"kind": "suspend", "seat": seat_id, "suspended": True}, f"{mill} is suspended"),
         ({"kind": "suspend", "seat": seat_id, "suspended": False}, f"{mill} is not suspended any more"),
+        ({"kind": "resume", "after": bytes(32)}, "we agreed to go on without our lost decisions"),
         ({"kind": "believe", "seat": seat_id}, f"we accepted that {mill} has changed its counting computers"),
         ({"kind": "carried", "seat": seat_id, "left": False, "number": 7}, f"news arrived from {mill}"),
         ({"kind": "carried", "seat": seat_id, "left": True, "number": 7}, f"{mill} left"),

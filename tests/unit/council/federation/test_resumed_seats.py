@@ -10,10 +10,11 @@ from protocol.council.federation.trace_legs import build_first_leg, build_next_l
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.light_client.epoch_link import read_resumed_epochs
 from protocol.light_client.trace import verify_leg
+from tests.attacks.councils import new_tellers
 from tests.federation_ballots import YES, FederationBallot
 from tests.federations import decide, deliver_epochs, synced_light_client
 from tests.restored_councils import back_up, build_resume, carry_all, sign_effects
-from tests.small_councils import Person
+from tests.small_councils import Person, Teller
 from tests.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
 from tests.vectors.rule_cases import office_effect
 from tests.vectors.waiting_cases import WaitingCases
@@ -140,3 +141,18 @@ def test_trace_crosses_a_resumed_seat_but_proves_no_lost_instruction():
     assert len(require_valid_trace(chain.trace(chain.decide()[0])).steps) == 2
     above = verify_leg(None, build_first_leg(valley.world.council, valley.load, lost))
     assert build_next_leg(restored.council, mill.load, above, valley.heard(above)).rule == "trace-seat"
+
+
+def test_a_commune_that_answers_keeps_its_seat_from_a_former_teller_whom_the_others_believe():
+    parent = WaitingCases.federate("mill", "oak")
+    mill, seat, barn = parent.communes["mill"], parent.seats["mill"], Teller("barn")
+    thief = back_up(mill)
+    sign_effects(mill, new_tellers(mill.council, barn).data())
+    mill.tellers = (barn,)
+    assert follow(parent, mill, seat)
+    stolen = sign_effects(thief, build_resume(parent, seat))
+    assert not follow(parent, thief, seat)
+    parent.answer(parent.refer({"kind": "believe", "seat": seat, "epoch": stolen}), oak="yes", mill="no")
+    parent.epoch()
+    assert not follow(parent, thief, seat)
+    assert parent.council.head.seats[seat].digest == mill.council.head.digest
