@@ -8,7 +8,7 @@ from typing import NamedTuple
 class Way(NamedTuple):
     """A way in: a host name or IP address at which a node has completed a handshake.
 
-    ip: the address that answered. Names at one IP address are one gate.
+    ip: the address that answered. Names at one IP address, or under one domain, are one gate.
     is_hosted: whether the node runs on the gate's own computer.
     """
 
@@ -101,5 +101,11 @@ def _list_outages(layout: Layout) -> Iterator[tuple[bytes | str, Layout]]:
     for home in sorted({home for node, home in layout.homes.items() if node in useful}):
         nodes = {node for node, other in layout.homes.items() if other == home}
         yield home, layout.without(nodes, {way.ip for way in layout.ways if way.node in nodes and not way.is_gated})
-    for ip, gate in {way.ip: way.gate for way in sorted(layout.ways) if way.gate}.items():
-        yield gate, layout.without(set(), {ip})
+    gates: dict[str, set[str]] = {}
+    for domain in dict.fromkeys(way.gate for way in sorted(layout.ways) if way.gate):
+        ips = {way.ip for way in layout.ways if way.gate == domain}
+        for other in [other for other in gates if gates[other] & ips]:
+            ips |= gates.pop(other)
+        gates[domain] = ips
+    for gate, ips in gates.items():
+        yield gate, layout.without(set(), ips)

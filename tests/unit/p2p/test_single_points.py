@@ -26,6 +26,8 @@ CASES = {
     "one name for one home": (build_layout(gate("a")), [b"a", "moot.test"]),
     "shared name": (build_layout(gate("abcde")), ["moot.test"]),
     "two names at one address": (build_layout(gate("a") + gate("b", "birch.moot.test")), ["moot.test"]),
+    "one gate at two addresses": (build_layout(gate("ab") + gate("cd", ip="its IPv6")), ["moot.test"]),
+    "two domains at one address": (build_layout(gate("a") + gate("b", "hall.birch.test")), ["birch.test"]),
     "two gates": (build_layout(gate("a") + gate("b", "birch.other.test", "other")), []),
     "two gates to one home": (build_layout(gate("a") + gate("A", "alder.other.test", "other")), [b"a"]),
     "gate and port": (build_layout(gate("a") + port("e")), []),
