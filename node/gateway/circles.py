@@ -50,7 +50,9 @@ def apply_vote(circles: Circles, id: str, sender: bytes, wanted: Set[bytes], day
     is_holder: whether the name is lent to the sender, which can then open a circle, or one that has fallen silent.
     """
     keepers = {keeper.node: keeper for keeper in circles.get(id, ())}
-    if sender not in keepers:
+    if sender in keepers:
+        keepers = {keeper.node: keeper for keeper in _skip_silent_days(circles[id], day)}
+    else:
         if not is_holder or _list_votes(circles.get(id, ()), day - SILENT_DAYS):
             return circles
         if id not in circles and len(circles) >= MAX_CIRCLES:
@@ -62,6 +64,27 @@ def apply_vote(circles: Circles, id: str, sender: bytes, wanted: Set[bytes], day
     votes = _list_votes(list(keepers.values()), day - _VOTE_DAYS)
     nodes = wanted if 2 * votes.count(vote) > len(votes) else keepers.keys()
     return {**circles, id: tuple(keepers.get(node, Keeper(node)) for node in sorted(nodes))}
+
+
+def replace_keeper(circles: Circles, old: bytes, new: bytes) -> Circles:
+    """Return the circles in which the node `new` has the place and the vote of `old`."""
+    replaced = {}
+    for id, circle in circles.items():
+        keepers = {keeper.node: keeper for keeper in circle}
+        if (former := keepers.pop(old, None)) is not None:
+            keepers.setdefault(new, Keeper(new, former.vote, former.day))
+        replaced[id] = tuple(keepers.values())
+    return replaced
+
+
+def _skip_silent_days(keepers: Sequence[Keeper], day: int) -> list[Keeper]:
+    """Redate the votes so that they do not age on days when no keeper was heard.
+
+    Otherwise the first keeper to speak would decide alone after the gateway was off, or was restored from a backup.
+    """
+    latest = max((keeper.day for keeper in keepers if keeper.vote), default=day)
+    skipped = 0 if latest == day else day - 1 - latest
+    return [Keeper(keeper.node, keeper.vote, keeper.day + skipped) for keeper in keepers]
 
 
 def _list_votes(keepers: Sequence[Keeper], since: int) -> list[bytes]:

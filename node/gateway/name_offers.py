@@ -44,7 +44,7 @@ def parse_offers(data: bytes) -> list[Offer]:
     """Return the offers in a frame, without those that may not be dialled. Raise `Malformed`."""
     match decode(data, _MAX_FRAME_BYTES):
         case ["meet", [*rows]] if len(rows) <= MAX_OFFERS:
-            return [offer for offer in map(_parse_offer, rows) if _may_dial(offer.lease)]
+            return [offer for offer in map(_parse_offer, rows) if may_dial(offer.lease)]
     raise Malformed("meet-frame", "a frame about shared names has the wrong form.")
 
 
@@ -55,7 +55,8 @@ def _parse_offer(row: object) -> Offer:
     raise Malformed("meet-frame", "a shared name has the wrong form.")
 
 
-def _may_dial(lease: NameLease) -> bool:
+def may_dial(lease: NameLease) -> bool:
+    """Return whether a name and its gateway are well formed, look public, and have ports that may be dialled."""
     return bool(_NAME.fullmatch(lease.name) and _DOMAIN.fullmatch(lease.domain)) and all(
         is_allowed_port(port) and is_public_address(f"/dns/{host}/tcp/{port}")
         for host, port in ((lease.host, lease.phone_port), (lease.gateway_address.host, lease.port))

@@ -18,7 +18,7 @@ from node.gateway.circles import MAX_CIRCLES, SILENT_DAYS, derive_circle
 from node.gateway.gate_request import ask_gateway
 from node.gateway.keepers import list_keepers, map_owners
 from node.gateway.lease import NameLease
-from node.gateway.name_offers import Offer, OfferExchange
+from node.gateway.name_offers import Offer, OfferExchange, may_dial
 from node.p2p.dial_schedule import compute_next_delay
 from node.storage.metadata import NodeMetadata
 from node.support.isolated_tasks import IsolatedNursery
@@ -113,7 +113,9 @@ class SharedNames:
             log.warning("The saved names at gates are damaged, and will be fetched again: %s", error)
             self._saved = _Saved()
         self._declined = self._saved.declined
-        self._shares = {offer: _Share(source, time) for offer, source, time in self._saved.names if keeps}
+        self._shares = {
+            offer: _Share(source, time) for offer, source, time in self._saved.names if keeps and may_dial(offer.lease)
+        }
         self._rolls: dict[bytes, _Roll] = {}
         """By the id of the council's circle."""
         self._new_names = KeyedRateLimiter(2 * _NAMES_PER_MEMBER, 1 / _NEW_NAME_SECONDS, trio.current_time)
@@ -240,16 +242,16 @@ class SharedNames:
                 self._add(offer, b"")
         for offer, source in received:
             if offer not in self._shares and offer.lease.host not in own_hosts:
-                self._consider(offer, source, offered)
+                self._consider(offer, source, received)
 
-    def _consider(self, offer: Offer, source: bytes, offered: set[Offer]) -> None:
-        """Try a new name if there is room. It can replace a silent one from the same member that no one offers."""
+    def _consider(self, offer: Offer, source: bytes, received: list[tuple[Offer, bytes]]) -> None:
+        """Try a new name if there is room. It can replace a silent one that the same member no longer offers."""
         shares = {other: share for other, share in self._shares.items() if other.circle == offer.circle}
         gates = [other.lease.peer for other, share in shares.items() if share.works]
         if len(gates) >= _NAMES_PER_COUNCIL or gates.count(offer.lease.peer) >= _NAMES_PER_GATE:
             return
         from_source = [other for other, share in shares.items() if share.source == source]
-        dead = [other for other in from_source if not shares[other].works and other not in offered]
+        dead = [other for other in from_source if not shares[other].works and (other, source) not in received]
         is_full = len(from_source) >= _NAMES_PER_MEMBER
         if (dead or not is_full) and self._new_names.reserve_turn(offer.circle + source, 0) is not None:
             if is_full:
@@ -323,15 +325,15 @@ class SharedNames:
             log.debug("The gate of %s does not answer: %s", lease.name, error)
             return "silent"
         match answer:
-            case ["shared", bool(is_keeper)] if not share.source:
+            case ["shared", bool(is_keeper), _, _] if not share.source:
                 self.old_gates.discard(lease.peer)
                 return "works" if is_keeper or self._host.peer not in keepers else "refused"
-            case ["shared", True]:
+            case ["shared", True, lease.name, lease.domain]:  # Under another domain, a member could divert its calls.
                 share.is_testing = True
                 is_reached = await self._is_reached_at(lease)
                 share.is_testing = False
                 return "works" if is_reached and lease.peer in self._host.list_direct_peers() else "silent"
-            case ["shared", False]:
+            case ["shared", *_]:
                 return "refused"
             case ["no", "gate-frame", _]:
                 if not share.source:

@@ -45,10 +45,28 @@ def test_only_a_majority_adds_or_expels_keepers(on_day):
     assert names.list_keepers("mill") == wanted
 
 
-def test_keepers_lose_their_say_after_a_silent_week(on_day):
-    for day, keepers in ((7, {BIRCH, GLEN}), (8, {BIRCH, IVY})):
+@pytest.mark.parametrize("first", [1, 9, 400, -400], ids=["next day", "gate was off", "old backup", "clock set back"])
+def test_keepers_lose_their_say_only_after_a_week_in_which_another_was_heard(on_day, first):
+    for day in range(first, first + 8):
+        assert on_day(day).list_keepers("mill") == {BIRCH, GLEN}
         on_day(day).share("mill", CIRCLE, BIRCH, {BIRCH, IVY})
-        assert on_day(day).list_keepers("mill") == keepers
+    assert on_day(day).list_keepers("mill") == {BIRCH, IVY}
+
+
+def test_circle_outlives_all_its_first_computers(on_day):
+    keepers = sorted(ALL)
+    for week in range(1, 7):
+        names, keepers = on_day(7 * week), [*keepers[1:], bytes([100 + week]) * 32]
+        assert all(names.share("mill", CIRCLE, node, set(keepers)) for node in keepers)
+        assert names.list_keepers("mill") == set(keepers)
+
+
+def test_moving_a_name_takes_the_circles_from_the_holders_old_computer(on_day):
+    names, circle = on_day(0), bytes([9]) * 32
+    names.share("mill", circle, HOLDER, {HOLDER, BIRCH})
+    names.redeem_invitation("mill", names.invite("mill", move=True), IVY)
+    assert not names.share("mill", circle, HOLDER, {HOLDER})
+    assert names.share("mill", circle, IVY, {IVY, BIRCH})
 
 
 def test_only_the_holder_opens_circles_and_a_fifth_needs_a_silent_one(on_day):
@@ -88,3 +106,9 @@ def test_second_gate_and_open_port_keep_their_places_in_a_record():
     names = [f"/dns/{lease.host}/tcp/443" for lease in spread_over_gates(leases)]
     selected = select_public_addresses([*names, "/ip4/11.0.0.7/tcp/4747"])
     assert [text.split("/")[2] for text in selected] == ["a.one.test", "e.two.test", "b.one.test", "11.0.0.7"]
+
+
+def test_circles_survive_a_file_that_is_not_text(on_day, tmp_path):
+    path = tmp_path / "names.json"
+    path.write_bytes(path.read_bytes().replace(b"mill", b"m\xffll"))
+    assert on_day(0).list_keepers("mill") == {BIRCH, GLEN}
