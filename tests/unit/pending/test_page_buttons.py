@@ -36,7 +36,7 @@ WEEK: Final = (
 ACTIVITY_PAGES: Final = ("/money", "/till", "/year", "/hours", "/orders", "/rota", "/meet", "/signup")
 """Pages about activities, which the page "Us" or the button "New" leads to."""
 UNDECLARED_KINDS: Final = {
-    "book.receipt", "comment.write", "device.enrol", "device.revoke", "proposal.suggest", "talk.draft", "talk.edit", "talk.erase", "talk.names", "talk.rule", "talk.summary", "talk.touch",
+    "book.receipt", "comment.write", "device.enrol", "device.revoke", "proposal.suggest", "talk.about", "talk.draft", "talk.edit", "talk.erase", "talk.names", "talk.pass", "talk.rule", "talk.summary", "talk.touch",
 }  # fmt: skip
 """Operations that anyone can write about anything, and withdraw, and keys for printed letters. They answer no question."""
 DOWNLOAD_SUFFIXES: Final = (".csv", ".xlsx", "/proof")

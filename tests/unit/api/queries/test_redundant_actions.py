@@ -13,5 +13,5 @@ def test_ineffective_enrolment_of_a_program_has_a_reason() -> None:
     assert find_redundant_reason(world.council, enrol(world, ben)) == "this device has already been added."
     assert find_redundant_reason(world.council, enrol(world, ben, bot=seed("another bot"))) == (
         "the member already has as many devices and programs as the charter allows. "
-        "First remove one: moot device revoke."
+        "First remove one: moot device revoke DEVICE."
     )
