@@ -10,7 +10,7 @@ from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.federations import make_delegate
+from tests.federations import VALLEY, make_delegate
 from tests.local_browser import sign_founding as founding_of
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item, wait_until_interactive
 from tests.pages.other_councils import FAY, GUS, HAL
@@ -85,6 +85,40 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
         gus.get_by_text("Mill Row has answered: Yes. That is your vote; you do not need to do anything.")
     ).to_be_visible()
     assert find_barriers(gus) == []
+
+
+READ_STORED_PAGE = """async () => {
+  for (;; await new Promise(requestAnimationFrame)) {
+    const stored = await caches.match(location.href);
+    if (stored) return stored.text();
+  }
+}"""
+
+
+def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: Phones, hall: RunningHall) -> None:
+    valley, row = hall.others["The Valley"], hall.others["Mill Row"]
+    ballot = next(one.id for one in valley.council.box.ballots.values() if one.body.proposal)
+    id = format_operation_id(ballot)
+    hall.node.say(
+        VALLEY[0], valley.council.id, "comment.write", {"on": ballot, "text": 0}, ["<!--/unstored--> Fares rise."], [id]
+    )
+    hal = phones.of(HAL, council="Mill Row", fresh=True, service_workers="allow")
+    hal.evaluate("() => navigator.serviceWorker.ready")
+    hal.goto(f"{hall.place(row)}/asked/{id}")
+    expect(hal.locator("#debate")).to_contain_text("Fares rise.")
+    stored = hal.evaluate(READ_STORED_PAGE)
+    assert ("night bus" in stored, "Fares rise." in stored) == (True, False)
+    hal.context.set_offline(True)
+    hal.reload()
+    expect(hal.get_by_text("Their debate is not stored on this phone.")).to_be_visible()
+    hal.get_by_label("Your comment").fill("We walk home.")
+    hal.get_by_role("checkbox", name="Tell The Valley").check()
+    hal.locator("#composer").get_by_role("button", name="Send").click()
+    expect(hal.locator(".unsent")).to_contain_text("We walk home.")
+    hal.context.set_offline(False)
+    expect(hal.locator("#debate")).to_contain_text("Fares rise.")
+    expect(hal.locator(".msg", has_text="We walk home.")).to_contain_text("passed on")
+    expect(hal.locator(".unsent")).to_have_count(0)
 
 
 def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones) -> None:

@@ -10,6 +10,8 @@ from msgspec.structs import asdict, replace
 
 from node.api.messages.people import PeopleNames
 from node.api.messages.shown_question import build_shown_question
+from node.api.messages.waiting_details import describe_asked_effect
+from node.api.messages.waiting_effects import AskedEffect, build_sheet
 from node.api.queries.ballot_texts import build_pinned_text
 from node.api.queries.ballots import build_ballot_answer
 from node.api.queries.binding_decisions import get_endorsement_title
@@ -34,7 +36,10 @@ from node.councils.foreign_subjects import can_pass, find_subject
 from node.councils.visitor_view import CouncilSource, VisitorView
 from node.documents.instruction_text import describe_instruction
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
 from protocol.council.operations.talks import About
+from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_node_key, format_operation_id, parse_operation_id
 
 log = logging.getLogger("folkmoot.above")
@@ -80,13 +85,23 @@ def read_at_home(service: CouncilSource, home: Council, answer: AskedItem) -> Su
     """Return the reader for the anchors and passes that `home` has on the subject of an answer."""
     about = About(parse_operation_id(answer.council), parse_operation_id(answer.on))
     item = find_item_above(service, home, parse_operation_id(answer.id))
-    return SubjectReader(service, home, about, item.about if item else about)
+    aliases = (About(about.council, parse_operation_id(id)) for id in answer.aliases)
+    return SubjectReader(service, home, about, item.about if item else about, *aliases)
 
 
 def find_debated_version(service: CouncilSource, council: Council, proposal: bytes) -> bytes:
     """Return the version of a proposal about which its council is asked: an open change, or else its text."""
     statuses = ProposalStatuses(service, council, PeopleNames(service, council))
     return statuses.find_asked(council.talk.proposals[proposal]).version.id
+
+
+def list_voted_rules(service: CouncilSource, council: Council, ballot: Ballot) -> list[str]:
+    """List the rules that the delegates' running ballot would change. Empty if it is not about the charter."""
+    effect = read_effect(ballot.body.effect)
+    if ballot.endorsing or not isinstance(effect, CharterChange) or not is_running(service, ballot):
+        return []
+    asked = AskedEffect(build_sheet(service, council, effect.data()))
+    return describe_asked_effect(asked, PeopleNames(service, council).language).split("\n\n")
 
 
 def _has_log(service: CouncilSource, id: bytes) -> bool:
@@ -148,6 +163,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     readers = list(dict.fromkeys([*(one.id for one in path), about.council]))
     question = None if ballot is None else build_shown_question(names, ballot)
     instruction = own_instruction(home, council.id, item.id)
+    aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
         **asdict(line),
         on=format_operation_id(about.on),
@@ -163,6 +179,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
         arguments=_list_arguments(tiers),
         arrived=_trace_passes(tiers),
         instruction=describe_instruction(question, instruction) if question and instruction else None,
+        aliases=sorted(map(format_operation_id, aliases)),
     )
 
 
@@ -177,7 +194,7 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
         texts, words = answer.texts, [answer.effect_words, answer.text]
         if ballot.endorsing:
             words = [] if texts else [get_endorsement(service, council, id).text]
-    changes = list[str]()
+    changes = [] if ballot is None else list_voted_rules(service, council, ballot)
     # These lines name drafts and objectors, which belong to the debate.
     for text in texts if council in item.path and shares_debate(council) else ():
         changes += await summarize_change(service, council, parse_operation_id(text.version), None)

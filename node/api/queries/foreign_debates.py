@@ -28,7 +28,7 @@ _MAX_NAME_LENGTH: Final = 80
 class SubjectReader:
     """Reads one subject in the log of one council. The caller decides who may see the results.
 
-    about: the subject. There are two names for it if this node lacks its log and a teller has that.
+    about: the subject. There are several names for it if this node lacks its log and a teller has that.
     """
 
     def __init__(self, service: CouncilSource, council: Council, *about: About) -> None:

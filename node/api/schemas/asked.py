@@ -92,3 +92,5 @@ class AskedItem(_Heading, frozen=True):
     discussion: list[CommentAnswer] = field(default_factory=list)
     reported_by: str | None = None
     """The computer that supplied all but the discussion at home, unchecked; null if it is from logs on this node."""
+    aliases: list[_Id] = field(default_factory=list)
+    """Other operations of `council` by which anchors at home name the same subject."""

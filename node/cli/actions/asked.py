@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from node.api.schemas import Resolved
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
+from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.comment_output import show_comment
 from node.cli.terminal.formatting import format_time, indent, one_line, print_lines, short_id
 from node.client import Client
@@ -26,6 +27,13 @@ def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
         if refused.rule != "unknown-operation":
             raise
         return None
+
+
+def fetch_voted_rules(client: Client, council: str, ballot: BallotAnswer) -> list[str]:
+    """Return the rules that a ballot above a council would change, as lines to print."""
+    is_charter = ballot.effect is not None and ballot.effect["kind"] == "charter"
+    item = find_asked(client, council, ballot.ballot) if is_charter else None
+    return [] if item is None else [indent(line) for line in item.changes]
 
 
 def show_asked(answer: AskedItem, council: str) -> None:

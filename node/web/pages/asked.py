@@ -21,7 +21,7 @@ from node.api.messages.reader_context import Reader
 from node.api.messages.shown_question import build_shown_question
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots
-from node.api.queries.asked import fetch_asked, read_at_home
+from node.api.queries.asked import fetch_asked, list_voted_rules, read_at_home
 from node.api.queries.binding_decisions import build_binding_answer, get_endorsement_title
 from node.api.queries.councils_above import find_item_above
 from node.api.queries.endorsements import get_endorsement
@@ -160,6 +160,7 @@ def _describe_question(visit: Visit, parent: Council, parent_ballot: Ballot, tex
         "own": None if own_round is None else format_operation_id(own_round.id),
         "ours": own_sums,
         "notes": [*answer.notes, *describe_counting_choices(parent_names, parent_ballot)],
+        "rules": list_voted_rules(service, parent, parent_ballot),
         "answers": ANSWER_LABELS,
         "parent": mandate.parent,
         "quiet": describe_parent_silence(visit, parse_operation_id(mandate.parent), get_reader(visit).language),

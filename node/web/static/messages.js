@@ -6,9 +6,10 @@ import { parseOperation } from "./ids.js";
 const MAX_FILES = 16, NEAR_END = 120;  // px
 const byId = (id) => document.getElementById(id);
 
+const listContents = (text, files) => ({ texts: [text], files: files.map(({ data }) => data), names: files.map(({ name }) => name) });
+
 export async function writeComment(context, on, text, files = []) {
-  const contents = { needs: [on], texts: [text], files: files.map(({ data }) => data), names: files.map(({ name }) => name) };
-  await publishFileNames(context, await context.say("comment.write", { on: parseOperation(on), text: 0 }, contents), files);
+  await publishFileNames(context, await context.say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], ...listContents(text, files) }), files);
 }
 
 // The fields that name the subject of a page about a council above.
@@ -23,20 +24,32 @@ export async function commentAtHome(context, text) {
   return context.say("comment.write", () => ({ on: parseOperation(on), text: 0 }), { needs: [on], texts: [text] });
 }
 
-async function passOn(context, { limit, long }, text) {
-  if ([...text].length > Number(limit)) throw new Error(long);
-  const source = await commentAtHome(context, text);
-  await context.say("talk.pass", { ...readSubject(), source: parseOperation(source), text: 0 }, { needs: [source], texts: [text] });
+// Comment on that subject. Without a connection, the steps that are left are queued as one item (offline.js).
+async function discussSubject(context, text, files, isPassed) {
+  const subject = readSubject(), contents = listContents(text, files);
+  let source;
+  try {
+    const on = await ensureAnchor(context);
+    source = await context.say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], ...contents });
+  } catch (error) {
+    if (error.unsaid?.kind === "talk.about") error.unsaid = { kind: "comment.write", body: { text: 0 }, needs: [], ...contents };
+    if (error.unsaid) Object.assign(error.unsaid, { subject, isPassed });
+    throw error;
+  }
+  await publishFileNames(context, source, files);
+  if (isPassed) await context.say("talk.pass", { ...subject, source: parseOperation(source), text: 0 }, { needs: [source], texts: [text] });
 }
 
 // With the box "Strongly affects me", the text is a statement that the others read before they answer.
 export async function comment(context, { on, large }, formData, form) {
   if (formData.has("affected")) return touch(context, { on }, formData);
-  if (formData.has("pass")) return passOn(context, form.elements.pass.dataset, formData.get("text"));
   if (formData.getAll("photos").length > MAX_FILES) throw new Error(large);
   const files = await chosen(form, large), text = formData.get("text");
   const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/messages.py
-  return writeComment(context, formData.get("reply") || on || (await ensureAnchor(context)), text.trim() ? text : sign, files);
+  const target = formData.get("reply") || on, words = text.trim() ? text : sign, { pass } = form.elements;
+  if (target) return writeComment(context, target, words, files);
+  if (formData.has("pass") && [...text].length > Number(pass.dataset.limit)) throw new Error(pass.dataset.long);
+  return discussSubject(context, words, files, formData.has("pass"));
 }
 
 export function showQuotation(box, source, words) {

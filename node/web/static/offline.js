@@ -167,8 +167,30 @@ async function isObsolete(item) {
   return now >= until || !remaining.length;
 }
 
-// Send the queued operations, oldest first. Each is signed once and stored with its signature: if the connection
-// breaks, the same bytes are sent again, and nothing is posted twice.
+// Send a queued operation. It is signed once and stored with its signature: if the connection breaks, the same bytes
+// are sent again, and nothing is posted twice. A comment on a `subject` above may need an anchor before it, and a pass
+// after it.
+async function sendItem(device, name, item) {
+  if (item.subject && !item.needs.length) {
+    const anchor = await say(device, item.council, "talk.about", item.subject);
+    await keep(name, Object.assign(item, { body: { ...item.body, on: parseOperation(anchor) }, needs: [anchor] }));
+  }
+  if (!item.bytes) {
+    const { bytes, later } = await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts, files: item.files });
+    Object.assign(item, { bytes, later });
+    await keep(name, item);
+  }
+  const outcome = await call("/operations", item.bytes, "application/cbor");
+  if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message);
+  await note(item.council, [item.bytes]).catch(() => {});
+  await sendLater(item.council, outcome.id, item.later ?? []);
+  if (item.names?.length) await say(device, item.council, "talk.names", { on: parseOperation(outcome.id), names: 0 }, { needs: [outcome.id], texts: [item.names.join("\n")] });
+  if (!item.isPassed) return;
+  const body = { ...item.subject, source: parseOperation(outcome.id), text: 0 };
+  await sendItem(device, name, { ...item, kind: "talk.pass", body, needs: [outcome.id], bytes: null, isPassed: false });
+}
+
+// Send the queued operations, oldest first.
 async function send(device) {
   let sent = 0;
   for (const [name, item] of await listQueued(hex(device.publicKey))) {
@@ -179,16 +201,7 @@ async function send(device) {
         sent += 1;
         continue;
       }
-      if (!item.bytes) {
-        const { bytes, later } = await prepared(device, item.council, item.kind, item.body, await place(item.council, item.needs), { texts: item.texts, files: item.files });
-        Object.assign(item, { bytes, later });
-        await keep(name, item);
-      }
-      const outcome = await call("/operations", item.bytes, "application/cbor");
-      if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message);
-      await note(item.council, [item.bytes]).catch(() => {});
-      await sendLater(item.council, outcome.id, item.later ?? []);
-      if (item.names?.length) await say(device, item.council, "talk.names", { on: parseOperation(outcome.id), names: 0 }, { needs: [outcome.id], texts: [item.names.join("\n")] });
+      await sendItem(device, name, item);
     } catch (error) {
       if (error instanceof Away || error.status >= 500) break;
       if (item.text) await write(device, item.text);  // a refused text goes back into its field, and is not lost

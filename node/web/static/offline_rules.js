@@ -18,9 +18,14 @@
 // showAnswers(form, body): shows it as if it had been sent, and returns the element after which to say that it waits.
 // showTick(form, body): the same for one of many ticks. It returns their list, which gets one note for all.
 const isComposer = (dataset, on) => dataset.act === "comment" && (dataset.on === on || document.getElementById(on));
-const isFormOfComment = (dataset, on, { text }) => (text?.act === "refuse" ? dataset.act === "refuse" && dataset.on === on : isComposer(dataset, on));
+function isFormOfComment(dataset, on, { text }) {
+  if (text?.act === "refuse") return dataset.act === "refuse" && dataset.on === on;
+  // The first comment on a subject above has no anchor yet.
+  return on ? isComposer(dataset, on) : dataset.act === "comment" && text.path === location.pathname;
+}
 export const comment = { kind: "comment.write", isText: true, isForm: isFormOfComment };
 export const suggestion = { kind: "proposal.suggest", isText: true, isForm: (dataset, on, { text }) => (text && dataset.act === text.act && dataset.on === on) || isComposer(dataset, on) };
+export const pass = { kind: "talk.pass", isText: true, isForm: (dataset, on, item) => isFormOfComment(dataset, null, item) };
 export const edit = { kind: "talk.edit", isText: true };
 export const like = { kind: "talk.like", isToggle: true, isForm: (dataset, on) => dataset.act === "like" && dataset.on === on };
 

@@ -33,11 +33,13 @@ async function getCachePrefix() {
   return device && !device.until && !device.shut ? `hall ${hex(device.publicKey)} ` : null;
 }
 
+// Templates mark the debates of other councils like this. Users cannot, since their text is escaped.
+const UNSTORED = /<!--unstored-->.*?<!--\/unstored-->/gs;
 const isCacheable = (response) => response.ok && response.headers.has("whose");
 async function save(address, response) {
   if (!isCacheable(response)) return discard(response);
   const owner = response.headers.get("whose");
-  const text = await response.text(), assets = [...new Set(text.match(ASSET))];
+  const text = (await response.text()).replace(UNSTORED, ""), assets = [...new Set(text.match(ASSET))];
   const name = `hall ${owner} ${assets[0].split("/")[2]}`;
   if (!name.startsWith(await getCachePrefix())) return;  // someone else has signed in meanwhile
   try {

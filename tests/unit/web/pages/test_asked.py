@@ -1,8 +1,12 @@
 """Tests of what a commune's members read about a question from above, and of who else can read it."""
 
+import json
 import re
+import threading
 from contextlib import asynccontextmanager
 from functools import partial
+from io import BytesIO
+from zipfile import ZipFile
 
 import pytest
 
@@ -11,17 +15,25 @@ from node.api.queries.asked import fetch_asked, fetch_asked_lines
 from node.api.queries.discussion_news import list_discussion_events, summarize_events
 from node.cli.actions.asked import show_asked
 from node.p2p.above import ask_teller
+from node.web.notifications.chat_connection import ChatConnector
+from node.web.notifications.chat_messages import post_news
+from node.web.notifications.push_messages import send_push_messages
+from node.web.notifications.web_push import PushSender
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
+from tests.chat_server import HOOK, run_chat_server
 from tests.delegate_federations import DelegateFederation, read_part
 from tests.endorsing_federations import TieredWorld, found_commune, found_federation, found_named_commune
 from tests.federations import found_test_commune
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
+from tests.notification_services import FakePushService, Phone, encode_base64, encode_point
 from tests.page_client import open_pages
 from tests.passed_arguments import argue, discuss, erase_text, repeat
 from tests.small_councils import Person
+from tests.unit.council.epoch.test_transition import charter_change
 
 pytestmark = pytest.mark.trio
+DAY = 86_400_000
 
 
 def comment(tier, on, words):
@@ -122,6 +134,63 @@ async def test_guests_of_public_councils_read_nothing_from_another_tier(tmp_path
         assert ["Eels." in await hall.page(who, above) for who in (valley.people[0], None)] == [True, False]
 
 
+async def test_vote_on_the_charter_above_lists_the_changed_rules_before_the_answer(tmp_path):
+    valley = DelegateFederation("Birch")
+    effect = charter_change(valley.world, visibility="public")
+    del effect["charter"]["endorsement"]
+    birch, ballot = valley.below[0], valley.open_vote("A typo", effect=effect, deadline=valley.world.clock + 30 * DAY)
+    async with open_hall(tmp_path, birch, valley) as hall:
+        page, service = await hall.page(birch.people[1], address(ballot)), hall.node.service
+        assert page.index("The communes lose the last word") < page.index('data-act="tell"')
+        assert "last word" in str((await fetch_asked(service, None, service.councils[birch.id], ballot)).changes)
+        assert "last word" not in await hall.page(birch.people[1], address(ballot), "de")
+
+
+async def test_debate_above_is_in_no_download_feed_chat_or_notification(tmp_path):
+    valley = DelegateFederation("Birch", "Quay")
+    birch, ballot = valley.below[0], valley.open_vote(deadline=valley.world.clock + 3 * DAY)
+    about, (first, second), id = {"council": valley.id, "on": ballot}, birch.people, format_operation_id(birch.id)
+    comment(valley, ballot, "Otters, say the delegates.")
+    carry(valley, 1, about, bytes(32), "Otters, says Quay.")
+    own, phone = discuss(birch.world, second, about, "Who pays?"), Phone()
+    async with open_hall(tmp_path, birch, valley) as pages:
+        hall = pages.hall
+        hall.storage.zone, hall.push_subscriptions._now = "UTC", lambda: birch.world.clock / 1000
+        with run_chat_server() as chat, FakePushService() as push:
+            threading.Thread(target=push.serve_forever, args=(0.01,), daemon=True).start()
+            hall.chat_connector = ChatConnector([chat.origin])
+            keys = {"point": encode_base64(encode_point(phone.key)), "secret": encode_base64(phone.secret)}
+            await pages.press(second, "/bell", {"address": "https://fcm.googleapis.com/fcm/send/b", **keys})
+            await pages.press(first, "/chat", {"service": "webhook", "language": "en", "address": chat.origin + HOOK})
+            birch.world.clock += DAY
+            birch.world.proposal(first, "A bench")
+            comment(birch, own, "We do.")
+            valley.instruct(0, ballot, split=[[1, 1, "yes"]])
+            await pages.hears()
+            await send_push_messages(hall, PushSender(b"seed"), push.connect)
+            push.shutdown()
+            for _ in range(2):
+                await post_news(hall, *hall.storage.chat_rooms.list_all()[0])
+                birch.world.clock += DAY // 12
+        alerts = [json.loads(phone.opens(body)) for *_, body in push.came]
+        ((path, reply),) = [one["path"].split("#") for one in alerts if one["tag"]]
+        page = await pages.page(second, f"/{path}")
+        assert (f'id="{reply}"' in page, page.count("Otters")) == (True, 2)
+        with ZipFile(BytesIO(await pages.download(second, f"/everything/{id}"))) as saved:
+            files = [saved.read(name) for name in saved.namelist()]
+        await pages.press(second, "/calendar", {"open": True})
+        secret = re.search(r"/calendar/([\w-]+)", await pages.page(second, "/me"))[1]
+        for sent, expected in (
+            (alerts, "replied"),
+            (files, "Our discussion"),
+            (await pages.post(second, "/copy", {"after": birch.id.hex()}), "Who pays?"),
+            (chat.posted, "A bench"),
+            (await pages.page(None, f"//feed/{secret}"), "<entry"),
+            (await pages.page(None, f"//calendar/{secret}"), "Birch"),
+        ):
+            assert (expected in str(sent), "Otters" in str(sent)) == (True, False), expected
+
+
 class Region:
     """A change to a text of a region, which a valley relays to its commune, and what is said on each tier."""
 
@@ -173,6 +242,21 @@ async def test_only_a_members_node_gets_the_tellers_report(tmp_path, region, cap
         show_asked(await fetch_asked(*source, region.proposal), format_operation_id(mill.id))
     order = r"As reported by.*\{\+Another.*in the region.*A member of Mill.*at home.*passed on to The region"
     assert re.search(order, capsys.readouterr().out, re.DOTALL)
+
+
+@pytest.mark.parametrize("has_parent", [True, False])
+async def test_page_shows_the_tellers_report(tmp_path, region, has_parent):
+    mill, who = region.mill, region.mill.people[1]
+    run = partial(run_node_of, tmp_path, clock=lambda: region.top.world.clock)
+    async with run(mill.world.teller) as teller, run(who) as member:
+        await submit(teller, [one for tier in (region.top, region.valley, mill) for one in all_envelopes(tier.world)])
+        await submit(member, all_envelopes(mill.world))
+        await connect_pairs((member, teller))
+        async with open_hall(tmp_path / "hall", mill, *[region.valley] * has_parent) as pages:
+            object.__setattr__(pages.hall.local, "ask_teller", partial(ask_teller, member.host))
+            page = await pages.page(who, address(region.relay))
+    assert re.search("is reported by.*Another.*in the region.*Smoke.*Said at home", read_part(page))
+    assert ('data-act="tell"' in page) == has_parent
 
 
 @pytest.mark.parametrize("data", [b"{}", b'{"id": "\xff"}', b'{"x":' + b"[" * 100_000], ids=["empty", "bytes", "deep"])
