@@ -4,6 +4,9 @@ import pytest
 
 from node.federation.endorsement_ballots import find_endorsement_ballot
 from protocol.council import lapse_reasons
+from protocol.council.epoch.consent import Consent
+from protocol.council.epoch.door import find_fault
+from protocol.council.federation.adopted_texts import EndorsementReply
 from protocol.council.operations.seats import Instruct, Suspend
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import membership
@@ -76,6 +79,16 @@ def test_a_council_that_was_left_out_counts_against_the_threshold(share, people,
     assert valley.hear(ballot).get("why") == (None if is_enough else lapse_reasons.TOO_FEW_AGREED)
     assert world.council.head.is_version_in_force(text) == is_enough
     assert is_enough or valley.endorse(text)["kind"] == "in-force"
+
+
+@pytest.mark.parametrize(("agreed", "fault"), [(1, lapse_reasons.TOO_FEW_AGREED), (2, "")])
+def test_a_relay_needs_most_councils_even_if_the_charter_has_no_threshold_today(agreed, fault):
+    communes = [found_commune(name, 1) for name in ("mill", "barn", "weir")]
+    valley = TieredWorld(found_parent(), VALLEY, communes)
+    state, seats = valley.world.council.head, frozenset(valley.seats)
+    assert state.charter.endorsement is None
+    consent = Consent("ballot", dict.fromkeys(valley.seats[:agreed], b""), asked=seats, voted=seats)
+    assert find_fault(state, EndorsementReply(LAND, QUESTION, True), consent) == fault
 
 
 def test_only_a_refusal_undoes_the_yes_of_a_relay():
