@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 import trio
 
+from node.errors import Refused
 from node.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
 from node.gateway.circles import derive_circle
 from node.gateway.client import GatewayClient
@@ -139,6 +140,28 @@ async def test_keeper_can_decline_and_give_up_a_name(tmp_path, world):
             assert ada.addresses == []
         async with run_home(tmp_path, BEN, world, relay=False) as (_, ben):
             assert ben.addresses == []
+
+
+async def test_keeper_gives_up_one_gate_by_name_and_keeps_another(tmp_path, world):
+    (folder := tmp_path / "other").mkdir()
+    async with (
+        run_hosts(*map(host_settings, (1, 2))) as (gate, other),
+        run_gateway(tmp_path, gate) as gateway,
+        run_gateway(folder, other) as neutral,
+    ):
+        async with run_home(tmp_path, BEN, world) as (client, ben):
+            await share_name(tmp_path, world, gateway, ben)
+            await client.use(neutral.invite("oak")[0], meeting=True)
+            with pytest.raises(Refused, match=r"It uses: oak\.gate\.test, mill\.gate\.test"):
+                client.leave(name="mill")
+            assert client.leave(name="mill.gate.test") == "mill.gate.test"
+            await wait_for_names(ben, "oak")
+            while BEN.node in gate.list_connected_peers():
+                await gate.peers_changed.wait()
+        async with run_home(tmp_path, BEN, world) as (client, ben):
+            await wait_for_names(ben, "oak")
+            client.leave(name="oak.gate.test")
+            await wait_for_names(ben)
 
 
 async def test_silent_name_is_dropped_after_thirty_days_if_another_way_works(tmp_path, world):

@@ -106,10 +106,12 @@ class LeaveAsked(Answer, frozen=True):
 
     last: whether to give up a name even if it is the only one.
     meeting: whether to give up a name that is only a meeting point for nodes, instead of one with pages.
+    name: the meeting point to give up, instead of the oldest name.
     """
 
     last: bool = False
     meeting: bool = False
+    name: str | None = None
 
 
 class LookAnswer(Answer, frozen=True):
