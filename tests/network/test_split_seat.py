@@ -85,7 +85,45 @@ def test_believe_accepts_only_the_replacement_with_the_given_code(tmp_path):
         replace_teller(mill, people, "shed")
         with open_service(tmp_path, mill) as service:
             file.write_bytes(pack_application(build_application(service, service.get_council(mill.council.id))))
-        vera.sign("seat", "bring", str(file))
+        application = vera.sign("seat", "bring", str(file), "--json").json["application"]
         wrong, right = (("--code", format_epoch_code(one)) for one in (bytes(32), mill.council.head.digest))
         assert "have another code" in vera.moot("seat", "believe", "Mill", *wrong, passphrase=PASSPHRASE).err
-        assert "we accepted" in vera.sign("seat", "believe", "Mill", *wrong, *right, "--alone", *WAIT).out
+        assert "we accepted" in vera.sign("seat", "believe", application, *wrong, *right, "--alone", *WAIT).out
+
+
+def test_a_commune_returns_after_it_has_lost_its_decision_to_leave(tmp_path):
+    backup, file = str(tmp_path / "glen.backup"), str(tmp_path / "glen.application")
+    with run_in_thread(tmp_path / "valley") as above:
+        vera = above.home
+        vera.person("vera")
+        vera.sign("council", "found", "--template", "federation", "--name", "Valley", "--min", "1")
+        with run_in_thread(tmp_path / "old") as old:
+            glen = old.home
+            glen.person("gil")
+            glen.sign("council", "found", "--name", "Glen", "--min", "1", "--reason", "few")
+            glen.sign("seat", "join", vera.moot("seat", "invite", "--json").json["way"], "--delegate", "me", *WAIT)
+            wait_for(vera, lambda: get_seats(vera)["arrived"])
+            vera.sign("seat", "grant", "Glen", *WAIT)
+            wait_for(glen, lambda: glen.moot("seat", "list", *GLEN, "--json").json["parents"][0]["seat"])
+            assert glen.moot("backup", backup).code == 0
+            glen.sign("seat", "leave", *GLEN, *WAIT)
+            wait_for(vera, lambda: not get_seats(vera)["seats"])
+
+        assert Home(tmp_path / "new").moot("restore", backup).code == 0
+        with run_in_thread(tmp_path / "new") as new:
+            glen = new.home
+            wait_for(glen, lambda: not get_seats(glen)["seats"])
+            advice = re.findall(r"--without \w+", glen.moot("node", "resume", *GLEN).err)
+            assert glen.moot("node", "resume", *GLEN, *" ".join(advice).split()).code == 0
+            assert "moot seat apply" in glen.moot("doctor").out
+            glen.moot("seat", "apply", file, *GLEN)
+            advice = vera.sign("seat", "bring", file).out.rpartition("moot ")[2].split()
+            assert advice[-1] in vera.moot("seat", "grant", "Glen", passphrase=PASSPHRASE).err
+            assert "64 characters" in glen.moot(*advice[:-1], "abc").err
+            glen.sign(*advice, *WAIT)
+            glen.sign("mandate", "give", "gil", *GLEN, *WAIT)
+            assert "ask for a code" in glen.moot("seat", "apply", file, "--force", *GLEN).out
+            vera.sign("seat", "bring", file)
+            vera.sign("seat", "grant", "Glen", *WAIT)
+            wait_for(glen, lambda: get_seats(glen)["seats"])
+            assert [(seat["speaks"], seat["split"]) for seat in get_seats(glen)["seats"]] == [(True, False)]

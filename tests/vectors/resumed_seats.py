@@ -80,7 +80,8 @@ def resume_vector() -> dict[str, Any]:
     _expect_at(cases, "other tellers have to be believed", lost)
     cases.carry({"kind": "believe", "seat": seat, "epoch": resuming})
     cases.expect("15.2, resuming: the epoch was not dropped, and can be believed", "believe")
-    _expect_at(cases, "by tellers that are believed", resuming)
+    _report(cases, restored, _hand_up(cases, "hives"))
+    _expect_at(cases, "by tellers that are believed, even if another epoch follows", resuming)
     return cases.describe("Seats of councils that have lost epochs (15.2)")
 
 

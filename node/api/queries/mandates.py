@@ -45,6 +45,7 @@ def _build_mandate(service: CouncilSource, council: Council, names: PeopleNames,
     is_void = mandate is not None and _is_mandate_void(service, council, parent, mandate)
     # Void and lost keys count as spent, so that a delegate who stands again does not reuse one.
     usable = set() if is_void else {device for _, device in delegates[is_delegate_key_lost(council, parent) :]}
+    spent = (list_used_delegate_keys(council, parent) - usable) | list_retired_keys(service, council, parent)
     return MandateAnswer(
         council=format_operation_id(council.id),
         council_name=names.council(council.id),
@@ -71,8 +72,16 @@ def _build_mandate(service: CouncilSource, council: Council, names: PeopleNames,
             for person in sorted(rotation.spoke)
             if limits is not None and rotation.after().terms(person) > limits.terms
         ],
-        spent=[format_did_key(device) for device in sorted(list_used_delegate_keys(council, parent) - usable)],
+        spent=[format_did_key(device) for device in sorted(spent)],
     )
+
+
+def list_retired_keys(service: CouncilSource, council: Council, parent: bytes) -> set[bytes]:
+    """Return the keys of a council that its parent no longer accepts, also those of lost epochs and ended seats."""
+    if (above := service.councils.get(parent)) is None:
+        return set()
+    named = {key for seat in above.branch.seats_of(council.id) for key in list_seat_delegates(above, seat)}
+    return (named & above.head.devices_ever).difference(*(one.devices for one in above.head.members.values()))
 
 
 def _is_known_to_parent(

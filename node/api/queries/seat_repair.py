@@ -12,7 +12,7 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.referrals import find_waiting
 from node.api.queries.repeated_decisions import Repetition, list_repetitions
 from node.api.queries.twins import group_twins
-from node.api.queries.unheard_seats import find_split_parents, list_splits
+from node.api.queries.unheard_seats import find_split_parents, list_moved_resumes, list_splits
 from node.api.schemas.seats import RepairAnswer, RepairStep
 from node.councils.lost_epochs import LostEpochs, find_lost_epochs
 from node.councils.visitor_view import CouncilSource
@@ -79,9 +79,10 @@ def find_repair(service: CouncilSource, council: Council) -> SeatRepair | None:
     repetitions = {
         list_subjects(one): one for lost in longest[::-1] for one in list_repetitions(service, council, lost)
     }
-    if not (tips or repetitions):
+    to_resume = {*tips.values(), *list_moved_resumes(service, council)} - {*resumed}
+    if not (tips or repetitions or to_resume):
         return None
-    effects: list[Repetition | Resume] = [*repetitions.values(), *map(Resume, sorted({*tips.values()} - {*resumed}))]
+    effects: list[Repetition | Resume] = [*repetitions.values(), *map(Resume, sorted(to_resume))]
     obstacle = next(_list_obstacles(service, council, splits), None)
     quiet_at = max((_find_quiet_time(service, council, lost) for lost in splits), default=0)
     return SeatRepair(sorted(tips), longest, [] if obstacle else effects, obstacle, quiet_at)

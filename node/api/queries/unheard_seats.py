@@ -15,7 +15,7 @@ from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
 from protocol.council.operations.seats import Believe, Resume
-from protocol.light_client.epoch_link import read_resumed_epochs
+from protocol.light_client.epoch_link import EpochLink, read_resumed_epochs
 
 
 def list_splits(service: CouncilSource, council: Council) -> list[LostEpochs]:
@@ -38,6 +38,32 @@ def find_split_parents(service: CouncilSource, council: Council) -> dict[bytes, 
         if not can_read and (tip := service.seat_applications.find_split(id, council.id)) is not None:
             tips[id] = tip
     return tips
+
+
+def list_moved_resumes(service: CouncilSource, council: Council) -> set[bytes]:
+    """Return the digests that open motions would resume, if a parent has shut the council out.
+
+    Only people there can then tell the members at which epoch the seat ended.
+    """
+    is_teller = any(one.node == service.node for one in council.head.tellers)
+    for parent in map(service.councils.get, council.head.parents):
+        is_gone = parent is not None and council.id in parent.head.gone
+        if is_gone or (is_teller and (parent is None or not parent.entitled(service.node))):
+            motions = (one for one in council.pending().motions.values() if isinstance(one.effect, Resume))
+            return {one.effect.data()["after"] for one in motions if council.count(one).yes}
+    return set()
+
+
+def find_dead_end(parent: Council, pool: CarriedEpochPool, applicant: EpochLink) -> bytes | None:
+    """Return the digest of the epoch at which an earlier seat ended, if a new application is stuck at it.
+
+    An application that is merely older than that epoch is not stuck, unless the council left.
+    """
+    last = parent.head.gone.get(applicant.council)
+    if last is None or last.digest != applicant.digest or last.digest in pool.links:
+        return None
+    known = {link.digest for link in walk_back(index_carried_epochs(parent, last.council), last.digest)}
+    return None if parent.id in last.parents and known.issuperset(pool.links) else last.digest
 
 
 def is_split(service: CouncilSource, parent: Council, seat: bytes) -> bool:

@@ -106,6 +106,13 @@ class ApplicationAnswer(Answer, frozen=True):
     """
     waits: str | None = None
     """The subject under which the member councils have to endorse its seat; null until the delegates have agreed."""
+    had_seat: bool = False
+    """True if the council had a seat here before."""
+    ended_at: str | None = None
+    """The digest of the epoch at which its earlier seat ended, if the application does not get beyond that epoch.
+
+    `belongs` is then false until the council has resumed that epoch, and any new tellers are accepted here.
+    """
 
 
 class ArrivedAnswer(Answer, frozen=True):

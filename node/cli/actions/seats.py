@@ -62,8 +62,13 @@ def pick_application(answer: SeatsAnswer, query: str) -> ApplicationAnswer:
     """
     if _named(answer.seats, query):
         raise Refused("seat-there", f"{pick_seat(answer, query).name} already has a seat here.")
+    if chosen := [one for one in answer.applications if one.application == query]:
+        return chosen[0]
+    ready = {one.council for one in answer.applications if one.belongs}
     return _pick_council(
-        answer.applications, query, "No council called {} has asked for a seat. To see those that have: moot seat list"
+        [one for one in answer.applications if not (one.ended_at and one.council in ready)],
+        query,
+        "No council called {} has asked for a seat. To see those that have: moot seat list",
     )
 
 
@@ -74,7 +79,8 @@ def pick_child(answer: SeatsAnswer, query: str) -> tuple[str, SeatAnswer | Appli
 
     answer: all member councils and applications of one council.
     """
-    if _named(answer.seats, query) or not _named(answer.applications, query):
+    is_applicant = _named(answer.applications, query) or any(one.application == query for one in answer.applications)
+    if _named(answer.seats, query) or not is_applicant:
         seat = pick_seat(answer, query)
         return seat.seat, seat
     application = pick_application(answer, query)
@@ -219,12 +225,21 @@ def _show_application(application: ApplicationAnswer) -> None:
     if application.lacks:
         print_lines(f"  {describe_outdated_council(application)}")
     if not application.belongs:
-        print_lines("  It has not decided to join this council yet, and cannot get a seat until it does.")
+        early = "It has not decided to join this council yet, and cannot get a seat until it does."
+        print_lines(f"  {describe_dead_end(application) if application.ended_at else early}")
     elif application.waits is not None:
         print_lines(f"  The delegates agree. {describe_endorsement_step(application.waits)}")
     else:
         action = "To agree to that" if application.motions else "To propose that"
         print_lines(f"  {action}: moot seat grant {short_id(application.council)}")
+
+
+def describe_dead_end(application: ApplicationAnswer) -> str:
+    """Say how an applicant gets past the epoch at which its earlier seat ended."""
+    name, id = clean_text(application.name), short_id(application.council)
+    if application.replaced:
+        return f"Other computers count for {name} than when its seat ended. Ask its members for the code that 'moot seat apply' shows them. Then type: moot seat believe {application.application} --code CODE"
+    return f"The earlier seat of {name} ended with decisions that this application lacks. If these were lost or forged, both councils need the newest rules. Ask for a new application once its members have agreed to this: moot seat resume -c {id} --after {application.ended_at}"
 
 
 def _show_arrived(application: ArrivedAnswer) -> None:

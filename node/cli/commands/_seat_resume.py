@@ -1,10 +1,12 @@
 """`moot seat resume`: repair a seat after its council has lost decisions."""
 
+import re
+
 import click
 import msgspec
 
 from node.api.schemas.seats import RepairAnswer
-from node.cli.actions.motions import wait_for_decision
+from node.cli.actions.motions import sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import moves_in_council
 from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
@@ -12,15 +14,21 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import clean_text, short_id
 from node.errors import Refused
-from protocol.codec import decode
+from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Effect
+from protocol.council.operations.seats import Resume
 from protocol.log.operation import MAX_PARTS
 
 
 @click.command("resume", short_help="Make your decisions count in a common council again.")
+@click.option(
+    "--after",
+    metavar="DIGEST",
+    help="If your seat has ended: the text that `moot seat bring` printed in the common council.",
+)
 @yes_option("Do not ask before signing.")
 @moves_in_council
-def resume(caller: CommandContext, /, yes: bool, wait: bool, seconds: float | None) -> None:
+def resume(caller: CommandContext, /, after: str | None, yes: bool, wait: bool, seconds: float | None) -> None:
     """Make your decisions count in a common council again, after some of them were lost.
 
     If your council has restored a backup, a common council may have decisions that your council no longer has. It then
@@ -29,8 +37,12 @@ def resume(caller: CommandContext, /, yes: bool, wait: bool, seconds: float | No
     This command lists what was lost. You agree to repeat the lost recalls, choices of delegates, subjects taken back
     and instructions for open votes, and then to go on without the rest. As many members have to agree as for a text.
 
+    If your seat has ended, apply again with `moot seat apply`. The delegates there are told if you need `--after`.
+
     JSON: the RepairAnswer.
     """
+    if after is not None and not re.fullmatch("[0-9a-f]{64}", after):
+        raise click.BadParameter("Copy all 64 characters that the common council was shown.", param_hint="--after")
     signer = unlock_signer(caller)
     repair = _fetch_repair(signer)
     if repair.obstacle is not None:
@@ -56,22 +68,30 @@ def resume(caller: CommandContext, /, yes: bool, wait: bool, seconds: float | No
         elif step.to_sign:
             signer.sign("motion.assent", motion=step.motion)
         motion = step.motion or motion
+    if after is not None:
+        named = Resume(bytes.fromhex(after))
+        if all(step.effect != encode(named.data()).hex() for step in repair.steps):
+            motion = sign_in_favour(signer, named, [], None)
     end_dry_run()
     if wait and motion is not None:
         wait_for_decision(signer, motion, seconds)
-    after = _fetch_repair(signer)
+    rest = _fetch_repair(signer)
     counts = [
         f"{step.agree} of the {step.needed} members needed agree: {clean_text(step.words)}."
-        for step in after.steps
+        for step in rest.steps
         if step.needed
     ]
-    if after.steps:
+    if rest.steps:
         counts.append(f"The others agree with: moot seat resume -c {short_id(signer.council.council)}")
-    elif after.obstacle is not None:
-        counts.append(clean_text(after.obstacle))
-    elif repair.steps or repair.splits:
+    elif rest.obstacle is not None:
+        counts.append(clean_text(rest.obstacle))
+    elif after is None and (repair.steps or repair.splits):
         counts.append("The repair is decided. To see whether the common council has followed: moot doctor")
-    caller.print_answer(after, "\n".join(counts) or "As far as this computer knows, there is nothing to repair.")
+    if after is not None:
+        counts.append(
+            f"Once enough members have agreed, apply again: moot seat apply FILE -c {short_id(signer.council.council)}"
+        )
+    caller.print_answer(rest, "\n".join(counts) or "As far as this computer knows, there is nothing to repair.")
 
 
 def _fetch_repair(signer: Signer) -> RepairAnswer:

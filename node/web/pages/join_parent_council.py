@@ -14,7 +14,7 @@ from node.api.messages.motion_details import describe_joining
 from node.api.messages.objections import list_objections
 from node.api.messages.referrals import find_referral, find_waiting
 from node.api.messages.status import list_reasons, list_signed_reasons
-from node.api.queries.mandates import list_mandates, list_substitutes, list_used_delegate_keys
+from node.api.queries.mandates import list_mandates, list_retired_keys, list_substitutes, list_used_delegate_keys
 from node.api.queries.motions import build_motion_answer
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.parent_membership import find_prior_join_motion, list_join_motions
@@ -54,10 +54,11 @@ class _DelegateConsent(NamedTuple):
 def _build_delegate_consent(visit: Visit, parent: bytes, others: Sequence[Delegate]) -> _DelegateConsent:
     council = visit.council
     limits = council.charter.mandates
+    spent = list_used_delegate_keys(council, parent) | list_retired_keys(visit.service, council, parent)
     return _DelegateConsent(
         format_operation_id(parent),
         format_did_key(visit.person),
-        " ".join(format_did_key(device) for device in sorted(list_used_delegate_keys(council, parent))),
+        " ".join(format_did_key(device) for device in sorted(spent)),
         DEFAULT_TERM_SECONDS if limits is None else limits.term,
         encode_delegates(others),
     )

@@ -143,7 +143,7 @@ const advance = (state, seat, tip) => {
   for (;;) {
     const following = known.filter(({ link }) => follows(link, current) && (!link.members || isBelieved(link)));
     const resuming = known.filter(({ link }) => resumes(link, current) && (tellersOf(link) === tellersOf(current) || isBelieved(link)));
-    const [best] = (following.length ? following : resuming).sort((a, b) => isBelieved(b.link) - isBelieved(a.link) || Buffer.compare(a.link.digest, b.link.digest));
+    const [best] = (following.length && !resuming.some(({ link }) => isBelieved(link)) ? following : resuming).sort((a, b) => isBelieved(b.link) - isBelieved(a.link) || Buffer.compare(a.link.digest, b.link.digest));
     if (best === undefined) return { link: current, reason, hasResumed };
     hasResumed ||= best.link.resumes.length > 0;
     const shown = best.roll === null ? { people: current.people, nodes: current.nodes } : { people: best.roll.people, nodes: best.roll.nodes };

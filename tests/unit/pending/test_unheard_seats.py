@@ -5,8 +5,10 @@ from itertools import count
 import pytest
 
 from node.api.queries.seat_repair import QUIET_MS, build_repair
+from node.api.queries.seats import build_seats
 from node.api.queries.unheard_seats import list_believable_epochs
 from node.councils.lost_epochs import list_lost_epochs
+from node.federation.seat_applications import build_application
 from node.pending.inbox import list_inbox_items
 from node.pending.registry import get_member_actions
 from protocol.codec import decode
@@ -363,3 +365,65 @@ def test_a_middle_council_resumes_after_its_communes_have_endorsed_the_repetitio
         middle.council.head.digest,
         set(),
     )
+
+
+def apply_again(valley):
+    (epochs,) = valley.ask(build_application).epochs
+    application = submit_application(valley.parent, valley.parent.founder, valley.restored, epochs=epochs)
+    *_, answer = valley.ask(build_seats, above=True).applications
+    assert answer.application == format_operation_id(application)
+    return application, answer
+
+
+def resume_ended_seat(valley):
+    _, stuck = apply_again(valley)
+    assert (stuck.belongs, stuck.replaced, valley.press(valley.cyd)) == (False, [], [])
+    valley.restored.move(valley.cyd, {"kind": "resume", "after": bytes.fromhex(stuck.ended_at)})
+    assert valley.cards(valley.ben) == [("resume", None)]
+    for who in valley.people:
+        valley.press(who)
+
+
+def grant(valley, application):
+    return decide(valley.parent, VALLEY, {"kind": "seat", "application": application}, application)
+
+
+@pytest.mark.parametrize("cause", [Restore.lose, Restore.forge])
+def test_a_council_returns_after_a_departure_that_it_does_not_know(valley, cause):
+    cause(valley, valley.effect("part"))
+    resume_ended_seat(valley)
+    valley.seat, answer = apply_again(valley)
+    assert (answer.belongs, answer.ended_at) == (True, None)
+    assert grant(valley, valley.seat)["epoch"] == valley.restored.council.head.digest
+    assert not valley.parent.council.head.members[valley.seat].devices, "a spent key stays spent"
+
+    replayed = back_up(valley.restored)
+    decide(valley.restored, valley.people, valley.effect("part"))
+    valley.carry(valley.restored)
+    assert grant(valley, submit_application(valley.parent, valley.parent.founder, replayed))["kind"] == "lapse"
+
+
+def test_an_ousted_teller_cannot_outrun_a_new_application(valley):
+    parent, ousted = valley.parent, valley.child
+    replace_teller(valley.restored, valley.people, "shed")
+    valley.instruct(split=YES)
+    decide(valley.restored, valley.people, build_resume(parent, valley.seat))
+    valley.instruct(split=NO)
+    carry_all(parent, valley.restored, valley.seat)
+    assert list_believable_epochs(parent.council, valley.seat) == [], "the resumed epoch is no longer the last"
+
+    decide(parent, VALLEY, {"kind": "remove", "membership": valley.seat})
+    submit_application(parent, parent.founder, ousted)
+    resume_ended_seat(valley)
+    (application, answer), epoch = apply_again(valley), valley.restored.council.head.digest
+    assert (answer.belongs, answer.replaced) == (False, [epoch.hex()])
+    decide(ousted, valley.people, valley.effect("recall", person=valley.cyd.key))
+    assert carry_all(parent, ousted, application), "by an accomplice"
+    submit_application(parent, parent.founder, ousted)
+    decide(parent, VALLEY, {"kind": "believe", "seat": application, "epoch": epoch})
+    assert [one.application for one in valley.ask(build_seats, above=True).applications] == [answer.application]
+    assert grant(valley, application)["epoch"] == epoch
+    decide(ousted, valley.people, build_resume(parent, application))
+    carry_all(parent, ousted, application)
+    parent.epoch()
+    assert parent.council.head.seats[application].digest == epoch
