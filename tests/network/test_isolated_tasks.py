@@ -62,6 +62,11 @@ _NOT_RUN_HERE: Final = {
     "_search": "searches the local network: tests/network/test_mdns.py",
     "_show_receipt": "keeps a hall at its gate: tests/pages/test_gateway.py",
     "_send_to_peer": "tells another computer of the same meeting: tests/network/test_meeting_rooms.py",
+    "_send": "offers a name at a gate to another keeper: tests/network/test_shared_names.py",
+    "_maintain": "keeps a node at a shared name: tests/network/test_shared_names.py",
+    "disconnect": "a gate hangs up on a former keeper: tests/network/test_shared_names.py",
+    "_try_way": "tests one way in for a command: tests/network/test_outage_warnings.py",
+    "_ask_relay": "asks for a command whether a peer relays: tests/network/test_outage_warnings.py",
 }
 """Background tasks of a node that do not run in this test, with the reason."""
 
