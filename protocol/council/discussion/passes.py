@@ -10,7 +10,7 @@ from ...errors import Refusal
 from ...ids import Membership, digest
 from ...log.operation import ContentRef
 from ..charter import Charter
-from ..epoch.branch import Branch
+from ..epoch.branch import Branch, BranchEpoch
 from ..epoch.record import GoverningOperation
 from ..operation_outcomes import AttachmentsErased
 from ..operations.talks import MAX_ARGUMENT_LENGTH, Pass
@@ -45,6 +45,9 @@ class Argument:
 class Passes:
     """The passes in one council's log. Those with equal `seat` and `source` are one argument.
 
+    A seat's pass is *late* unless it was absorbed during its teller's term, since a former teller can still build on an
+    old epoch. It then belongs to no argument, and counts as ended.
+
     charters: the charter of each epoch. This list grows.
     erased: returns the attachments of an operation that its author or the council erased.
     """
@@ -58,6 +61,7 @@ class Passes:
         # The copies that were seen to lack their text, so that checking an argument need not read all of them.
         self._endings: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         self._attachments: dict[bytes, frozenset[int]] = {}  # Also of the passes without effect.
+        self._unabsorbed: dict[bytes, bytes] = {}  # A seat's pass that may yet turn out late -> its signer.
 
     def judge(self, fact: GoverningOperation, deps: Sequence[bytes], contents: Sequence[ContentRef]) -> Refusal | None:
         """Return why a pass has no effect, or None if it has one."""
@@ -69,10 +73,8 @@ class Passes:
             comment = self._talk.remarks.get(body.source) if body.source in deps else None
             if comment is None or comment.author != fact.membership or body.name is not None:
                 return Refusal("pass-source", "you can only pass on a comment of your own.")
-        else:
-            row = self._branch.links[fact.epoch].members.get(Membership(body.seat))
-            if row is None or row.seat is None or fact.author not in row.nodes:
-                return Refusal("pass-seat", "only a council's counting computers can pass on its arguments.")
+        elif not _is_teller_node(self._branch.links[fact.epoch], body.seat, fact.author):
+            return Refusal("pass-seat", "only a council's counting computers can pass on its arguments.")
         if len(contents) > 2 or any(content.size > 4 * MAX_ARGUMENT_LENGTH for content in contents):
             return Refusal("pass-size", "the argument is too long to be passed on.")
         return None
@@ -87,14 +89,38 @@ class Passes:
         if refusal is None:
             author = Membership(body.seat or self._talk.remarks[body.source].author)
             self.said[fact.id] = Argument(fact.id, depth, fact.time, author, body)
-            self._copies.setdefault((body.seat, body.source), set()).add(fact.id)
+            copies = self._copies.setdefault((body.seat, body.source), set())
+            if body.seat is None:
+                copies.add(fact.id)
+            elif all(_is_teller_node(link, body.seat, fact.author) for link in self._branch.links[fact.epoch :]):
+                copies.add(fact.id)
+                self._unabsorbed[fact.id] = fact.author
         return refusal
+
+    def note_epoch(self, is_absorbed: Callable[[bytes], bool]) -> list[AttachmentsErased]:
+        """Set aside the passes that the latest epoch has made late. Return which words to delete."""
+        events = []
+        for id, node in sorted(self._unabsorbed.items()):
+            if is_absorbed(id):
+                del self._unabsorbed[id]
+            elif not _is_teller_node(self._branch.links[-1], self.said[id].author, node):
+                self._detach(self.said[id])
+                events += self.note_change(id)
+        return events
+
+    def _detach(self, argument: Argument) -> None:
+        key = (argument.body.seat, argument.body.source)
+        self._copies[key].discard(argument.id)
+        self._endings.get(key, set()).discard(argument.id)
+        self._unabsorbed.pop(argument.id, None)
+
+    def _is_late(self, argument: Argument) -> bool:
+        return argument.id not in self._copies[argument.body.seat, argument.body.source]
 
     def discard(self, operation: bytes) -> None:
         """Forget the pass with this id, if there is one that has an effect."""
         if (argument := self.said.pop(operation, None)) is not None:
-            self._copies[argument.body.seat, argument.body.source].remove(operation)
-            self._endings.get((argument.body.seat, argument.body.source), set()).discard(operation)
+            self._detach(argument)
             del self._attachments[operation]
 
     def copies(self, seat: bytes | None, source: bytes) -> list[Argument]:
@@ -106,7 +132,7 @@ class Passes:
         seat, source = argument.body.seat, argument.body.source
         if seat is None and self._talk.remarks[source].text in self._erased(source):
             return True
-        return any(map(self._lacks_text, self._endings.get((seat, source), ())))
+        return self._is_late(argument) or any(map(self._lacks_text, self._endings.get((seat, source), ())))
 
     def _lacks_text(self, operation: bytes) -> bool:
         index = self.said[operation].body.text
@@ -146,12 +172,17 @@ class Passes:
     def note_change(self, operation: bytes) -> list[AttachmentsErased]:
         """Note that a pass arrived, or that part of any operation was erased. Return which passes' words to delete."""
         argument, affected = self.said.get(operation), {operation, *self._copies.get((None, operation), ())}
-        if argument is not None and self._lacks_text(operation):
+        if argument is not None and not self._is_late(argument) and self._lacks_text(operation):
             key = (argument.body.seat, argument.body.source)
             if argument.body.text is not None or not self.is_ended(argument):
                 affected = self._copies[key]
             self._endings.setdefault(key, set()).add(operation)
         return [AttachmentsErased(id, indices) for id in sorted(affected) if (indices := self.erased(id))]
+
+
+def _is_teller_node(epoch: BranchEpoch, seat: bytes, node: bytes) -> bool:
+    row = epoch.members.get(Membership(seat))
+    return row is not None and row.seat is not None and node in row.nodes
 
 
 def _get_order(argument: Argument) -> tuple[int, bytes]:

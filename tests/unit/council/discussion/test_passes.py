@@ -3,10 +3,12 @@
 import pytest
 
 from protocol.council.discussion.passes import MAX_ARGUMENTS
-from tests.attacks.councils import found_with_members, leave
+from protocol.council.operation_outcomes import AttachmentsErased
+from tests.attacks.councils import found_with_members, leave, new_tellers
 from tests.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
 from tests.passed_arguments import argue, erase_text, repeat
-from tests.small_councils import seed
+from tests.restored_councils import back_up, carry_all
+from tests.small_councils import Teller, seed
 
 ABOUT = {"council": seed("region"), "on": seed("ferry")}
 
@@ -85,3 +87,29 @@ def test_anchors_and_passes_that_the_log_no_longer_keeps_are_forgotten():
     assert len(list_standing(world)) == len(world.council.anchors.about(*ABOUT.values())) == 1
     world.insert(world.teller.seal(world.council, world.council.compose(basis)))
     assert list_standing(world) == world.council.anchors.about(*ABOUT.values()) == []
+
+
+@pytest.mark.parametrize("arrives_first", [False, True])
+def test_former_teller_can_neither_end_nor_replace_an_argument_by_backdating(arrives_first):
+    valley, (mill, people) = found_parent(), found_test_commune("mill")
+
+    def appoint(name):
+        decide(mill, people, new_tellers(mill.council, Teller(name)).data())
+        mill.tellers = (Teller(name),)
+
+    appoint("mill Ben")  # As a member's node, it stays a carrier after its term.
+    seat = seat_council(valley, mill, people)
+    early, later = ({**ABOUT, "seat": seat, "source": seed(name)} for name in ("early", "later"))
+    past = back_up(valley)
+    in_term = repeat(valley, "mill Ben", early, "The weir")
+    forged = repeat(past, "mill Ben", later, "Forged")
+    repeat(past, "mill Ben", early)
+    appoint("shed")
+    carry_all(valley, mill, seat)
+    epoch, backdated = valley.teller.seal(valley.council, valley.council.compose()), past.said[-2:]
+    arrivals = [*backdated, epoch] if arrives_first else [epoch, *backdated]
+    events = [event for envelope in arrivals for event in valley.insert(envelope).events]
+    genuine = repeat(valley, "shed", later, "The herons")
+    assert list_standing(valley) == [in_term, genuine]
+    assert AttachmentsErased(forged, frozenset({0})) in events
+    assert [valley.council.erased(id) for id in (in_term, genuine, forged)] == [set(), set(), {0}]
