@@ -113,3 +113,13 @@ def test_former_teller_can_neither_end_nor_replace_an_argument_by_backdating(arr
     assert list_standing(valley) == [in_term, genuine]
     assert AttachmentsErased(forged, frozenset({0})) in events
     assert [valley.council.erased(id) for id in (in_term, genuine, forged)] == [set(), set(), {0}]
+
+
+def test_pass_of_a_serving_teller_stands_although_an_epoch_misses_it():
+    valley, body = found_valley()
+    elsewhere = back_up(valley)
+    decide(elsewhere, VALLEY, {"kind": "join", "parent": ABOUT["council"]})
+    missed = repeat(valley, "mill 0", body, "The weir")
+    for envelope in elsewhere.said[1:]:
+        valley.insert(envelope)
+    assert (valley.council.head.digest, list_standing(valley)) == (elsewhere.council.head.digest, [missed])
