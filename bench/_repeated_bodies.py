@@ -164,6 +164,7 @@ _EFFECTS: Final[dict[str, _Body]] = {
     "seat": _on("seat.apply", "application"),
     "suspend": lambda r: {"seat": r.seat, "suspended": True},
     "believe": lambda r: {"seat": r.seat, "epoch": _ID},
+    "resume": _fixed(after=_ID),
     "mandate": lambda r: {"parent": _ID, "delegates": [_name_delegate(r)], "since": 0, "until": _LATER},
     "recall": lambda r: {"parent": _ID, "person": r.person.key},
     "instruct": _fixed(parent=_ID, ballot=_ID, allowed=["yes"]),
