@@ -13,6 +13,7 @@ from node.pending.feature import PendingItem
 from node.pending.registry import list_pending_items
 from protocol.ids import parse_operation_id
 from tests.life import assignments, ballots, comments, idea_questions, meetings, motions, orders, quick_questions, rota
+from tests.life.amendments import agree_to_merge
 from tests.life.commune import Commune, ImpossibleAction, dry_run
 from tests.life.feature import Deed
 from tests.life.proposal_model import list_choices
@@ -32,11 +33,15 @@ def _dispute_entry(c: Commune, who: str, on: bytes, _: int) -> None:
 
 
 def _agree(c: Commune, who: str, on: bytes, how: int) -> None:
-    """agrees; if it is a proposal, to the first of its open versions for which they have something left to sign"""
+    """agrees; if it is a proposal, to the first open version or merge for which they have something left to sign"""
     proposal = c.council.talk.proposals.get(on)
     for choice in () if proposal is None else list_choices(c, proposal):
         with suppress(ImpossibleAction):
             return agree_to_version(c, who, choice.ids[0])
+    for version in () if proposal is None else list(proposal.versions):
+        with suppress(ImpossibleAction):
+            agree_to_merge(c, who, version, how)
+            return None
     return motions.agree(c, who, on, how)
 
 
