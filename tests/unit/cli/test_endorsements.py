@@ -73,6 +73,7 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
     )
     shown = valley.look("show", "Heat the hall", "-c", "valley", at=valley.above)
     assert "  It waits for the member councils, which have not been asked yet.\n" in shown
+    assert "This was adopted; it waits for" in valley.look("council", "show", "-c", "valley", at=valley.above)
     assert "The communes have the last word." in valley.look("minutes", "-c", "valley", at=valley.above)
     assert "Say how long the councils have" in valley.no("vera", "endorse", "ask", "Heat the hall")
     assert "Choose an earlier end" in valley.no("vera", "endorse", "ask", "Heat the hall", "--in", "60d")
