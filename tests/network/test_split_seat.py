@@ -59,7 +59,7 @@ def test_instruction_and_recall_count_after_a_restore(tmp_path):
             assert glen.moot("node", "resume", *GLEN, *" ".join(advice).split()).code == 0
             assert NOTICE in glen.moot("doctor").out
             glen.sign("mandate", "instruct", "Repair the weir?", "no", *GLEN, *WAIT)
-            glen.sign("ballot", "cast", "Repair the weir?", "yes", *VALLEY)
+            assert "do not count here" in glen.sign("ballot", "cast", "Repair the weir?", "yes", *VALLEY).out
             glen.sign("mandate", "recall", "gil", *GLEN, *WAIT)
             wait_for(vera, lambda: get_seats(vera)["seats"][0]["split"])
             assert get_seats(vera)["seats"][0]["speaks"]
