@@ -45,7 +45,7 @@ def check_majority(scene: Scene) -> Iterator[str]:
         if way == "election":
             fields["effect"], choices = {"kind": "elect", "office": "Host", "candidates": effect["members"]}, ([], [0])
             fields["question"] = {"rule": "approval/1", "options": ["Ours"], "seats": 1}
-        if ballot := open_ballot(scene, log, yes[0], **fields):
+        if ballot := open_ballot(scene, log, yes[0], openly=bool(head.seats), **fields):  # Seats never vote in secret.
             if not head.seats and scene.chance(0.5):
                 lose_phone(scene, no)
                 scene.run_tellers(log)

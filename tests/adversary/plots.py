@@ -62,12 +62,16 @@ def _choose_secrecy(scene: Scene, log: Log) -> dict[str, Any]:
     return {"secret": keys} if keys else {}
 
 
-def open_ballot(scene: Scene, log: Log, opener: Actor, kind: str = "ballot.open", **fields: Any) -> bytes | None:
-    """Open a ballot, and let the tellers answer it. It is secret where the charter allows that."""
+def open_ballot(
+    scene: Scene, log: Log, opener: Actor, kind: str = "ballot.open", *, openly: bool = False, **fields: Any
+) -> bytes | None:
+    """Open a ballot, and let the tellers answer it. Unless `openly`, it is secret where the charter allows that."""
     effect = fields.get("effect", {}).get("kind")
     lasts = 15 * DAY if effect == "rekey" and log.council.charter.shares else 2 * HOUR
     body = {"title": 0, "epoch": log.council.head.digest, "question": PLAIN, "deadline": log.clock + lasts, **fields}
-    ballot = log.write(opener.key, kind, body | _choose_secrecy(scene, log), attachment("Shall we?"))
+    ballot = log.write(
+        opener.key, kind, body if openly else body | _choose_secrecy(scene, log), attachment("Shall we?")
+    )
     if ballot is None:
         scene.tell("refused ballot")
         return None
