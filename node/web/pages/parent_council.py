@@ -12,6 +12,7 @@ from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, 
 from node.api.queries.seat_status import list_seat_standings
 from node.api.queries.seats import build_seats, find_seat
 from node.api.schemas.mandates import MandateAnswer, StandAnswer
+from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.web.components.parent_council import describe_missing_vote, describe_parent_decisions, get_mandate
 from node.web.components.parent_membership import encode_delegates
 from node.web.components.tellers import describe_parent_silence
@@ -23,8 +24,6 @@ from protocol.light_client.mandate import MAX_DELEGATES
 
 _MAX_LATEST: Final = 5
 _MAX_DEBATED: Final = 20
-_DEFAULT_TERM_SECONDS: Final = 365 * 86_400
-"""How long a delegate can represent us in a parent council if the charter sets no term, in seconds."""
 _ENDLESS_MANDATE_MS: Final = 32_503_680_000_000
 """The year 3000, in ms. A delegate whose term ends later than this represents us until we choose someone else."""
 
@@ -74,7 +73,7 @@ async def show_parent_council(visit: VisitDependency, parent: FromPath[str]) -> 
         if _can_step_in(visit, parent_council, mandate)
         else None,
         person=me,
-        term=mandate.limits["term"] if mandate.limits else _DEFAULT_TERM_SECONDS,
+        term=mandate.limits["term"] if mandate.limits else DEFAULT_TERM_SECONDS,
         needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),
         debated=[one for one in lines if one.open and one.council in councils and one.id not in asked][:_MAX_DEBATED],
         asks=[(standing, _describe_standing(visit, standing)) for standing in running],
