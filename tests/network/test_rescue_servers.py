@@ -139,7 +139,8 @@ async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_me
                 while motion not in get_council(pages).settled:
                     await service.changed.wait()
             above, replacement = valley.service.get_council(parent.council.id), get_council(pages).head.digest
-            while not (offered := build_seats(valley.service, above).seats[0].replaced):
+            # The epochs arrive one at a time, so an earlier one can be offered for a moment.
+            while replacement.hex() not in (offered := build_seats(valley.service, above).seats[0].replaced):
                 await valley.service.changed.wait()
             assert offered == [replacement.hex()]
             assert (above.head.seats[seat].digest != replacement, above.entitled(pages.node.service.node)) == (
