@@ -36,7 +36,7 @@ from node.web.notifications.alert_choices import AlertChoices
 from node.web.replaced_server import find_replacement_notice
 from node.web.rescue_exchange import name_delivery
 from node.web.server.template_cache import TemplateCache
-from node.web.static_files import get_static_path
+from node.web.static_files import get_script_name, get_static_path
 from node.web.visits import BrowserRequest, Hall, Visit
 from protocol.council.council import Council
 from protocol.ids import format_did_key, format_operation_id
@@ -388,6 +388,7 @@ def _build_environment(language: Language) -> jinja2.Environment:
     }
     environment.globals |= {
         "static": get_static_path(),
+        "script_name": get_script_name,
         "feature_parts": _list_parts,
         "LONGEST": MAX_TEXT_LENGTH,
         "gettext": gettext,

@@ -7,9 +7,12 @@ from dataclasses import dataclass
 from functools import cache
 from hashlib import sha256
 from importlib.resources import files
+from itertools import chain
 from pathlib import Path
 from typing import Final
 
+from node.i18n.languages import CATALOGUES, SOURCE_LANGUAGE, Language, list_languages, load_language
+from node.i18n.script_texts import build_words_script, list_script_texts
 from node.support.hook_registry import feature_files
 from node.web.server.script_bundle import bundle_script
 
@@ -59,18 +62,49 @@ def _load_files() -> dict[str, bytes]:
     return contents | {name: bundle_script(name, scripts).encode() for name in scripts} | lists
 
 
+def list_scripts() -> list[Path]:
+    """Return the source files of the pages' own scripts."""
+    return sorted([*_FOLDER.glob("*.js"), *feature_files("*.js")])
+
+
+def get_script_name(script: str, language: Language) -> str:
+    """Return the file name of a page's script in a language, such as `page.js` or `page.de.js`.
+
+    The translations are in the same file, so that a bad connection cannot deliver the script without them.
+    """
+    return f"{script}.js" if language.code == SOURCE_LANGUAGE else f"{script}.{language.code}.js"
+
+
+@cache
+def _build_words(code: str) -> bytes:
+    texts = (text for path in list_scripts() for text in list_script_texts(path.read_text(encoding="utf-8")))
+    return build_words_script(texts, load_language(code)).encode()
+
+
+def _split_language(name: str) -> tuple[str, str | None]:
+    """Return a file's name without its language, and the code of that language if it has one."""
+    match = re.fullmatch(r"(\w+)\.(\w+)\.js", name)
+    return (f"{match[1]}.js", match[2]) if match and match[2] in list_languages() else (name, None)
+
+
+def _read_file(name: str) -> bytes:
+    plain_name, code = _split_language(name)
+    return (_build_words(code) if code else b"") + _load_files()[plain_name]
+
+
 @cache
 def get_static_path() -> str:
     """Return the URL prefix under which scripts, style sheets and images are served: `/static/HASH`.
 
     The hash changes with their content, so that browsers load an update at once and completely.
     """
-    return f"/static/{sha256(b''.join(sha256(data).digest() for data in _load_files().values())).hexdigest()[:12]}"
+    contents = chain(_load_files().values(), map(Path.read_bytes, sorted(CATALOGUES.glob("*.po"))))
+    return f"/static/{sha256(b''.join(sha256(data).digest() for data in contents)).hexdigest()[:12]}"
 
 
 def find_static_file(name: str) -> StaticFile | None:
     """Return a file as it is sent to browsers, or None if there is none with this name."""
-    return _compress_file(name) if name in _load_files() else None
+    return _compress_file(name) if _split_language(name)[0] in _load_files() else None
 
 
 def load_static_text(name: str) -> str:
@@ -78,7 +112,7 @@ def load_static_text(name: str) -> str:
 
     A script contains the files from `vendor/` that it loads when it needs them.
     """
-    text = _load_files()[name].decode()
+    text = _read_file(name).decode()
     sources = {path: _load_files()[path].decode() for path in _VENDOR_IMPORT.findall(text)}
     if not sources:
         return text
@@ -89,6 +123,4 @@ def load_static_text(name: str) -> str:
 
 @cache
 def _compress_file(name: str) -> StaticFile:
-    return StaticFile(
-        f"{_MEDIA_TYPES[Path(name).suffix]}; charset=utf-8", gzip.compress(_load_files()[name], 9, mtime=0)
-    )
+    return StaticFile(f"{_MEDIA_TYPES[Path(name).suffix]}; charset=utf-8", gzip.compress(_read_file(name), 9, mtime=0))

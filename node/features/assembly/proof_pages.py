@@ -51,8 +51,11 @@ def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[
 @get("/check/page", sync_to_thread=False)
 def download_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[str]:
     """Return the page that verifies proofs of votes as a self-contained HTML download that works offline."""
-    style, program = (Markup(load_static_text(name)) for name in ("hall.css", f"{_SCRIPT}.js"))  # trusted files
-    page = render_public_page(hall, request, "check_proof_file.html", style=style, program=program)
+
+    def embed(name: str) -> Markup:
+        return Markup(load_static_text(name))  # trusted files
+
+    page = render_public_page(hall, request, "check_proof_file.html", embed=embed, script=_SCRIPT)
     page.headers["content-disposition"] = 'attachment; filename="folkmoot-check.html"'
     return page
 

@@ -1,0 +1,44 @@
+"""Find the texts that the pages' scripts translate, and build their translations for `static/phone_words.js`."""
+
+import json
+import re
+from collections.abc import Iterable
+from typing import Final
+
+from node.i18n.english import Language
+
+ScriptText = str | tuple[str, str]
+"""An English text, or the singular and plural of one."""
+
+_STRING: Final = r'\s*("(?:[^"\\\n]|\\.)*")'
+_CALL: Final = re.compile(rf"\bgettext\({_STRING}|\bngettext\({_STRING},{_STRING}")
+_COUNTS: Final = range(200)
+"""The numbers whose plural forms are listed. Larger ones take the form of 100 plus their last two digits."""
+
+
+def list_script_texts(source: str) -> list[ScriptText]:
+    """Return the texts in a script's calls of `gettext` and `ngettext`."""
+    return [
+        json.loads(text) if text else (json.loads(one), json.loads(many)) for text, one, many in _CALL.findall(source)
+    ]
+
+
+def build_words_script(texts: Iterable[ScriptText], language: Language) -> str:
+    """Return a line of JavaScript that provides the translations of `texts` to the scripts that run after it."""
+    plain, plurals = {}, {}
+    for text in texts:
+        if isinstance(text, str):
+            plain[text] = language.gettext(text)
+        else:
+            by_count = [language.ngettext(*text, count) for count in _COUNTS]
+            forms = list(dict.fromkeys(by_count))
+            plurals[text[0]] = ["".join(str(forms.index(form)) for form in by_count), *forms]
+    words = {
+        "language": language.code.replace("_", "-"),
+        "isRightToLeft": language.direction == "rtl",
+        "texts": plain,
+        "plurals": plurals,
+    }
+    table = json.dumps(words, ensure_ascii=False).replace("<", "\\u003c")
+    # An element's id can define a global name, but not a symbol.
+    return f'globalThis[Symbol.for("words")] = {table};\n'
