@@ -13,6 +13,8 @@ from uuid import uuid4
 
 import msgspec
 
+from node.i18n.languages import load_language
+from node.i18n.script_texts import build_words_script, list_script_texts
 from node.web import static_files
 from node.web.log_copies import CopyRequest, build_copy_reply
 from node.web.server.script_bundle import bundle_script
@@ -42,6 +44,7 @@ class Phone:
     name: str
     council: bytes
     device: bytes
+    language: str = "en"
     received: list[int] = field(default_factory=list)
 
     def call(self, name: str, *values: Any, server: Server | None = None) -> Any:
@@ -78,12 +81,13 @@ def _bundle_scripts() -> str:
 
 
 @contextmanager
-def run_phones() -> Iterator[Callable[[bytes, bytes], Phone]]:
+def run_phones(language: str = "en") -> Iterator[Callable[[bytes, bytes], Phone]]:
     """Start Node.js, and provide a function that returns a new phone for a council's id and a device's key."""
+    words = build_words_script(list_script_texts(_bundle_scripts()), load_language(language))
     with TemporaryDirectory() as folder:
-        (script := Path(folder, "phones.mjs")).write_text(_bundle_scripts())
+        (script := Path(folder, "phones.mjs")).write_text(words + _bundle_scripts())
         with subprocess.Popen(["node", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-            yield lambda council, device: Phone(process, uuid4().hex, council, device)
+            yield lambda council, device: Phone(process, uuid4().hex, council, device, language)
 
 
 def serve(reader: Any, council: Council) -> Server:

@@ -7,8 +7,10 @@ import sys
 from argparse import ArgumentParser
 from collections import Counter
 from collections.abc import Callable
+from itertools import groupby
 from random import Random
 
+from node.i18n.languages import list_languages
 from protocol.council.charter import NEWEST_RULES
 from tests.life.assemblies import AssembliesFeature
 from tests.life.ballots import BallotsFeature
@@ -29,8 +31,8 @@ _EVENTS = [
     if isinstance(feature, AssembliesFeature | BallotsFeature | LifeEvents | MotionsFeature | TellerEvents)
 ]
 _EVENTS_PER_COMMUNE = 7
-_SEEDS_PER_PROCESS = 200
-"""After this many communes, Node.js is started again, which frees their copies."""
+_SEEDS_PER_PROCESS = 25
+"""After this many communes, Node.js is started again in the next language, which also frees their copies."""
 
 
 def _choose_start(seed: int, rules: str) -> Start:
@@ -73,9 +75,9 @@ def main() -> int:
     parser.add_argument("--rules", default=NEWEST_RULES)
     options = parser.parse_args()
     seeds, totals = range(options.first, options.first + options.seeds), Counter[str]({"faults": 0})
-    for offset in range(0, len(seeds), _SEEDS_PER_PROCESS):
-        with run_phones() as new_phone:
-            for seed in seeds[offset : offset + _SEEDS_PER_PROCESS]:
+    for number, batch in groupby(seeds, lambda seed: seed // _SEEDS_PER_PROCESS):
+        with run_phones(list_languages()[number % len(list_languages())]) as new_phone:
+            for seed in batch:
                 counts, faults = follow_commune(seed, options.rules, new_phone)
                 totals.update(counts, faults=len(faults))
                 sys.stdout.writelines(f"{fault}\n" for fault in faults)

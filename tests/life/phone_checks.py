@@ -5,13 +5,17 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from typing import Any
 
+from node.api.messages.ballot_status import describe_result
 from node.api.queries.ballots import build_ballot_answer, encode_certificate
+from node.councils.visitor_view import VisitorView
+from node.i18n.languages import load_language
 from node.web.log_copies import is_copied
+from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from tests.life.commune import Commune
 from tests.phone_copies import LogInMemory, Phone, run_phones, serve
 
-__all__ = ["PhoneObserver", "find_false_alarms", "list_results", "share_phones"]
+__all__ = ["PhoneObserver", "find_false_alarms", "list_results", "read_result_page", "share_phones"]
 
 _AFTER_RESTORE = ("lost", "two")
 """The alarms that say that the server may have been restored from a backup."""
@@ -29,6 +33,23 @@ def share_phones() -> Iterator[None]:
             yield
         finally:
             _shared.pop()
+
+
+class _View(VisitorView):
+    """A visitor's view of a simulated service, which lacks some of the attributes of a real one."""
+
+    def __init__(self, service: Any, language: str) -> None:
+        vars(self).update(_service=service, language=load_language(language))
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._service, name)
+
+
+def read_result_page(service: Any, ballot: Ballot, council: Council, language: str) -> dict[str, str]:
+    """Return the title and the headline of a result's page."""
+    answer = build_ballot_answer(view := _View(service, language), council, ballot)
+    title = answer.title or view.language.gettext("A vote")
+    return {"title": title, "headline": describe_result(answer.brief, view.language).words}
 
 
 def list_results(c: Commune) -> list[Ballot]:
@@ -73,26 +94,47 @@ class PhoneObserver:
         named = {effect.get("record") for link in council.branch.links for effect in link.effects}
         for ballot in list_results(c):
             result = build_ballot_answer(c.shelf, council, ballot).result
-            key = (result.record, is_named := bytes.fromhex(result.record) in named, enrolled)
+            shown = read_result_page(c.shelf, ballot, council, phone.language)
+            key = (result.record, is_named := bytes.fromhex(result.record) in named, enrolled, *shown.values())
             if key not in self._checked:
                 self._checked.add(key)
-                yield from self._check(c, ballot, result.record, enrolled, is_named=is_named)
+                yield from self._check(c, ballot, shown, enrolled, is_named=is_named)
+        if not self._was_restored:
+            yield from self._check_last_votes(c)
+
+    def _check_last_votes(self, c: Commune) -> Iterator[str]:
+        """Check what the last voter of each ballot is told, whose phone remembers the vote that it sent."""
+        for ballot in (one for one in c.council.box.ballots.values() if one.casts):
+            cast = max(ballot.casts.values(), key=lambda one: (one.time, one.revision))
+            sent = {"id": cast.id.hex(), "revision": cast.revision, "time": cast.time, "since": cast.time}
+            if not ballot.final:
+                self._phone.call("setState", {"watched": [ballot.id.hex()]})
+                findings = self._phone.call("listFindings", cast.device.hex(), {"sent": sent, "now": c.world.clock})
+                self.counts["votes without a result"] += 1
+                if findings and not c.off:
+                    yield f"a phone gives the notice `{findings[0][1]}` before a result"
+            elif (key := (ballot.id, cast.id)) not in self._checked:
+                self._checked.add(key)
+                proof = {"certificate": encode_certificate(c.shelf, c.council, ballot, casts=True).hex()}
+                plain, remembering = (
+                    self._phone.call("check", ballot.id.hex(), [cast.device.hex()], proof | more)[0]
+                    for more in ({}, {"sent": sent})
+                )
+                if remembering["alarm"] or (plain["own"] == "counted" != remembering["own"]):
+                    yield "a phone misses the vote that it sent"
 
     def _check(
-        self, c: Commune, ballot: Ballot, record: str, enrolled: frozenset[bytes], *, is_named: bool
+        self, c: Commune, ballot: Ballot, shown: dict[str, str], enrolled: frozenset[bytes], *, is_named: bool
     ) -> Iterator[str]:
         devices = sorted({cast.device for cast in ballot.casts.values()} | {min(enrolled, default=b"")})
-        proof = {
-            "certificate": encode_certificate(c.shelf, c.council, ballot, casts=True).hex(),
-            "shown": {"record": record},
-        }
+        proof = {"certificate": encode_certificate(c.shelf, c.council, ballot, casts=True).hex(), "shown": shown}
         for given in (proof, {}):
             answers = self._phone.call("check", ballot.id.hex(), [device.hex() for device in devices], given)
             for device, found in zip(devices, answers, strict=True):
                 if found["alarm"] in _AFTER_RESTORE and self._was_restored:
                     self.counts["warnings after a restore"] += bool(given)
                 elif found["alarm"]:
-                    yield f"a phone raises the alarm `{found['alarm']}`"
+                    yield f"a phone raises the alarm `{found['alarm']}` under {shown}"
                 elif given:
                     self.counts["checks"] += 1
                     if found["notice"]:
@@ -100,6 +142,8 @@ class PhoneObserver:
                     if found["notice"] in _NEVER_IF_HONEST and not self._was_restored:
                         yield f"a phone gives the notice `{found['notice']}`"
                     self.counts[f"own vote {found['own']}"] += 1
+                    if ballot.body.secret and found.get("answer"):
+                        yield "a phone shows the answer of a secret vote"
                     if is_named and not found["isChecked"]:
                         yield "a phone cannot check a result"
                     if found["own"] == "counted" and all(cast.device != device for cast in ballot.casts.values()):

@@ -116,7 +116,9 @@ def test_phones_check_results_and_compare_through_links(browser, tmp_path, monke
         honest, dishonest = (hall.path + vote for vote in votes)
         cleo = phones.of(CLEO, fresh=True)
         cleo.goto(honest)
-        expect(cleo.get_by_text("counted the votes again: 2 for, 1 against. Your vote is included.")).to_be_visible()
+        expect(
+            cleo.get_by_text("counted the votes again: 2 for, 1 against. Your vote, Yes, is included.")
+        ).to_be_visible()
         expect(cleo.locator("#copy-alarm")).to_be_hidden()
         assert find_barriers(cleo) == []
         cleo.evaluate(
@@ -135,6 +137,7 @@ def test_phones_check_results_and_compare_through_links(browser, tmp_path, monke
         expect(ben.get_by_text("Your vote was confirmed as on time, but it was not counted.")).to_be_visible()
         assert find_barriers(ben) == []
         ben.goto(link)
+        expect(alarm).to_contain_text("A ferry?")
         ben.get_by_role("button", name="Close this warning").click()
         expect(alarm).to_be_hidden()
         expect(ben.locator("#copy-seen")).to_be_hidden()
@@ -178,3 +181,35 @@ def test_phones_check_results_and_compare_through_links(browser, tmp_path, monke
         assert check_log(io.BytesIO(download.value.path().read_bytes())).epochs == head.number
         expect(cleo.locator("#copy-conflict")).to_be_hidden()
         expect(cleo.get_by_text("This phone’s copy is from")).to_be_visible()
+
+
+def test_page_cannot_hide_another_result_or_a_discarded_withdrawal(browser, tmp_path, monkeypatch):
+    votes = []
+    with (
+        run_hall(tmp_path / "home", past=lambda world: votes.append(hold_vote(world, "A pump?", monkeypatch))) as hall,
+        Phones(browser, hall.url, copies=None) as phones,
+    ):
+        cleo, result = phones.of(CLEO, fresh=True), hall.path + votes[0]
+        cleo.goto(result)
+        expect(cleo.locator("#result-check")).to_contain_text("Your vote, Yes, is included.")
+
+        def reverse_result(route):
+            reply = route.fetch()
+            page = reply.text().replace("Approved, 2 to 1.", "Not approved: 1 for, 2 against.")
+            route.fulfill(response=reply, body=page.replace("data-copy=", "data-x=").replace("result-check", "x"))
+
+        cleo.route(result, reverse_result)
+        cleo.reload()
+        expect(cleo.locator("#copy-alarm")).to_contain_text("A pump? This page shows a different result")
+        expect(cleo.locator("#result-check")).to_have_text("The signed result: A pump? Approved.")
+
+        proposal = hall.proposes(CLEO, "A bench", "Of larch.")
+        cleo.goto(proposal)
+        cleo.route("**/operations", lambda route: route.fulfill(json={"state": "accepted"}))
+        cleo.get_by_role("button", name="Withdraw my agreement").click()
+        expect(cleo.locator("#copy-alarm")).to_contain_text("A bench The server accepted your withdrawal")
+        cleo.unroute("**/operations")
+        cleo.reload()
+        expect(cleo.locator("#copy-alarm")).to_be_visible()
+        cleo.get_by_role("button", name="Withdraw my agreement").click()
+        expect(cleo.locator("#copy-alarm")).to_be_hidden()

@@ -1,96 +1,92 @@
 // Keep this phone's copy up to date while a page is open, and show its state and what the phone has checked.
 // Pages load this last, and never wait for it.
-import { forgetCopies, kept } from "./browser_storage.js";
+import { forget, forgetCopies, keep, kept } from "./browser_storage.js";
+import { describeCopy, isVisible, showComparison, showFinding, showLacking, showProblem, showReceipt, showResult } from "./copy_notices.js";
 import { deleteRemovedCopies, openCopy, postForBytes, readBytes } from "./copy_requests.js";
 import { hex, operationText, parseOperation, unhex } from "./ids.js";
+import { findTitle, isResultHeadline } from "./result_words.js";
+import { listUncopied } from "./sent_operations.js";
 import { Away } from "./submit_operation.js";
-import { checkResult, compareSeen, formatSeen, isConfirmed, listFindings } from "./vote_checks.js";
+import { checkResult, compareSeen, formatSeen, hasResult, isConfirmed, listFindings } from "./vote_checks.js";
 
 const PAUSE_MS = 2000;  // between updates, since a meeting causes many changes
 const CERTIFICATE_MS = 30000, STALE_MS = 86400000;
 const PROBLEMS = ["damaged", "large", "full", "newer"];
-const { path } = document.body.dataset, council = path.split("/")[2], copy = openCopy(council);
-const language = document.documentElement.lang;
+// Unlike the page's attributes, its address is what the reader asked for.
+const [, council, ballotText] = /^\/c\/(\w+)(?:\/b\/(\w+))?/.exec(location.pathname) ?? document.body.dataset.path.split("/").slice(1);
+const path = `/c/${council}`, copy = openCopy(council), pageBallot = ballotText && hex(parseOperation(ballotText));
+const addressOf = (ballot) => `${path}/b/${operationText(unhex(ballot))}`;
+const isStoredPage = () => "off" in document.body.dataset;
+let uncopied = [];  // what the server accepted before the last update, and did not send with it
 let problem = null;
 let isCurrent = false;  // whether the last update has reached the server
 let isBehind = false;  // whether the page has changed since that update began
 
-// Show sentences from an element's `data-` attributes, or hide the element if there are none.
-// names: one name, or a list. Those that are falsy are skipped.
-function say(element, names, values = {}) {
-  if (!element) return;
-  const text = [names].flat().filter(Boolean).map((name) => element.dataset[name].replace(/\{(\w+)\}/g, (_, key) => values[key])).join(" ");
-  element.hidden = !text;
-  if (element.textContent !== text) element.textContent = text;
-}
-
-const loadSent = (ballot, device) => kept(`cast ${ballot} ${device}`);
+const loadSent = (ballot, device) => kept(`cast ${operationText(unhex(ballot))} ${device}`);
 // Return the certificate of a ballot, or null if the server does not send it.
 const certificates = new Map();
 async function loadCertificate(ballot) {
-  const address = `${path}/b/${ballot}/proof`, options = { priority: "low", signal: AbortSignal.timeout?.(CERTIFICATE_MS) };
+  const address = `${addressOf(ballot)}/proof`, options = { priority: "low", signal: AbortSignal.timeout?.(CERTIFICATE_MS) };
   if (!certificates.get(ballot)) certificates.set(ballot, await readBytes(address, options).catch(() => null));
   return certificates.get(ballot);
 }
 
-// Check the result that this page shows, if any, and return its alarm or notice.
-async function showResultCheck(device) {
-  const element = document.getElementById("result-check");
-  if (!element) return null;
-  const { ballot, record, adopted } = element.dataset, shown = { record, isAdopted: adopted ? adopted === "true" : null };
-  const certificate = await loadCertificate(ballot);
-  const found = await checkResult(copy, hex(parseOperation(ballot)), device, { certificate, shown, sent: await loadSent(ballot, device) });
-  if (!found.isChecked && !found.alarm && !found.own) certificates.delete(ballot);  // it may have been damaged on the way
-  const [yes, no] = [found.totals?.yes ?? found.totals?.agree, found.totals?.no ?? found.totals?.disagree].map((total) => total?.toLocaleString(language));
-  const extent = found.isAddedUp ? (yes && no ? "totals" : "added") : "signed";
-  say(element, found.alarm ? [] : found.isChecked ? [extent, found.own] : ["unchecked", found.own === "uncounted" && found.own], { yes, no });
-  // The line above says the rest. Before an update, the copy may merely lack this result.
-  return found.alarm ?? (isCurrent && !isBehind && ["omitted", "unproven"].includes(found.notice) ? found.notice : null);
+// Return the title and the headline that the reader sees, if this page shows a result.
+const isResultPage = Boolean(document.getElementById("result-check"));
+function readShownResult() {
+  const read = (selector) => [...document.querySelectorAll(selector)].filter(isVisible).map(({ innerText }) => innerText).join(" ");
+  const shown = { title: read("#head .above"), headline: read("h1") };
+  // Above a voting form, the headline is a member's question.
+  return isResultPage || (isResultHeadline(shown.headline) && !document.querySelector("form[data-shape]")) ? shown : null;
 }
 
-let shownAlarm = null;  // the ballot, in hexadecimal
+// Check the result of this page's ballot, if it has one, and return its alarm or notice.
+async function showResultCheck(device) {
+  const shown = readShownResult();
+  if (!isResultPage && !(await hasResult(copy, pageBallot))) return null;
+  const found = await checkResult(copy, pageBallot, device, { certificate: await loadCertificate(pageBallot), shown, sent: await loadSent(pageBallot, device) });
+  if (!found.isChecked && !found.alarm && !found.own) certificates.delete(pageBallot);  // it may have been damaged on the way
+  showResult(found);
+  // The line above says the rest. Before an update, the copy may merely lack this result.
+  return { finding: found.alarm ?? (isCurrent && !isBehind && ["omitted", "unproven"].includes(found.notice) ? found.notice : null), title: found.title };
+}
+
+let dismissWarning = null;
 async function showChecks(dismissed = null) {
   const owner = await kept("device"), device = owner && hex(owner.publicKey), receipt = document.getElementById("receipt-check");
   if (!device) return;
-  if (receipt) {
-    const { ballot } = receipt.dataset, confirmed = await isConfirmed(copy, hex(parseOperation(ballot)), device, await loadSent(ballot, device));
-    say(receipt, confirmed !== null && (confirmed ? "confirmed" : "unconfirmed"));
-  }
-  const here = await showResultCheck(device), findings = await listFindings(copy, device, {
-    dismissed,
-    loadSent: (ballot) => loadSent(operationText(unhex(ballot)), device),
-    loadCertificate: isCurrent ? (ballot) => loadCertificate(operationText(unhex(ballot))) : null,
-  });
-  const shownBallot = document.getElementById("result-check")?.dataset.ballot;
-  const [ballot, elsewhere] = findings.find(([other]) => operationText(unhex(other)) !== shownBallot) ?? [];
-  const [link, dismiss] = ["copy-alarm-link", "copy-dismiss"].map((id) => document.getElementById(id));
-  const finding = document.getElementById("copy-finding");
-  say(finding, here ?? elsewhere);
-  finding.classList.toggle("wrong", !["uncounted", "replaced", "unknown"].includes(here ?? elsewhere));
-  document.getElementById("copy-alarm").hidden = !here && !elsewhere;
-  link.hidden = dismiss.hidden = Boolean(here);
-  if (ballot) link.href = `${path}/b/${operationText(unhex(ballot))}`;
-  shownAlarm = ballot;
-  const comparison = await compareSeen(copy, location.hash);
-  say(document.getElementById("copy-seen"), comparison !== "same" && comparison);
+  if (receipt && pageBallot) showReceipt(receipt, await isConfirmed(copy, pageBallot, device, await loadSent(pageBallot, device)));
+  const here = pageBallot && (await showResultCheck(device));
+  const findings = await listFindings(copy, device, { dismissed, loadSent: (ballot) => loadSent(ballot, device), loadCertificate: isCurrent ? loadCertificate : null });
+  const [ballot, finding] = findings.find(([other]) => !here || other !== pageBallot) ?? [], [lost] = uncopied;
+  if (here?.finding) showFinding({ ...here, title: here.title ?? (await findTitle(copy, pageBallot)) });
+  else if (finding) showFinding({ finding, title: await findTitle(copy, ballot), address: addressOf(ballot), canDismiss: true });
+  else showFinding(lost && { finding: lost.kind === "ballot.cast" ? "uncopiedVote" : "uncopiedWithdrawal", title: await findTitle(copy, lost.subject), canDismiss: true });
+  dismissWarning = finding ? () => showChecks(ballot) : lost && (() => forget(uncopied.shift().name));
+  showComparison(await compareSeen(copy, location.hash));
 }
 
 async function show() {
-  const { epoch, updated, isComplete, lacks, allowance } = await copy.getState();
+  const state = await copy.getState(), { epoch, heads, isComplete, lacks, allowance } = state;
+  const [description, holders] = ["copy-state", "copy-holders"].map((id) => document.getElementById(id));
   if (epoch) document.body.dataset.seen = formatSeen(epoch);
-  const when = new Date(updated).toLocaleString(language, { dateStyle: "medium", timeStyle: "short" });
-  say(document.getElementById("copy-state"), updated ? (isComplete ? "complete" : "partial") : "none", { when });
-  if (isComplete && !lacks && !("off" in document.body.dataset)) say(document.getElementById("copy-holders"), "counted");
-  say(document.getElementById("copy-problem"), problem && [problem, "unchecked"]);
-  say(document.getElementById("copy-lacks"), lacks && (lacks === 1 ? "one" : "many"), { number: lacks.toLocaleString(language) });
-  const shown = { "copy-save": isComplete, "copy-rest": epoch && !isComplete && !lacks && allowance <= 0, "copy-conflict": lacks };
+  if (description) description.textContent = describeCopy(state, Math.max(0, ...(await copy.findOperations(heads)).map((head) => Number(head?.time ?? 0))));
+  if (holders && isComplete && !lacks && !isStoredPage()) holders.textContent = holders.dataset.counted;
+  showProblem(problem);
+  showLacking(lacks);
+  const shown = { "copy-save": isComplete, "copy-rest": epoch && !isComplete && !lacks && allowance <= 0 };
   for (const [id, isShown] of Object.entries(shown)) document.getElementById(id)?.toggleAttribute("hidden", !isShown);
 }
 
 // A server could end all checks by sending its pages, but nothing for the copy.
 async function isStale() {
   const { updated } = await copy.getState();
-  return navigator.onLine && updated > 0 && Date.now() - updated > STALE_MS;
+  if (!navigator.onLine || isStoredPage() || !updated || Date.now() - updated <= STALE_MS) return false;
+  if (document.body.dataset.copy) return true;
+  // An honest server stops too, when a council gets other councils as members. So this is said only once.
+  const isNew = (await kept(`stale ${council}`)) !== updated;
+  await keep(`stale ${council}`, updated);
+  return isNew;
 }
 
 // Run an action, if there is one, and show the outcome.
@@ -108,12 +104,16 @@ async function attempt(action) {
 
 async function update(wantsAll = false) {
   const owner = await kept("device");
-  if (!owner || owner.until || "off" in document.body.dataset) return;
+  if (!owner || owner.until) return;
   const { delivery } = document.body.dataset;
   // If this fails, the next update tries again.
   if (delivery) await import("./rescue_requests.js").then(({ deliverCopy }) => deliverCopy(council, owner, delivery)).catch(() => {});
   isCurrent = isBehind = false;
-  const { lacks } = await copy.update(hex(owner.publicKey), (request) => postForBytes(`${path}/copy`, request), wantsAll);
+  const listSent = () => listUncopied(copy, hex(parseOperation(council))), sent = await listSent();
+  const fetchNews = () => copy.update(hex(owner.publicKey), (request) => postForBytes(`${path}/copy`, request), wantsAll);
+  // Another window can interrupt an update, so one alone does not show that something is missing.
+  const { lacks } = await (sent.length ? fetchNews().then(fetchNews) : fetchNews());
+  uncopied = lacks ? [] : (await listSent()).filter(({ id }) => sent.some((earlier) => earlier.id === id));
   isCurrent = !lacks;
   if (!(await kept("device"))) await forgetCopies();  // its owner signed out meanwhile
   if (lacks) await (await import("./rescue_move.js")).offerCopiedReplacements(copy);
@@ -136,7 +136,7 @@ function requestUpdate() {
 
 const BUTTONS = {
   save: saveFile,
-  dismiss: () => showChecks(shownAlarm),
+  dismiss: () => dismissWarning?.(),
   rest: () => update(true),
   async restart() {
     await saveFile();

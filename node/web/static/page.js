@@ -16,6 +16,7 @@ import * as off from "./offline.js";
 import { people, watch } from "./pin_lock.js";
 import { Away, call, inWords, place, voice } from "./submit_operation.js";
 import { isSilenced, notice, offers, rings, tells } from "./notifications.js";
+import { listCopiedCouncils } from "./copy_store.js";
 import { arrived } from "./admission_pending.js";
 import "./mentions.js";
 import "./new_dialog.js";
@@ -194,5 +195,9 @@ document.addEventListener("renewed", () => fillLocalState().then(resendLostData)
 await fillLocalState();
 await resendLostData().catch(() => {});  // the next page tries again
 for (const { dataset } of document.querySelectorAll("form[data-act=voteHere][data-choice=yes]")) await store(device, council, dataset.ballot);
+// Once this phone has a copy, a page cannot end its checks.
+async function startChecks() {
+  if (document.body.dataset.copy || (await listCopiedCouncils()).includes(location.pathname.split("/")[2])) await (await import("./copy_page.js")).keepCopy();
+}
 // Without a connection, the script may be missing. The next page tries again.
-if (owner && !owner.until && document.body.dataset.copy) import("./copy_page.js").then(({ keepCopy }) => keepCopy()).catch(() => {});
+if (owner && !owner.until) startChecks().catch(() => {});

@@ -36,4 +36,6 @@ export function ngettext(one, many, number, values = {}) {
 }
 
 /** Join names as in "Ada, Ben and Cleo". @param {string[]} names */
-export const formatList = (names) => new Intl.ListFormat(language === "en" ? "en-GB" : language).format(names.map(isolate));
+export const formatList = (names) =>
+  // With the names themselves, browsers would adapt the Spanish "y" to them, which the server does not do.
+  new Intl.ListFormat(language === "en" ? "en-GB" : language).format(names.map((_, index) => `{${index}}`)).replace(/{(\d+)}/g, (_, index) => isolate(names[index]));

@@ -123,7 +123,7 @@ function addUp({ rule, rounds }, votes, weightOf, isTicked = false) {
 }
 
 // Return what the votes in a certificate show: hasVotes, whether they are in the file; isAddedUp, whether the totals
-// were added up again; counted, the casts that count; proxies, how many were cast for someone else.
+// were added up again; counted, the casts that count, and their choices unless secret; proxies, how many were cast for someone else.
 // proof: the certificate's fields (file), its record, the opening of its ballot, and the tellers' profile.
 // terms: the item that an agenda announced, if the vote was held at an assembly.
 export async function checkVotes(proof, terms = {}) {
@@ -149,5 +149,5 @@ export async function checkVotes(proof, terms = {}) {
   for (const vote of votes) vote.choice = await findChoice(vote.cast, openings);
   const isByShares = (record.shares?.[1] ?? "heads") !== "heads";
   const isEqual = addUp(record.equal ?? record.result, votes, () => 1, isTickedElection(opening.body) && !record.classes);
-  return { ...summary, isAddedUp: isByShares ? addUp(record.result, votes, ({ shares }) => shares) : isEqual && !record.equal && !record.classes };
+  return { ...summary, choices: votes.map(({ choice }) => choice), isAddedUp: isByShares ? addUp(record.result, votes, ({ shares }) => shares) : isEqual && !record.equal && !record.classes };
 }

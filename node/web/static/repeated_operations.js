@@ -6,6 +6,7 @@ import { hex, operationText, parseOperation } from "./ids.js";
 import * as rules from "./offline_rules.js";
 import { envelope } from "./operation.js";
 import { OWN_KIND } from "./own_kinds.js";
+import { noteSent } from "./sent_operations.js";
 
 const TWO_WEEKS = 14 * 86400000, HOUR = 3600000;
 const MAX_OPERATIONS = 200, MAX_OPERATION_BYTES = 100000, MAX_BATCH_BYTES = 900000;  // operations, and bytes
@@ -17,6 +18,7 @@ const storageKey = (council) => `signed ${council}`;
 export async function note(council, signed) {
   const device = await kept("device");
   if (!device || device.until) return;
+  await noteSent(signed);
   const decoded = signed.filter(({ length }) => length < MAX_OPERATION_BYTES).map((bytes) => ({ bytes, header: decode(decode(bytes)[0]) }));
   const fresh = decoded.filter(({ header }) => REPEATED.test(header[6]) || OWN_KIND.test(header[6])).map(({ bytes, header }) => ({ bytes, at: header[5] }));
   if (!fresh.length) return;

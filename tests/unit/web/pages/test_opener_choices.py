@@ -119,7 +119,6 @@ async def test_weights_of_the_opener_decide_nothing_alone(tmp_path, street, ques
     assert all(words in page for words in ("Nothing was decided", "Mallory × 10", f"With one vote each: {equal}"))
     assert "Approved" not in page
     assert 'id="result-check"' in page
-    assert 'data-adopted="false"' not in page, "a phone would compare that with the weighted count, and warn"
     ballots = street.council.box.ballots
     assert [is_decision_in_force(street.council, ballots[id]) for id in (ballot, agreed)] == [False, True]
     proof = export_proof(street, ballot)
