@@ -7,25 +7,25 @@ import "./page_loaded.js";
 
 const ENTRY_PATHS = ["/hello", "/open", "/phone"];
 const SENT = "sent";
-const getStorage = () => {
+const useStorage = (use) => {
   try {
-    return sessionStorage;
+    return use(sessionStorage);
   } catch {
-    return null;  // a browser that blocks all cookies blocks this too
+    return null;  // a browser that blocks all cookies blocks this too, and it may be full
   }
 };
 
 // Go to a page that needs the cookie from the last response. The address is recorded, because a browser that drops the
 // cookie would otherwise be redirected in an endless loop (sign_in.js).
 export function go(address) {
-  getStorage()?.setItem(SENT, address);
+  useStorage((storage) => storage.setItem(SENT, address));
   return leaveFor(address);
 }
 // Call this on a page that needs the cookie, which proves that the browser kept it. Return the address that `go`
 // recorded, and clear it.
 export function arrived() {
-  const address = getStorage()?.getItem(SENT) ?? null;
-  getStorage()?.removeItem(SENT);
+  const address = useStorage((storage) => storage.getItem(SENT));
+  useStorage((storage) => storage.removeItem(SENT));
   return address;
 }
 export const home = () => go(ENTRY_PATHS.includes(location.pathname) ? `/${location.search}` : location.href);
@@ -82,7 +82,7 @@ export async function wait(device, statusLine, waitingText) {
       continue;
     }
     // A member who has left, or who lost this phone, may no longer read them. But another server at this address knows none of us.
-    await (refusal.rule === "standing" ? forgetPages() : forgetMembersPages());
+    await (refusal.rule === "standing" ? forgetPages() : forgetMembersPages()).catch(() => {});  // the next visit tries again
     import("./copy_requests.js").then(({ deleteRemovedCopies }) => deleteRemovedCopies()).catch(() => {});  // the next visit tries again
     if (!hasDelivered && refusal.rule === "stranger") {
       hasDelivered = true;

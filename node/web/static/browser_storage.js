@@ -1,31 +1,54 @@
 import { newKey, sign, slowKey } from "./key.js";
 
-// This browser's storage. It is IndexedDB, because nothing else can store a key that no script can read.
-function openDatabase() {
-  return new Promise((resolve, reject) => {
-    const request = indexedDB.open("folkmoot", 1);
-    request.onupgradeneeded = () => request.result.createObjectStore("kept");
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  }).catch((error) => {
+// Safari cuts pages and workers off from their storage after a time in the background. Requests then fail, or are
+// never answered. Both become the error "storage", which pages explain (page_loaded.js).
+const STEPS_PER_SECOND = 4;
+export function withinSeconds(seconds, request) {
+  let timer, steps = seconds * STEPS_PER_SECOND;
+  // Steps are counted, since one long timer would expire while a phone sleeps.
+  const silence = new Promise((_, reject) => (timer = setInterval(() => --steps || reject(new Error("storage")), 1000 / STEPS_PER_SECOND)));
+  return Promise.race([request, silence]).finally(() => clearInterval(timer));
+}
+
+export function throwStorageError(cause) {
+  if (cause?.name === "QuotaExceededError") throw new Error("full");
+  throw !cause || ["UnknownError", "InvalidStateError", "AbortError"].includes(cause.name) ? new Error("storage", { cause }) : cause;
+}
+
+// Open a database that has one object store.
+const ANSWER_SECONDS = 10;
+export function openDatabase(name, store) {
+  const open = () =>
+    new Promise((resolve, reject) => {
+      const request = indexedDB.open(name, 1);
+      request.onupgradeneeded = () => request.result.createObjectStore(store);
+      request.onsuccess = () => {
+        request.result.onversionchange = () => request.result.close();  // no one else closes it if it opens too late
+        resolve(request.result);
+      };
+      request.onerror = () => reject(request.error);
+    });
+  // A second request sometimes gets a new connection.
+  return withinSeconds(ANSWER_SECONDS, open().catch(open)).catch((cause) => {
+    if (cause?.name === "QuotaExceededError") throw new Error("full");
     // Nothing can be stored: in private windows of older browsers, and if all cookies are blocked.
-    throw ["SecurityError", "InvalidStateError"].includes(error?.name) ? new Error("private") : error;
+    throw new Error(["SecurityError", "InvalidStateError"].includes(cause?.name) ? "private" : "storage", { cause });
   });
 }
 
-const isFull = (error) => error?.name === "QuotaExceededError";
+// This browser's storage. It is IndexedDB, because nothing else can store a key that no script can read.
 async function transact(mode, makeRequest) {
-  const database = await openDatabase();
+  const database = await openDatabase("folkmoot", "kept");
   try {
-    return await new Promise((resolve, reject) => {
+    return await withinSeconds(ANSWER_SECONDS, new Promise((resolve, reject) => {
       const transaction = database.transaction("kept", mode);
       const request = makeRequest(transaction.objectStore("kept"));
       // Do not leave this to the browser: if someone leaves a page before Safari has committed, all later reads and
       // writes wait for that page for ever (github.com/jakearchibald/idb-keyval/issues/180).
       if (!request.onsuccess) transaction.commit();
       transaction.oncomplete = () => resolve(request.result);
-      transaction.onerror = transaction.onabort = () => reject(isFull(transaction.error) ? new Error("full") : transaction.error);
-    });
+      transaction.onerror = transaction.onabort = () => reject(transaction.error ?? request.error);
+    })).catch(throwStorageError);
   } finally {
     database.close();
   }
@@ -92,15 +115,17 @@ export async function settle(makers, extra = {}) {
   throw lastError.message === "full" ? lastError : new Error("private");
 }
 
+const listCaches = async () => (await withinSeconds(ANSWER_SECONDS, globalThis.caches?.keys()).catch(throwStorageError)) ?? [];
+
 // Delete the pages that this browser shows while the hall is off (worker.js).
 export async function forgetPages() {
-  for (const name of (await globalThis.caches?.keys()) ?? []) await caches.delete(name);
+  for (const name of await listCaches()) await caches.delete(name);
 }
 
 // Delete the stored pages except those for a rescue, which have no data. Without them, nothing could use this phone's
 // key and copy once the address is gone.
 export async function forgetMembersPages() {
-  for (const name of (await globalThis.caches?.keys()) ?? []) {
+  for (const name of await listCaches()) {
     const cache = await caches.open(name);
     for (const request of await cache.keys()) if (!/^\/(rescue$|off$|static\/)/.test(new URL(request.url).pathname)) await cache.delete(request);
   }
@@ -125,7 +150,7 @@ async function unsubscribe() {
 // copies of logs.
 export async function clear() {
   unsubscribe().catch(() => {});  // do not wait for the push service: the hall stops sending to this phone anyway
-  await forgetPages();
+  await forgetPages().catch(() => {});  // the keys have to go anyway, and without them no stored page is shown
   for (const name of await names()) if (/^(device|words|bell|start|(said|councils|delivered|above|asked|cast|refused|picked|draft|later|left|out|signed) .*)$/.test(name)) await forget(name);
   await forgetCopies();
 }

@@ -1,31 +1,23 @@
 // Where a browser stores its copies of councils' logs. They have a database of their own, so that a long write never
 // delays a vote, and so that deleting stored pages (worker.js) leaves them alone.
-import { COPIES_DATABASE } from "./browser_storage.js";
+import { COPIES_DATABASE, openDatabase, throwStorageError, withinSeconds } from "./browser_storage.js";
 
 const RECORDS = "records", STATE = "state";
+const TRANSACTION_SECONDS = 60;  // one may read or write the records of ten years
 const startingWith = (prefix) => IDBKeyRange.bound(prefix, `${prefix}\uffff`);
-
-function openDatabase() {
-  return new Promise((resolve, reject) => {
-    const request = indexedDB.open(COPIES_DATABASE, 1);
-    request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
-}
 
 // Run one transaction, and return the results of the requests that `begin` returns.
 // If someone leaves a page during a transaction, Safari can keep it open, and later pages wait for it for ever.
 async function transact(mode, begin) {
-  const database = await openDatabase(), ended = new AbortController();
+  const database = await openDatabase(COPIES_DATABASE, RECORDS), ended = new AbortController();
   try {
-    return await new Promise((resolve, reject) => {
+    return await withinSeconds(TRANSACTION_SECONDS, new Promise((resolve, reject) => {
       const transaction = database.transaction(RECORDS, mode), requests = begin(transaction.objectStore(RECORDS));
       if (mode === "readonly") transaction.commit();
       else addEventListener("pagehide", () => abandon(transaction), { signal: ended.signal });
       transaction.oncomplete = () => resolve(requests.map(({ result }) => result));
-      transaction.onabort = () => reject(transaction.error?.name === "QuotaExceededError" ? new Error("full") : transaction.error);
-    });
+      transaction.onabort = () => reject(transaction.error);
+    })).catch(throwStorageError);
   } finally {
     ended.abort();
     database.close();
@@ -95,7 +87,7 @@ export class CopyStore {
 // Return the ids of the councils of which this browser has a copy.
 export async function listCopiedCouncils() {
   // Opening the database would create it in the browser of every visitor.
-  if ((await indexedDB.databases?.())?.every(({ name }) => name !== COPIES_DATABASE)) return [];
+  if ((await withinSeconds(2, indexedDB.databases?.()).catch(() => null))?.every(({ name }) => name !== COPIES_DATABASE)) return [];
   const [keys] = await transact("readonly", (records) => [records.getAllKeys(startingWith(`${STATE} `))]);
   return keys.map((key) => key.split(" ")[1]);
 }

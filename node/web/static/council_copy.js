@@ -27,7 +27,7 @@ const isComplete = ({ updated, missing }) => Boolean(updated) && !missing.length
 
 // A missing field, or one of the wrong type, throws a built-in error. Errors of the storage stay as they are.
 function blameData(cause) {
-  throw cause instanceof Invalid || cause.message === "full" || cause instanceof DOMException ? cause : new Invalid("damaged", { cause });
+  throw cause instanceof Invalid || ["full", "storage", "private"].includes(cause.message) || cause instanceof DOMException ? cause : new Invalid("damaged", { cause });
 }
 
 export class CouncilCopy {

@@ -164,7 +164,8 @@ async function signOut() {
 }
 if (owner?.until) watch(signOut);
 else if (owner) off.watchOver().then(() => rings(path)).catch(() => {});  // if this fails, it is tried again on a later visit
-if (!owner && (await people()).length) await signOut();
+// The worker ends the session of someone who has `left`, unless its storage fails.
+if (!owner && ((await people()).length || (await kept("left")))) await signOut();
 addEventListener("online", onConnect);
 await draftsRestored;
 await deliver();

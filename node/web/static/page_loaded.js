@@ -1,2 +1,14 @@
 // The page has arrived completely, so the warning in base.html about an interrupted connection does not apply.
-document.getElementById("broken")?.remove();
+const warning = document.getElementById("broken"), before = warning?.previousElementSibling;
+warning?.remove();
+
+// A script that cannot read this phone's key stops. Its page can still be read, and says why its buttons do nothing.
+function explainStorageFailure(event) {
+  const name = (event.error ?? event.reason)?.message;
+  if (!warning || !["storage", "private"].includes(name)) return;
+  event.preventDefault();
+  warning.firstChild.textContent = `${document.body.dataset[name]} `;
+  warning.style.animationDelay = "0s";
+  before.after(warning);
+}
+for (const type of ["error", "unhandledrejection"]) addEventListener(type, explainStorageFailure);

@@ -22,7 +22,7 @@ const formatTime = (time) => new Date(time).toLocaleString(language, { dateStyle
 const getHost = (origin) => new URL(origin).host;
 const say = (name, values) => (statusLine.textContent = name ? format(statusLine.dataset[name], values) : "");
 const showOnly = (...ids) => document.querySelectorAll("[data-step]").forEach((element) => (element.hidden = !ids.includes(element.id)));
-const link = new URLSearchParams(location.hash.slice(1)), device = await kept("device").catch(() => null);
+const link = new URLSearchParams(location.hash.slice(1)), device = await kept("device");
 const councils = device && !device.until ? await listCopiedCouncils() : [];
 let [council] = councils, rescue, timer;
 let target = null;  // the other server: {origin, sender}, {origin, start} or {origin, secret}

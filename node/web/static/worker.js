@@ -1,7 +1,7 @@
 // The service worker. It handles each request for a page, and shows the last stored copy while the hall is unreachable.
 // The cache's name includes the pages' owner and the version of the hall's program, so that users never get another
 // person's pages or outdated scripts.
-import { forget, kept } from "./browser_storage.js";
+import { forget, kept, withinSeconds } from "./browser_storage.js";
 import { hex } from "./ids.js";
 import { resubscribe } from "./notifications.js";
 import * as rules from "./offline_rules.js";
@@ -16,6 +16,16 @@ const isAsset = (address) => new URL(address).pathname.startsWith("/static/");
 // stop loading.
 const discard = (response) => response?.body?.cancel().catch(() => {});
 
+// Return what `read` finds in storage, or null if that fails or is slow. What the hall can send must not wait for it.
+// After a failure, the next requests hardly wait, since a page loads its scripts one after the other.
+let isStorageFailing = false;
+async function readQuickly(read) {
+  const pending = Promise.resolve().then(read).then((found) => ((isStorageFailing = false), found));
+  return withinSeconds(isStorageFailing ? 0.25 : 2, pending).catch(() => ((isStorageFailing = true), null));
+}
+// The same, if the hall has not answered.
+const readPatiently = (read) => withinSeconds(15, Promise.resolve().then(read)).catch(() => null);
+
 addEventListener("install", () => skipWaiting());
 addEventListener("activate", (event) => event.waitUntil(clients.claim().then(() => void saveOpenPages())));
 addEventListener("message", (event) => event.waitUntil(saveOpenPages()));
@@ -27,9 +37,9 @@ async function saveOpenPages() {
 }
 
 // Return the prefix of the owner's cache name, or null on a shared computer. Nothing is stored there, since the hall
-// names no owner and the key is only unlocked for minutes.
+// names no owner and the key is only unlocked for minutes. Throw if the storage fails, which is no reason to delete pages.
 async function getCachePrefix() {
-  const device = await kept("device").catch(() => null);
+  const device = await kept("device");
   return device && !device.until && !device.shut ? `hall ${hex(device.publicKey)} ` : null;
 }
 
@@ -93,7 +103,8 @@ async function evict(address) {
 // Return the stored copy of a page, or null. The icon on the home screen opens "/", which stands for the home page of
 // the last council visited.
 async function loadCopy(address) {
-  const prefix = await getCachePrefix(), name = prefix && (await caches.keys()).find((key) => key.startsWith(prefix));
+  // Pages without data can be shown even if it is unknown whose phone this is.
+  const prefix = await getCachePrefix().catch(() => BASIC_PAGES.includes(address) && "hall "), name = prefix && (await caches.keys()).find((key) => key.startsWith(prefix));
   if (!name) return null;
   const cache = await caches.open(name), { pathname } = new URL(address, location);
   const home = pathname === "/" && (await cache.keys()).map(({ url }) => url).filter((url) => /^\/c\/[^/]+$/.test(new URL(url).pathname)).pop();
@@ -106,11 +117,11 @@ async function loadCopy(address) {
 // Fetch a page. If a user signed out while the hall was unreachable (offline_page.js), end their session first, so that
 // the next user does not get their pages.
 async function fetchPage(request) {
-  if (await kept("left")) {
+  if (await readQuickly(() => kept("left"))) {
     const response = await fetch("/done", { method: "POST", headers: { "content-type": "application/json" }, body: "{}" });
     discard(response);
     if (!response.ok) throw new TypeError(response.statusText);
-    await forget("left");
+    await readQuickly(() => forget("left"));
   }
   return signInIfNeeded(request, await fetch(request));
 }
@@ -122,8 +133,8 @@ const isForGuests = (response) => response.headers.get("readers") === "everyone"
 // itself, before its owner would see the sign-in page and be asked for an invitation.
 async function signInIfNeeded(request, response) {
   const isMembers = /^\/(c\/.*)?$/.test(new URL(request.url).pathname);
-  if (!(response.status === 403 || isForGuests(response)) || !isMembers || !(await getCachePrefix())) return response;
-  const isSignedIn = await signIn(await kept("device")).then(() => true, () => false);
+  if (!(response.status === 403 || isForGuests(response)) || !isMembers || !(await readQuickly(getCachePrefix))) return response;
+  const isSignedIn = await kept("device").then(signIn).then(() => true, () => false);
   if (!isSignedIn) return response;
   discard(response);
   return fetch(request);
@@ -135,7 +146,10 @@ async function respondOrFallBack(pending, address) {
   for (const [timeoutMs, fallback] of [[TIMEOUT_MS, address], [EXTRA_TIMEOUT_MS, OFFLINE_PAGE]]) {
     const response = await within(timeoutMs);
     if (response && !isAway(response)) return response;
-    const stored = await loadCopy(fallback);
+    const copy = readPatiently(() => loadCopy(fallback));
+    const late = await Promise.race([copy.then(() => null), pending.catch(() => null)]);
+    if (late && !isAway(late)) return late;
+    const stored = await copy;
     if (!stored) continue;
     pending.then(discard, () => {});
     return stored;
@@ -143,18 +157,22 @@ async function respondOrFallBack(pending, address) {
   return pending;
 }
 
-async function loadAsset(request) {
-  return (await caches.match(request)) ?? fetch(request);
+// Prefer a stored response. Storage that is merely slow gets more time if the hall does not send the file.
+async function loadStoredFirst(request, read) {
+  const response = (await readQuickly(read)) ?? (await fetch(request).catch(() => Response.error()));
+  const stored = response.ok ? null : await readPatiently(read);
+  if (stored) discard(response);
+  return stored ?? response;
 }
 
 addEventListener("fetch", (event) => {
   const { request } = event, { origin, pathname } = new URL(request.url);
   if (request.method !== "GET" || origin !== location.origin || request.destination === "iframe") return;  // an app in its frame is never shown from storage
-  if (isAsset(request.url)) return event.respondWith(loadAsset(request));
+  if (isAsset(request.url)) return event.respondWith(loadStoredFirst(request, () => caches.match(request)));
   const isNavigation = request.mode === "navigate";
   if (!isNavigation && (!pathname.startsWith("/c/") || request.headers.get("accept") === "text/event-stream" || pathname.endsWith("/events"))) return;
   // A dead server's address may answer with anything, such as an advertisement for the domain.
-  if (isNavigation && pathname === RESCUE_PAGE) return event.respondWith(loadCopy(RESCUE_PAGE).then((stored) => stored ?? fetch(request)));
+  if (isNavigation && pathname === RESCUE_PAGE) return event.respondWith(readPatiently(() => loadCopy(RESCUE_PAGE)).then((stored) => stored ?? fetch(request)));
   const pending = isNavigation ? fetchPage(request) : fetch(request);
   const address = request.url.split("#")[0];
   event.waitUntil(pending.then((response) => (isCacheable(response) ? saveAll(address, response.clone()) : response.ok && !isForGuests(response) && evict(address))).catch(() => {}));
