@@ -2,7 +2,7 @@
 
 import secrets
 import time
-from collections.abc import Generator, Iterable, Sequence
+from collections.abc import Container, Generator, Iterable, Sequence
 from contextlib import closing
 from itertools import islice
 from math import inf
@@ -52,6 +52,7 @@ class RescueState(msgspec.Struct, frozen=True):
         If a log was the first copy, there is no starter, and the first phone sets the origin.
     is_started: whether a complete copy has arrived. The secret is of no use once there is an origin too.
     record: the replacement that members sign, and `signatures` theirs, by device in hex.
+    outdated: the devices (hex) that signed an earlier record, and `newer_from` the one whose copy last outdated any.
     seconds: the processor time used so far.
     is_decided: whether the signed replacement has arrived, and the log is being moved into the database.
     """
@@ -64,6 +65,8 @@ class RescueState(msgspec.Struct, frozen=True):
     is_started: bool = False
     record: bytes = b""
     signatures: dict[str, bytes] = {}
+    outdated: list[str] = []
+    newer_from: bytes = b""
     seconds: float = 0.0
     is_decided: bool = False
 
@@ -179,10 +182,11 @@ class OpenRescue:
             raise Refused("rescue-stranger", "This phone does not belong to a member.")
         self._change(is_started=True)
 
-    def offer(self, council: Council, teller: TellerKeys, basis: bytes) -> bytes:
+    def offer(self, council: Council, teller: TellerKeys, basis: bytes, device: bytes) -> bytes:
         """Return the record that makes `teller` the only one. With another basis, the signing begins again.
 
         basis: an operation that carries the latest epoch.
+        device: the phone that asks, which has delivered that epoch if it is new.
         """
         offered = council.follows(self.state.record) if self.state.record else None
         if offered is None or list(offered.basis) != [basis]:
@@ -191,6 +195,8 @@ class OpenRescue:
             record = compose_replacement(council.head, change, [basis])
             if isinstance(record, Refusal):
                 raise Refused("rescue-kind", record.message)
+            if self.state.signatures:
+                self._change(outdated=sorted({*self.state.outdated, *self.state.signatures}), newer_from=device)
             self._change(record=record.data, signatures={})
         return self.state.record
 
@@ -206,8 +212,11 @@ class OpenRescue:
 
     def list_signers(self, council: Council) -> set[bytes]:
         """Return the memberships of those who have signed the record."""
-        signed = self.state.signatures
-        return {id for id, member in council.head.members.items() if any(key.hex() in signed for key in member.devices)}
+        return _list_owners(council, self.state.signatures)
+
+    def list_outdated_signers(self, council: Council) -> set[bytes]:
+        """Return the memberships of those who have only signed an earlier record."""
+        return _list_owners(council, self.state.outdated) - self.list_signers(council)
 
     async def take_over(self, service: CouncilService) -> None:
         """Move the log into the node's database, and end the rescue. After a crash, calling this again finishes it."""
@@ -246,6 +255,10 @@ def find_past_rescue(service: CouncilService, council: bytes) -> tuple[int, str]
     """Return when the rescue began that brought a council here (ms), and the origin of its first upload, or None."""
     fact = service.load_fact(_FACT_PREFIX + council.hex())
     return None if fact is None else msgspec.json.decode(fact, type=tuple[int, str])
+
+
+def _list_owners(council: Council, devices: Container[str]) -> set[bytes]:
+    return {id for id, member in council.head.members.items() if any(key.hex() in devices for key in member.devices)}
 
 
 def _has_counted(council: Council, teller: bytes | None) -> bool:

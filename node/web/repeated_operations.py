@@ -1,4 +1,4 @@
-"""Recover the operations that were lost when the web server was restored from a backup.
+"""Recover the operations that were lost when the web server was restored from a backup, or by a rescue.
 
 Phones keep the operations that they signed in the last two weeks, and resubmit them. Most of these depend on operations
 that no phone has, such as the teller's. The phone then signs the same content as a new operation. The web server stores
@@ -18,7 +18,9 @@ from node.api.schemas import Accepted
 from node.councils import submission_result
 from node.plugins.own_kinds import is_own_kind
 from node.web.admin.restored_backup import find_backup_time
+from node.web.open_rescue import find_past_rescue
 from node.web.operations import submit_from_browser
+from node.web.rescue_uploads import SIGNED_AGAIN_FACT, load_signed_again
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import decode
 from protocol.errors import Malformed
@@ -26,7 +28,6 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope, Operation, decode_envelope
 
 _MAX_BYTES: Final = 1 << 20
-_FACT_PREFIX: Final = "signed again "
 _REPEATABLE_GROUPS: Final = frozenset({"comment", "motion", "proposal", "talk"})
 """Groups of operations that can be submitted again after a restore. Features add their own.
 
@@ -62,10 +63,11 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
 
 async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
     envelope = _decode_own(visit, data)
-    operation, replaced = envelope.operation, _load_replaced(visit)
+    operation, replaced = envelope.operation, load_signed_again(visit.service, visit.council.id)
     if operation.id in visit.council.dag.rows or operation.id.hex() in replaced:
         return RepeatedOperation("here")
-    if find_backup_time(visit.hall) is None or not _is_repeatable(visit, envelope):
+    has_lost_data = find_backup_time(visit.hall) or find_past_rescue(visit.hall.local.service, visit.council.id)
+    if not has_lost_data or not _is_repeatable(visit, envelope):
         return RepeatedOperation("ended")
     outcome = check_signed(visit.service, envelope) or visit.service.predict_outcome(data)
     if outcome is None:
@@ -93,7 +95,7 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
     if not isinstance(envelopes, list) or [type(envelope) for envelope in envelopes] != [bytes, bytes]:
         raise Malformed("operations", "The body must be a list of two envelopes.")
     old, new = (_decode_own(visit, envelope) for envelope in envelopes)
-    replaced = _load_replaced(visit)
+    replaced = load_signed_again(visit.service, visit.council.id)
     if old.operation.id.hex() in replaced:
         return Accepted()  # Another window of this browser has already replaced it.
     if old.operation.id in visit.council:
@@ -103,8 +105,8 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
     if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
     raise_if_rejected(*await submit_from_browser(visit.hall, envelopes[1:]))
-    updated = _load_replaced(visit) | {old.operation.id.hex(): new.operation.id.hex()}
-    visit.hall.local.service.save_fact(_FACT_PREFIX + visit.council.id.hex(), msgspec.json.encode(updated))
+    updated = load_signed_again(visit.service, visit.council.id) | {old.operation.id.hex(): new.operation.id.hex()}
+    visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
     return Accepted()
 
 
@@ -135,12 +137,6 @@ def _is_repeatable(visit: Visit, envelope: Envelope) -> bool:
         and not (isinstance(until, int) and until <= visit.hall.local.clock())
         and None not in envelope.contents
     )
-
-
-def _load_replaced(visit: Visit) -> dict[str, str]:
-    """Return old id -> new id (hex) for the operations that were lost in a restore from backup and signed again."""
-    stored = visit.service.load_fact(_FACT_PREFIX + visit.council.id.hex())
-    return {} if stored is None else msgspec.json.decode(stored, type=dict[str, str])
 
 
 def _list_referenced_ids(operation: Operation, replaced: Mapping[str, str]) -> Iterator[bytes]:

@@ -23,15 +23,17 @@ class Replacement(NamedTuple):
 
     at: when it did, in ms.
     number, digest: the epoch.
+    is_same_address: whether that phone reached the new server at this one's address.
     """
 
     at: int
     number: int
     digest: bytes
+    is_same_address: bool = False
 
 
 async def receive_replacement(
-    local: NodeContext, envelope: Envelope
+    local: NodeContext, envelope: Envelope, *, is_same_address: bool = False
 ) -> Literal["unknown", "postponed", "inserted", "reported", "ignored"]:
     """Insert a replacement that follows the latest epoch, which ends the counting here. Anyone may offer one.
 
@@ -61,18 +63,20 @@ async def receive_replacement(
     await submit_upload(service, council.id, [envelope], operation.author)
     earlier = _load(service, council)
     if earlier is None or earlier.digest != claim.digest:
-        shown = Replacement(service.clock(), number, claim.digest)
+        shown = Replacement(service.clock(), number, claim.digest, is_same_address)
         service.save_fact(_FACT_PREFIX + council.id.hex(), msgspec.json.encode(shown))
         service.signal_change()
     return "inserted" if has_epoch(service.get_council(council.id), number, claim.digest) else "reported"
 
 
-def find_replacement_notice(service: CouncilSource, council: Council) -> Literal["", "moved", "split"]:
-    """Return what members are told for 30 days: that the council has `moved` away from here, or has `split`."""
+def find_replacement_notice(service: CouncilSource, council: Council) -> Literal["", "moved", "superseded", "split"]:
+    """Return what members are told for 30 days: the council has `moved` or `split`, or this server is `superseded`."""
     shown = _load(service, council)
     if shown is None or service.clock() - shown.at >= _NOTICE_MS:
         return ""
-    return "moved" if has_epoch(council, shown.number, shown.digest) else "split"
+    if not has_epoch(council, shown.number, shown.digest):
+        return "split"
+    return "superseded" if shown.is_same_address else "moved"
 
 
 def _load(service: CouncilSource, council: Council) -> Replacement | None:

@@ -12,7 +12,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.api.queries.node_key_proofs import build_key_proofs
-from node.api.routes.signed_operations import submit_history
+from node.api.routes.signed_operations import raise_if_rejected, submit_history, submit_signed
 from node.errors import Refused
 from node.home.hosted_room import hash_council
 from node.web.late_signatures import add_late_signature, list_grants, list_late_signatures
@@ -24,6 +24,8 @@ from node.web.rescue_uploads import (
     is_on_roll,
     is_replacement,
     is_waiting_for_copies,
+    list_late_entries,
+    load_signed_again,
     read_upload,
     submit_upload,
 )
@@ -32,7 +34,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.signatures import count_needed_signers, pack_signatures
 from protocol.council.operations.kinds import TellerKeys
 from protocol.ids import digest
-from protocol.log.operation import Content
+from protocol.log.operation import Content, decode_envelope
 
 _MAX_EPOCH_BYTES: Final = 512 * 1024
 _WANTED_AT_ONCE: Final = 2000
@@ -56,6 +58,8 @@ class RescueRequest(msgspec.Struct, frozen=True):
     withdraws: whether it takes that signature back, since the old server answers again.
     texts, files: attachments that this node has asked for, in envelopes or as `(operation, index, salt, data)`.
     before: asks for missing attachments, from where the previous reply ended; 0 at first.
+    wants_phone: asks for the proofs of its owner's new phone, if one waits here.
+    enrolment: the operation by which it confirms that phone.
     wants_signers: asks for what an older copy needs to count the signers of the replacement (`late_signatures.py`).
     """
 
@@ -76,6 +80,8 @@ class RescueRequest(msgspec.Struct, frozen=True):
     texts: list[bytes] = []
     files: list[tuple[bytes, _Number, bytes, bytes]] = []
     before: _Number | None = None
+    wants_phone: bool = False
+    enrolment: bytes | None = None
     wants_signers: bool = False
 
 
@@ -148,24 +154,28 @@ async def _collect(hall: Hall, rescue: OpenRescue, request: RescueRequest, origi
     if not rescue.state.origin and may_set_origin:
         rescue.set_origin(origin)
     basis = log.get_carrier(council.head.number)
-    record = rescue.offer(council, _build_teller_keys(hall, council, rescue.state.origin), basis)
+    record = rescue.offer(council, _build_teller_keys(hall, council, rescue.state.origin), basis, request.key)
     is_key_movable = origin == rescue.state.origin or _is_own(hall, origin)
     if request.agreement is not None:
         if not is_key_movable:
             raise Refused("rescue-address", "This phone's key could not move: the first phone used another address.")
         rescue.agree(request.key, request.agreement)
     signers = rescue.list_signers(council)
+    outdated = rescue.list_outdated_signers(council)
     needed = count_needed_signers(council.head.members, signers, one_door=council.charter.behaviour.one_door)
     signatures = sorted((bytes.fromhex(key), signature) for key, signature in rescue.state.signatures.items())
     return reply | {
         **_list_newer_epochs(council, request, log.load_envelope),
         "record": record,
         "depth": council.dag.depth[council.dag.rows[basis]] + 1,
-        "lapsing": _list_lapsing(council),
+        "lapsing": list_lapsing(council, council.head.number),
         "isKeyMovable": is_key_movable,
         "signed": len(signers),
         "needed": needed,
         "hasSigned": hall.find_membership(council, request.key) in signers,
+        "again": len(outdated),
+        "isAskedAgain": hall.find_membership(council, request.key) in outdated,
+        "hasBroughtNewer": request.key == rescue.state.newer_from,
         "until": rescue.state.began + RESCUE_MS,
         # Otherwise a member could keep the others' signatures, and complete them whenever it suits them.
         "signatures": pack_signatures(0, signatures) if len(signers) >= needed else None,
@@ -202,7 +212,7 @@ async def _add_upload(rescue: OpenRescue, request: RescueRequest) -> None:
 
 
 async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, Any]:
-    """Answer for a council in the database. Unless it was restored, it takes only attachments and erasures."""
+    """Answer for a council in the database. Unless it was restored or rescued, it takes only texts and erasures."""
     service, rescue = hall.local.service, hall.storage.rescue
     council = service.councils.get(request.council)
     is_restored = council is not None and is_waiting_for_copies(hall.local, council)
@@ -210,15 +220,21 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
         raise Refused("rescue-none", "No rescue is going on here for this phone.")
     if not _may_upload(rescue, council, request):
         return {"stage": "unlisted", "epoch": council.head.number}
-    envelopes = [
-        one.bare()
-        for one in read_upload(council.id, request.envelopes, council)
-        if (is_restored and not is_replacement(one))
-        or (one.operation.kind, one.operation.author) == ("talk.erase", request.key)
-    ]
-    await submit_upload(service, council.id, envelopes, request.key)
+    is_rescued = find_past_rescue(service, council.id) is not None
+    upload = [one.bare() for one in read_upload(council.id, request.envelopes, council)]
+    erasures = [one for one in upload if (one.operation.kind, one.operation.author) == ("talk.erase", request.key)]
+    if is_restored:
+        await submit_upload(service, council.id, [one for one in upload if not is_replacement(one)], request.key)
+    elif is_rescued:
+        late = list_late_entries(council, upload, load_signed_again(service, council.id))
+        if hall.space is not None:
+            for kind in {one.operation.kind for one in late}:
+                hall.space.check_operation(kind)
+        await submit_upload(service, council.id, late, request.key)
+    await submit_upload(service, council.id, erasures, request.key)
     council = service.get_council(council.id)
     reply: dict[str, Any] = {"stage": "restored" if is_restored else "here", "lacking": _list_lacking(council, request)}
+    reply["takesLate"] = is_rescued
     if is_restored and request.heads is not None and has_epoch(council, request.epoch, request.digest):
         rescue.delivered.setdefault(council.id, set()).add(request.key)
     if not is_on_roll(council, request.key):
@@ -226,6 +242,8 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
     await _add_attachments(hall, council, request)
     if request.agreement is not None:
         add_late_signature(service, council, request.key, request.agreement)
+    if is_rescued and request.wants_phone:
+        reply["phone"] = await _confirm_new_phone(hall, council, request)
     if request.wants_signers:
         reply["late"] = [list(pair) for pair in list_late_signatures(service, council)]
         reply["grants"] = [list(pair) for pair in list_grants(service, council)]
@@ -235,6 +253,23 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
     return reply | _list_newer_epochs(
         council, request, lambda id: service.load_envelopes(request.council, [id], with_texts=False)[0]
     )
+
+
+async def _confirm_new_phone(hall: Hall, council: Council, request: RescueRequest) -> list[bytes] | None:
+    """Return the key, grant and proof of possession of the sender's new phone, or None. Submit its enrolment, if sent.
+
+    This is for a key that cannot leave the old address. No member may be here yet who could confirm a phone.
+    """
+    owner = hall.find_membership(council, request.key)
+    phone = next((one for one in hall.list_new_phones(council) if one.membership == owner), None)
+    if phone is None:
+        return None
+    if request.enrolment is not None:
+        operation = decode_envelope(request.enrolment).operation
+        if (operation.council, operation.author, operation.kind) != (council.id, request.key, "device.enrol"):
+            raise Refused("rescue-damaged", "This is not an enrolment by this phone.")
+        raise_if_rejected(*await submit_signed(hall.local, [request.enrolment]))
+    return [phone.device, phone.grant, phone.possession]
 
 
 async def _add_attachments(hall: Hall, council: Council, request: RescueRequest) -> None:
@@ -262,15 +297,17 @@ def _list_lacking(council: Council | None, request: RescueRequest) -> list[int]:
     return [place for place, id in enumerate(request.ids) if council is None or id not in council]
 
 
-def _list_lapsing(council: Council) -> list[bytes]:
-    """Return the ballots that a replacement would leave without a result: those whose result no epoch has absorbed."""
-    absorbed = {effect.get("record") for link in council.branch.links for effect in link.effects}
+def list_lapsing(council: Council, last: int) -> list[bytes]:
+    """Return the ballots that a replacement after epoch `last` leaves without a result: no epoch has absorbed one."""
+    links = council.branch.links[: last + 1]
+    absorbed = {effect.get("record") for link in links for effect in link.effects}
+    first = max((link.number for link in links if any(one.get("by") == "members" for one in link.effects)), default=0)
     return [
         ballot.id
         for ballot in council.box.ballots.values()
-        if ballot.epoch >= council.head.replaced
+        if first <= ballot.epoch <= last
         and not any(digest(result.record) in absorbed for result in ballot.certified.values())
-        and not ballot.refused()
+        and not (ballot.refused() if last == council.head.number else ballot.declined())
         and not ballot.withdrawn()
     ]
 

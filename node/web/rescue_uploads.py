@@ -1,12 +1,15 @@
 """Check what phones upload from their copies, and add it to a council without ever storing a rival epoch."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any, Final
+
+import msgspec
 
 from node.api.context import NodeContext
 from node.api.routes.signed_operations import submit_history
 from node.councils.council_service import CouncilService
+from node.councils.visitor_view import CouncilSource
 from node.web.log_copies import is_copied
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -17,6 +20,7 @@ from protocol.light_client.epoch_link import EpochLink, follow_epoch
 from protocol.log.operation import Envelope, decode_envelope
 
 _SUBMITTED_AT_ONCE: Final = 500
+SIGNED_AGAIN_FACT: Final = "signed again "
 
 
 def read_upload(council: bytes, upload: Sequence[bytes], known: Council | None = None) -> list[Envelope]:
@@ -37,6 +41,29 @@ def _decode_intact(upload: Sequence[bytes]) -> Iterator[Envelope]:
     for data in upload:
         with suppress(Malformed):
             yield decode_envelope(data)
+
+
+def load_signed_again(service: CouncilSource, council: bytes) -> dict[str, str]:
+    """Return old id -> new id (hex) for the operations that were lost, and that their authors have signed again."""
+    stored = service.load_fact(SIGNED_AGAIN_FACT + council.hex())
+    return {} if stored is None else msgspec.json.decode(stored, type=dict[str, str])
+
+
+def list_late_entries(council: Council, upload: Iterable[Envelope], signed_again: Container[str]) -> list[Envelope]:
+    """Return the operations of an upload that a rescued council still takes: those from before the replacement.
+
+    A lost epoch is a rival of the replacement, so it is left out with all that builds on it.
+
+    signed_again: the ids (hex) of operations that would count twice.
+    """
+    dag, replaced, late = council.dag, council.head.replaced, dict[bytes, Envelope]()
+    for one in upload:
+        operation = one.operation
+        is_old = all(dep in late or (dep in council and dag.epoch[dag.rows[dep]] < replaced) for dep in operation.deps)
+        is_rival = operation.kind == "council.epoch" and not is_on_branch(council, one)
+        if is_old and not is_rival and not is_replacement(one) and operation.id.hex() not in signed_again:
+            late[operation.id] = one
+    return list(late.values())
 
 
 def is_waiting_for_copies(local: NodeContext, council: Council) -> bool:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from node.web.rescue_uploads import list_late_entries
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.epoch.transition import leave_message
@@ -130,6 +131,28 @@ def sign_last(c: Commune, _: str, __: bytes, ___: int) -> None:
         assert c.council.head.digest == before, "who was online stays with the others"
 
 
+def rescue(c: Commune, _: str, __: bytes, ___: int) -> None:
+    """(the hall's computer is lost, phones bring the council back, and a late one has all since the last epoch)"""
+    if c.valley is not None or c.apart or c.cut or c.unfinished:
+        raise ImpossibleAction("others have newer copies")
+    said, other = c.world.said, Teller(f"loft {c.council.head.number}")
+    end = 1 + max((place for place, one in enumerate(said) if one.operation.kind == "council.epoch"), default=0)
+    council = build_replica(said[0], said[1:end])
+    composed = council.compose_replacement(new_tellers(council, other))
+    if not isinstance(composed, ComposedEpoch):
+        raise ImpossibleAction(str(composed))
+    seeds = [c.people[name].person.device_seed(c.people[name].device) for name in c.here()]
+    signatures = [(public_key(seed), sign_replacement(seed, composed.digest)) for seed in seeds]
+    replacement = build_epoch_operation(council, composed, signatures, seeds[0])
+    if not isinstance(council.insert(replacement), InsertedOperation):
+        raise ImpossibleAction("too few have a phone")
+    c.world.council, c.world.said, c.copied = council, [*said[:end], replacement], []
+    c.computers.append(other)
+    for one in list_late_entries(council, said[end:], ()):
+        c.world.insert(one)
+    assert all(one.operation.id in council for one in said), "a rescue loses nothing that a phone holds"
+
+
 def _is_request_for_key(envelope: Envelope, key: bytes) -> bool:
     """Whether an operation asks to join with this public key, or asks the council to give it to a member."""
     body = envelope.operation.body
@@ -150,7 +173,7 @@ def _find_latest_device(c: Commune, name: str) -> int:
 class TellerEvents(Feature):
     """Simulated events of the counting computer: it breaks, is replaced, is rarely on, cut off, or has a wrong clock."""
 
-    outside = (burn, cut_off, hour_a_day, evening_a_week, sleep_in_room, wrong_start, sign_for_other, sign_last)
+    outside = (burn, cut_off, hour_a_day, evening_a_week, sleep_in_room, wrong_start, sign_for_other, sign_last, rescue)
     usual = ("Ada let_count; Ben agree 1; Cyd agree 1; Ada propose; Ben agree 4; Cyd agree 4",)
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:

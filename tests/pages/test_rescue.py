@@ -13,6 +13,7 @@ from node.demo.hosted_phone import HostedPhone
 from node.demo.people import Neighbour
 from node.demo.village import free_ports
 from node.home.keystore import NodeKeys
+from node.home.recovery_words import seed_to_words
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
@@ -91,6 +92,13 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             phone.goto(f"{hall.path}/us")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)
+        # Ida comes last. Her copy has the first payment, and has had no time for the second.
+        pay(members[8], hall, 30)
+        wait_until(members[8], f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
+        members[8].route("**/copy", lambda route: route.abort())
+        pay(members[8], hall, 7)
+        phones.aside(members[8])
+        members[8].unroute_all(behavior="ignoreErrors")
         hall.node.end(signal.SIGKILL)
         old_node = hall.node
         (tmp_path / "old").rename(tmp_path / "lost")
@@ -110,7 +118,7 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             expect(members[1].get_by_text("The first phone has to open the link")).to_be_visible()
             for signed, phone in enumerate(members[:8], 1):
                 if signed == 2:
-                    meet_refusals(phones, members[8], hall)
+                    meet_refusals(phones, members[7], hall)
                 phone.goto(link if signed == 1 else hall.path)
                 expect(phone.get_by_role("listitem")).to_have_text("Paint the door?")
                 expect(phone.get_by_text("The newest decision that it has is “A ferry”")).to_be_visible()
@@ -123,6 +131,18 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             for phone in (members[7], members[0]):  # Ada's page was waiting.
                 expect(phone.get_by_role("navigation", name="Mill Lane")).to_be_visible()
             expect(screen.get_by_role("heading", name="This computer", exact=True)).to_be_visible()
+            members[8].goto(f"{hall.path}/money")
+            for euros in (30, 7):
+                expect(members[8].get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
+            lost = members[0].get_by_text("“Paint the door?” was cut short")
+            expect(lost).to_be_visible()
+
+            lost.get_by_role("link").click()
+            members[0].get_by_role("button", name="Ask again").click()
+            members[0].wait_for_url(lambda url: "/b/" in url and url != vote)
+            members[0].goto(hall.path)
+            expect(members[0].get_by_text("was brought back from our phones")).to_be_visible()
+            expect(lost).to_have_count(0)
             members[8].goto(f"{hall.path}/decided")
             members[8].get_by_role("link", name="A ferry").first.click()
             expect(members[8].get_by_text("Of larch. Of larch.").first).to_be_visible()
@@ -139,10 +159,23 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
         hall.node = old_node
         old_node.begin()
         old_node.ready()
-        with members[8].expect_response("**/rescue/api/replaced"):
+        with members[8].expect_response("**/rescue/api/replaced*"):
             members[8].goto(f"{hall.path}/us")
         members[8].goto(hall.path)
-        expect(members[8].get_by_text("no longer counts our votes")).to_be_visible()
+        expect(members[8].get_by_text("This is our old computer")).to_be_visible()
+        expect(members[8].get_by_role("link", name="Choose another computer")).to_have_count(0)
+
+
+def pay(phone, hall, euros):
+    phone.goto(f"{hall.path}/money")
+    noted = f"((await ({KEPT})('signed {hall.path.rpartition('/')[2]}')) ?? []).length"
+    before = phone.evaluate(f"async () => {noted}")
+    bill = phone.locator("form[data-act=paid]")
+    bill.get_by_label("How much?").fill(f"{euros} EUR")
+    bill.get_by_label("What was it?").fill("supper")
+    bill.get_by_role("button", name="Record it").click()
+    expect(phone.get_by_text(f"You paid €{euros}.00.")).to_be_visible()
+    wait_until(phone, f"async () => {noted} > {before}")  # The page can be updated before that.
 
 
 def meet_refusals(phones, phone, hall):
@@ -160,6 +193,7 @@ def meet_refusals(phones, phone, hall):
     phone.get_by_role("button", name="I agree").click()
     expect(phone.get_by_text(re.compile(r"It can agree to this one from .*2096"))).to_be_visible()
     phones.aside(phone)
+    phone.evaluate(KEEP, [f"rescue {council}", None])
 
 
 def test_key_that_has_signed_in_to_a_second_council_stays(browser, tmp_path):
@@ -182,14 +216,8 @@ def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp
         ben = phones.of(BEN, fresh=True)
         download_backup(ben, hall.url, tmp_path / "backup")
         vote = hall.asks("Paint the door?")
-        ben.goto(f"{hall.path}/money")
-        bill = ben.locator("form[data-act=paid]")
-        bill.get_by_label("How much?").fill("30 EUR")
-        bill.get_by_label("What was it?").fill("supper")
-        bill.get_by_role("button", name="Record it").click()
-        expect(ben.get_by_text("You paid €30.00.")).to_be_visible()
+        pay(ben, hall, 30)
         signed = f"signed {format_operation_id(hall.world.council.id)}"
-        wait_until(ben, f"() => ({KEPT})('{signed}')")  # The page can be updated before the phone has noted the entry.
         ben.goto(f"{hall.path}/us")
         wait_until(ben, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind.startsWith('book.'))")
         expect(ben.get_by_text("This phone’s copy is from")).to_be_visible()
@@ -248,6 +276,23 @@ def paste(phone, link):
     phone.get_by_label("The link").fill(link)
     phone.get_by_role("button", name="Continue").click()
     phone.get_by_role("button", name="Yes, send this phone’s copy").click()
+
+
+def move_without_a_second_window(ada):
+    """Let Ada's old key confirm a new one, while no one else is at the new address."""
+    ada.evaluate("() => void (self.open = () => null)")
+    ada.get_by_role("button", name="Move this phone over").click()
+    ada.get_by_role("button", name="Confirm my phone there").click()
+    expect(ada.get_by_text("No phone of yours is waiting")).to_be_visible()
+
+    with ada.context.expect_page() as opened:
+        ada.get_by_role("link", name="Set up this phone at the new address").click()
+    there = opened.value
+    there.get_by_label("Your 24 recovery words").fill(seed_to_words(ADA.seed))
+    with there.expect_response("**/phones"):
+        there.get_by_role("button", name="It’s me").click()
+    ada.get_by_role("button", name="Confirm my phone there").click()
+    expect(there.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
 @pytest.fixture
@@ -312,7 +357,9 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         expect(ada.get_by_text("Two thirds of us have agreed.")).to_be_visible()
         open_rescue(cleo, f"{origin}/rescue")  # as on an iPhone's home screen, which links do not open
         paste(cleo, link)
-        for phone in members:
+        move_without_a_second_window(ada)
+        cleo.context.add_init_script("self.opener = null")
+        for phone in (ben, cleo):
             with phone.expect_popup() as opened:
                 phone.get_by_role("button", name="Move this phone over").click()
             expect(opened.value.get_by_role("navigation", name="Mill Lane")).to_be_visible()

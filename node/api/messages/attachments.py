@@ -198,7 +198,8 @@ def format_version_title(service: CouncilSource, council: Council, version: byte
     )
     if proposal is None:
         return language.gettext("a text that is not available here")
-    title = proposal_title(service, council, proposal, proposal.versions.get(version)) or language.gettext(
-        "an untitled proposal"
-    )
+    title, titled = proposal_title(service, council, proposal, proposal.versions.get(version)), proposal.titled(version)
+    if title is None and titled is not None and titled.body.title not in council.erased(titled.id):
+        return language.gettext("a text that is not available here")
+    title = title or language.gettext("an untitled proposal")
     return title if len(title) <= _MAX_TITLE_LENGTH else f"{title[: _MAX_TITLE_LENGTH - 1]}…"

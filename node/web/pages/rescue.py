@@ -4,7 +4,7 @@ from typing import Any, Final
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import RawBody
+from litestar.params import FromQuery, RawBody
 
 from node.errors import Refused
 from node.web.rendering import render_public_page
@@ -47,11 +47,14 @@ def _allow_other_window(response: Response[str]) -> Response[str]:
 
 
 @post("/rescue/api/replaced", status_code=200, request_max_body_size=MAX_ENVELOPE)
-async def accept_replacement(hall: HallDependency, body: RawBody) -> Response[bytes]:
-    """Take the epoch by which the members have replaced this server. It needs no session, since they have signed it."""
+async def accept_replacement(hall: HallDependency, body: RawBody, same: FromQuery[bool] = False) -> Response[bytes]:
+    """Take the epoch by which the members have replaced this server. It needs no session, since they have signed it.
+
+    same: whether the new server has this one's address. It only changes the advice on the pages.
+    """
     async with hall.signature_limiter:
         envelope = decode_envelope(body)
-        outcome = await receive_replacement(hall.local, envelope)
+        outcome = await receive_replacement(hall.local, envelope, is_same_address=same)
     if outcome == "postponed":
         hall.storage.rescue.replaced.add(envelope.operation.council)
     return _respond({"outcome": outcome})

@@ -127,7 +127,7 @@ export async function forgetPages() {
 export async function forgetMembersPages() {
   for (const name of await listCaches()) {
     const cache = await caches.open(name);
-    for (const request of await cache.keys()) if (!/^\/(rescue$|off$|static\/)/.test(new URL(request.url).pathname)) await cache.delete(request);
+    for (const request of await cache.keys()) if (!/^\/(rescue$|off$|words$|static\/)/.test(new URL(request.url).pathname)) await cache.delete(request);
   }
 }
 
@@ -150,7 +150,7 @@ async function unsubscribe() {
 // copies of logs.
 export async function clear() {
   unsubscribe().catch(() => {});  // do not wait for the push service: the hall stops sending to this phone anyway
-  await forgetPages().catch(() => {});  // the keys have to go anyway, and without them no stored page is shown
+  await forgetPages().catch(() => {});  // the keys have to go anyway
   for (const name of await names()) if (/^(device|words|bell|start|(said|councils|delivered|above|asked|cast|refused|picked|draft|later|left|out|signed) .*)$/.test(name)) await forget(name);
   await forgetCopies();
 }

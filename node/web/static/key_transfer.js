@@ -14,7 +14,7 @@ function requestEntries(from) {
     const popup = open(`${from}/along`, "_blank", "popup,width=400,height=400");
     if (!popup) return resolve(null);
     const timer = setInterval(() => {
-      if (!popup.closed) return;
+      if (!popup.closed) return popup.postMessage("hello", "*");  // it may have no `opener`, but can answer this
       clearInterval(timer);
       setTimeout(resolve, 1000, []);  // its last message may still be on its way
     }, 500);
@@ -34,13 +34,15 @@ async function importEntries(form) {
 }
 
 const [form, sender] = ["along", "gives"].map((id) => document.getElementById(id));
-if (sender && opener) {
+async function sendEntries(recipient) {
   const entries = [];
   for (const name of await names()) entries.push([name, await kept(name)]);
   // The hall sets the recipient, so an address in a link cannot obtain the keys.
-  opener.postMessage(entries, sender.dataset.to);
+  recipient.postMessage(entries, sender.dataset.to);
   close();
 }
+if (sender && opener) await sendEntries(opener);
+else if (sender) addEventListener("message", ({ origin, source }) => origin === sender.dataset.to && sendEntries(source));
 if (form) {
   onSubmit(form, () => importEntries(form));
   form.querySelector("button").disabled = false;

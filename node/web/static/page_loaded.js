@@ -1,5 +1,5 @@
 // The page has arrived completely, so the warning in base.html about an interrupted connection does not apply.
-const warning = document.getElementById("broken"), before = warning?.previousElementSibling;
+const warning = document.getElementById("broken");
 warning?.remove();
 
 // A script that cannot read this phone's key stops. Its page can still be read, and says why its buttons do nothing.
@@ -9,6 +9,6 @@ function explainStorageFailure(event) {
   event.preventDefault();
   warning.firstChild.textContent = `${document.body.dataset[name]} `;
   warning.style.animationDelay = "0s";
-  before.after(warning);
+  document.getElementById("main").before(warning);
 }
 for (const type of ["error", "unhandledrejection"]) addEventListener(type, explainStorageFailure);

@@ -27,16 +27,16 @@ export async function note(council, signed) {
 }
 
 // Resend the operations that a restored hall may lack, and return whether it has gained any.
-// backupTime: when the backup was made.
+// backupTime: when the backup was made, or when the rescue began.
 // post: sends data to the hall.
 // draft: returns the position of a new operation in the log.
-export async function repeat({ path, council, device }, backupTime, post, draft) {
+export async function repeat({ path, council, device }, backupTime, post, draft, mayBeLost = ({ at }) => at > backupTime - HOUR) {
   const all = (await kept(storageKey(council))) ?? [];
   let hasGained = false;
   for (let hasProgress = true; hasProgress; ) {
     hasProgress = false;
     let room = MAX_BATCH_BYTES;
-    const batch = all.filter(({ at, done, bytes }) => at > backupTime - HOUR && done !== backupTime && (room -= bytes.length) > 0);
+    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && (room -= bytes.length) > 0);
     if (!batch.length) break;
     const outcomes = await post(`${path}/again`, encode(batch.map(({ bytes }) => bytes)));
     for (const [index, { state, named }] of outcomes.entries()) {

@@ -6,6 +6,7 @@ import { listCopiedCouncils } from "./copy_store.js";
 import { chat } from "./chat.js";
 import { leaveFor, once } from "./form_submit.js";
 import { hex, parseOperation } from "./ids.js";
+import { gettext, ngettext } from "./phone_words.js";
 import { insist } from "./proof_signatures.js";
 import { WEEK_MS, findText } from "./rescue_client.js";
 import { readLink, readPasted, signLink } from "./rescue_link.js";
@@ -75,9 +76,16 @@ async function show(state) {
   newest.textContent = format(newest.dataset[title ? "titled" : state.newest ? "dated" : "none"], { title, when: formatTime(time) }) + ` ${newest.dataset.wait}`;
   newest.hidden = false;
   say(state.hasSigned ? "agreed" : target ? "askedThere" : "asked", { ...state, until: formatTime(state.until), host: getHost(rescue.server.origin) });
-  showOnly(titles.length && "rescue-lapsing", state.hasSigned ? "rescue-share" : "rescue-agree");
+  byId("rescue-again").textContent = explainRepetition(state);
+  showOnly(state.again && "rescue-again", titles.length && "rescue-lapsing", state.hasSigned ? "rescue-share" : "rescue-agree");
   // While the button is there, the page stays as its reader has seen it.
   if (state.hasSigned) timer = setTimeout(() => run(poll), POLL_MS);
+}
+
+function explainRepetition({ again, isAskedAgain, hasBroughtNewer }) {
+  const cause = hasBroughtNewer ? gettext("Your phone brought a newer decision.") : gettext("Another phone brought a newer decision.");
+  if (isAskedAgain) return `${cause} ${gettext("Your earlier agreement did not include it, so please agree again.")}`;
+  return `${cause} ${ngettext("%(num)s person has to agree again. Tell them.", "%(num)s people have to agree again. Tell them.", again)}`;
 }
 
 // A lost connection is no reason to stop waiting.
@@ -103,6 +111,8 @@ async function prepareMove() {
   await rescue.supplyAttachments().catch((error) => /^host-/.test(error.message) || Promise.reject(error));
   belongings = await listBelongings(council);
   say("moved", { host: getHost(target.origin) });
+  byId("rescue-setup").href = `${target.origin}/phone`;
+  byId("rescue-words").hidden = !(await kept("words"));
   showOnly("rescue-move");
 }
 
@@ -187,6 +197,13 @@ onSubmit("rescue-share", async (form) => {
   form.querySelector("[role=status]").textContent = (await chat(null, { ...form.dataset, address: shared })).told;
 });
 // The button stays ready, since the other window may be closed before it has the key.
-onSubmit("rescue-move", () => void handOver(target.origin, belongings).then(() => showNewAddress(target.origin), showProblem));
+onSubmit("rescue-move", () => {
+  showOnly("rescue-move", "rescue-enrol");
+  handOver(target.origin, belongings).then(() => showNewAddress(target.origin), showProblem);
+});
+onSubmit("rescue-enrol", () => {
+  problemLine.hidden = true;
+  return rescue.confirmNewPhone().then(() => showNewAddress(target.origin), showProblem);
+});
 addEventListener("hashchange", () => location.reload());
 await run(begin);

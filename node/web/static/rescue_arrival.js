@@ -12,7 +12,7 @@ const [statusLine, form] = ["arrival", "rescue-share"].map((id) => document.getE
 const { from, council } = statusLine.dataset;
 
 // Store the key only if the council lists it. Stored values are never overwritten, so that no link can lock someone out.
-async function receive({ entries, records }) {
+async function receive({ entries, records }, sender) {
   const device = new Map(entries).get("device"), stored = await kept("device");
   if (stored && (!stored.publicKey || hex(stored.publicKey) !== hex(device.publicKey))) throw new Error("taken");
   await signIn(device);
@@ -20,17 +20,23 @@ async function receive({ entries, records }) {
   for (const [name, value] of entries) if (!existing.has(name)) await keep(name, value);
   await signIn(await kept("device"));  // the old address deletes the key next, so it has to work from this storage
   const hasCopy = await openCopy(council).adopt(records).catch(() => false);  // otherwise it stays at the old address
-  opener.postMessage(hasCopy ? "stored" : "key", from);
+  sender.postMessage(hasCopy ? "stored" : "key", from);
   await go(`/c/${council}`);
 }
 
-if (opener) {
+// Pages that earlier releases have stored send no greeting, and wait for a message through `opener`.
+if (opener || location.hash === "#moving") {
+  let sender = opener;
+  const timer = setTimeout(() => (statusLine.textContent = statusLine.dataset.alone), 10000);
   addEventListener("message", ({ origin, source, data }) => {
-    if (origin !== from || source !== opener) return;
-    receive(data).catch((error) => (statusLine.textContent = statusLine.dataset[error.message === "taken" ? "taken" : "failed"]));
+    if (origin !== from) return;
+    if (!sender) (sender = source).postMessage("ready", from);
+    if (source !== sender || data === "hello") return;
+    clearTimeout(timer);
+    receive(data, sender).catch((error) => (statusLine.textContent = statusLine.dataset[error.message === "taken" ? "taken" : "failed"]));
   });
   statusLine.textContent = statusLine.dataset.waiting;
-  opener.postMessage("ready", from);
+  sender?.postMessage("ready", from);
 } else {
   const device = await kept("device").catch(() => null);
   statusLine.textContent = statusLine.dataset[device ? "here" : "elsewhere"];

@@ -41,6 +41,8 @@ export class RescueClient {
   //             `outdated` if too few of the members whom this phone knows have signed the replacement, which it
   //             can still sign
   //   signed, needed, members, hasSigned, until
+  //   again     how many members have to sign again, since a newer epoch has arrived. `isAskedAgain` if this phone's
+  //             owner is one of them, and `hasBroughtNewer` if this phone delivered it.
   //   lapsing   the ballots that have to be asked again, in hexadecimal
   //   newest    the latest decision that the server has, as {time, title}, or null. The title is null if the copy lacks it.
   async deliver() {
@@ -51,6 +53,7 @@ export class RescueClient {
     if (reply.stage === "unlisted") reply = await this.#proveListing(reply.epoch);
     if (reply.stage === "first") insist(await this.copy.hasAllDecisions(), "rescue-partial");
     if (["first", "signing", "restored"].includes(reply.stage)) reply = await this.#upload();
+    else if (reply.takesLate) reply = await this.#upload().catch((error) => (this.isOldServerBack && /^host-/.test(error.message) ? reply : Promise.reject(error)));  // a full host must not keep the key from moving
     return this.#read(reply);
   }
 
@@ -108,6 +111,18 @@ export class RescueClient {
     }
   }
 
+  // Confirm the phone that this phone's owner has set up at the new address with their recovery words.
+  async confirmNewPhone() {
+    insist(this.replacement, FALSE_REPLY);
+    const { phone } = await this.#ask({ wants_phone: true }), { epoch } = this.chain.state;
+    insist(phone, "rescue-unprepared");
+    const [membership, person] = (await this.copy.getState()).roll.find((row) => countMembers([row], [this.key])), [device, grant, possession] = phone;
+    insist(await attempt(() => verify(person, "enrolment", encode([membership, person, device]), grant)), FALSE_REPLY);
+    const place = { depth: epoch.depth + 1, deps: [unhex(epoch.operation)] }, body = { membership, device, grant, possession };
+    const { bytes } = await envelope({ council: this.council, author: this.device, ...place, time: this.now(), kind: "device.enrol", body });
+    await this.#ask({ wants_phone: true, enrolment: bytes });
+  }
+
   // Sign this phone's erasures again if the server lacks them, since an older copy would bring the texts back. The
   // originals may build on other operations that were lost.
   async #repeatErasures() {
@@ -117,7 +132,9 @@ export class RescueClient {
     for (const { kind, body } of own.filter((_, place) => lacking.includes(place))) {
       const [erased] = await this.copy.findOperations([hex(body.operation)]);
       if (!erased) continue;
-      const place = { depth: 1 + Math.max(erased.depth, epoch.depth), deps: [erased.id, epoch.operation].sort().map(unhex) };
+      // The latest epoch may be lost too. It is only needed if this device is newer than the text.
+      const deps = erased.author === this.key ? [erased] : [erased, { id: epoch.operation, depth: epoch.depth }];
+      const place = { depth: 1 + Math.max(...deps.map(({ depth }) => depth)), deps: deps.map(({ id }) => id).sort().map(unhex) };
       await batch.add((await envelope({ council: this.council, author: this.device, ...place, time: this.now(), kind, body })).bytes);
     }
     await batch.flush();
@@ -232,10 +249,10 @@ export class RescueClient {
     if (reply.signatures) return this.#publish(reply);
     insist(reply.isKeyMovable !== false, "rescue-address");
     this.record = reply.record;
-    const { signed, hasSigned, until, lapsing } = reply;
+    const { signed, hasSigned, until, lapsing, isAskedAgain, hasBroughtNewer } = reply;
     // The roll does not show shares, so only the server knows whether members with a vote are missing.
     const needed = Math.max(countTwoThirds(roll), Number(reply.needed) || 0);
-    return { stage, signed, needed, members: roll.length, hasSigned, until, lapsing: lapsing.map(hex), newest: await this.#findNewestDecision() };
+    return { stage, signed, needed, members: roll.length, hasSigned, again: Number(reply.again) || 0, isAskedAgain, hasBroughtNewer, until, lapsing: lapsing.map(hex), newest: await this.#findNewestDecision() };
   }
 
   // Return whether two thirds of the roll in the stored copy have signed a replacement, and whether this phone has. Late

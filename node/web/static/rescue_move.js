@@ -59,11 +59,11 @@ export async function offerReplacement() {
   if (["inserted", "reported", "ignored"].includes(await postReplacement(moved.replacement))) await keep("moved", { ...moved, replacement: null });
 }
 
-const postReplacement = async (body) => decode(await readBytes("/rescue/api/replaced", { method: "POST", body })).outcome;
+const postReplacement = async (body, query = "") => decode(await readBytes(`/rescue/api/replaced${query}`, { method: "POST", body })).outcome;
 
 // The same after a rescue at this address, which leads to the old computer again.
 export async function offerCopiedReplacements(copy) {
-  for (const replacement of await copy.listReplacements()) await postReplacement(replacement);
+  for (const replacement of await copy.listReplacements()) await postReplacement(replacement, "?same=true");
 }
 
 // Return the `entries` and the `records` of the copy that this phone takes to the new server. Its key
@@ -80,11 +80,14 @@ export async function listBelongings(council) {
 // Pass the belongings to a window at the new address, and wait until it has the key. Everything is deleted here only if
 // it has stored the copy too. Call this directly after a press.
 export async function handOver(origin, belongings) {
-  const popup = open(`${origin}/rescue/arrival`);
+  const popup = open(`${origin}/rescue/arrival#moving`);
   insist(popup, "rescue-blocked");
+  // That window may have no `opener`, but it can answer a message.
+  const timer = setInterval(() => (popup.closed ? clearInterval(timer) : popup.postMessage("hello", "*")), 300);
   const outcome = await new Promise((resolve) => {
     addEventListener("message", (event) => {
       if (event.origin !== origin || event.source !== popup) return;
+      clearInterval(timer);
       if (event.data === "ready") popup.postMessage(belongings, origin);
       if (event.data === "stored" || event.data === "key") resolve(event.data);
     });

@@ -103,8 +103,8 @@ async function evict(address) {
 // Return the stored copy of a page, or null. The icon on the home screen opens "/", which stands for the home page of
 // the last council visited.
 async function loadCopy(address) {
-  // Pages without data can be shown even if it is unknown whose phone this is.
-  const prefix = await getCachePrefix().catch(() => BASIC_PAGES.includes(address) && "hall "), name = prefix && (await caches.keys()).find((key) => key.startsWith(prefix));
+  // If the key cannot be read, the only cache is taken to be the owner's, since signing out deletes it.
+  const prefix = await withinSeconds(4, getCachePrefix()).catch(() => "hall "), name = prefix && (await caches.keys()).find((key) => key.startsWith(prefix));
   if (!name) return null;
   const cache = await caches.open(name), { pathname } = new URL(address, location);
   const home = pathname === "/" && (await cache.keys()).map(({ url }) => url).filter((url) => /^\/c\/[^/]+$/.test(new URL(url).pathname)).pop();

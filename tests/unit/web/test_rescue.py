@@ -68,14 +68,17 @@ async def test_empty_hall_gets_the_council_back_from_eight_phones(tmp_path, new_
         for signed, member in enumerate(members[:5], 1):
             state = await member.agree(pages)
             assert (state["stage"], state["signed"], state["needed"]) == ("signing", signed, 6)
+            assert (state["again"], state["hasBroughtNewer"], state["isAskedAgain"]) == (1, signed == 1, False)
         assert state["newest"] == {"time": decided, "title": "A stove"}
         assert (await ask_directly(pages, members[6].who))["signatures"] is None
         assert (pages.node.service.councils, (await pages.asks(members[0].who))[0]) == ({}, 303)
         assert b"warm" not in (tmp_path / "new" / "hall" / "rescue.log").read_bytes()
 
-        assert not (await members[7].deliver(pages))["hasSigned"]
+        state = await members[7].deliver(pages)
+        assert (state["hasSigned"], state["isAskedAgain"]) == (False, True)
         assert (await members[7].then(pages, "agree"))["stage"] == "here"
         assert is_teller(pages)
+        assert "untitled" not in await pages.page(members[7].who)
         assert (await members[4].then(pages, "refresh"))["stage"] == "here"
         await members[4].then(pages, "supplyAttachments")
         texts = [pages.node.service.find_attachment(world.council.id, *place) for place in ((stove, 1), (kept, 0))]
@@ -171,9 +174,13 @@ async def test_open_votes_and_results_without_an_epoch_are_listed_before_signing
     street.end(ballots[1])
     world.said = world.said[: 1 + [i for i, one in enumerate(world.said) if one.operation.kind == "teller.certify"][1]]
     world.council = copy_council(world)
-    visit(ada := new_member(world, street.people[0]))
+    visit(ada := new_member(world, street.people[0]), ben := new_member(world, street.people[1]))
     async with open_empty(tmp_path, world) as pages:
-        state = await ada.deliver(pages, secret=begin_rescue(pages))
+        state = await ada.agree(pages, secret=begin_rescue(pages))
+        await ben.agree(pages)
+        assert (await pages.page(ada.who)).count("has to be asked again") == 2
+        world.clock += 3 * RESCUE_MS
+        assert "brought back" not in await pages.page(ben.who)
     assert sorted(state["lapsing"]) == sorted(ballot.hex() for ballot in ballots[1:])
 
 
@@ -352,12 +359,54 @@ async def test_server_verifies_no_known_operation_and_no_epoch_after_a_false_one
     assert find_later_listing(known, [wire(world.said[-2]), b"never read"], [], ada.who.device()) is None
 
 
-async def test_erasure_that_only_a_late_phone_has_still_counts(tmp_path, new_member):
+async def test_late_phone_brings_everyones_entries_but_no_erased_text_and_no_rival(tmp_path, new_member):
+    world, (ada, ben, cleo) = found(new_member, 3)
+    bench = adopt(world, [ada, ben, cleo], "A bench")
+    visit(ada, ben)
+    kept, secret = (comment(world, ben, bench, text) for text in ("It is warm.", "It is my secret."))
+    visit(older := new_member(world, ada.who))
+    world.say(ben.who, "talk.erase", {"operation": secret, "attachments": [0]}, (secret,))
+    stove = adopt(world, [ada, ben, cleo], "A stove")
+    visit(cleo)
+    async with open_empty(tmp_path, world) as pages:
+        await ada.agree(pages, secret=begin_rescue(pages))
+        await ben.agree(pages)
+        for member in (cleo, older):
+            await member.deliver(pages)
+            await member.then(pages, "supplyAttachments")
+        texts = [pages.node.service.find_attachment(world.council.id, id, 0) for id in (kept, secret, stove)]
+        assert [text and text.data for text in texts] == [b"It is warm.", None, b"A stove"]
+        assert (is_teller(pages), pages.node.service.list_rivals(world.council.id)) == (True, [])
+
+
+async def test_entry_that_was_signed_again_after_a_rescue_does_not_arrive_twice(tmp_path, new_member):
+    world, (ada, ben, cleo) = found(new_member, 3)
+    visit(ada, ben)
+    world.proposal(cleo.who)
+    lines = [["member", world.council.head.persons()[one.who.key], sum] for one, sum in ((ben, 500), (ada, -500))]
+    world.say(ben.who, "book.entry", {"day": "2026-01-05", "unit": "EUR", "lines": sorted(lines)})
+    payment = world.said[-1]
+    visit(cleo)
+    async with open_empty(tmp_path, world) as pages:
+        await ada.agree(pages, secret=begin_rescue(pages))
+        await ben.agree(pages)
+        assert (await pages.press(ben.who, "/again", encode([wire(payment)])))[1][0]["state"] == "sign"
+        heads, old = pages.node.service.get_heads(world.council.id), payment.operation
+        again = Draft(old.council, old.author, heads.depth, heads.deps, old.time, old.kind, old.body)
+        await pages.post(ben.who, "/again/signed", encode([wire(payment), wire(again.signed(ben.who.device_seed()))]))
+        await cleo.deliver(pages)
+        kinds = [one.operation.kind for one in pages.node.service.list_envelopes(world.council.id)]
+        assert (kinds.count("proposal.open"), kinds.count("book.entry"), old.id in get_council(pages)) == (1, 1, False)
+
+
+@pytest.mark.parametrize("is_epoch_lost", [False, True])
+async def test_erasure_that_only_a_late_phone_has_still_counts(tmp_path, new_member, is_epoch_lost):
     world, (ada, ben, cleo) = found(new_member, 3)
     bench = adopt(world, [ada, ben, cleo], "A bench")
     secret = comment(world, cleo, bench, "It is my secret.")
     visit(ada, ben)
-    comment(world, ada, bench, "This one is lost.")
+    if is_epoch_lost:
+        adopt(world, [ada, ben, cleo], "A stove")
     world.say(cleo.who, "talk.erase", {"operation": secret, "attachments": [0]}, (secret,))
     visit(cleo)
     async with open_empty(tmp_path, world) as pages:

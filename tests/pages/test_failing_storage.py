@@ -1,0 +1,36 @@
+"""Tests of pages in a browser whose storage fails or never answers, as Safari's can after a time in the background."""
+
+import pytest
+
+from tests.pages.halls import ADA, BEN, Phones, expect, run_hall, wait_until_interactive
+
+pytestmark = pytest.mark.long
+
+LOST = "() => { throw new DOMException('Connection to Indexed Database server lost', 'UnknownError') }"
+CACHES = "CacheStorage.prototype.match = CacheStorage.prototype.keys = CacheStorage.prototype.open"
+FAULTS = (
+    f"IDBDatabase.prototype.transaction = {LOST}",
+    f"IDBFactory.prototype.open = {LOST}",
+    "IDBFactory.prototype.open = () => ({})",
+)
+HURRY = "{ const repeat = setInterval; self.setInterval = (then, ms) => repeat(then, ms === 250 ? 5 : ms) }"
+WAIT_FOR_WORKER = """async () => {
+  while (!navigator.serviceWorker.controller || !(await caches.match(location.href))) await new Promise(requestAnimationFrame);
+}"""
+
+
+def test_pages_open_and_say_why_buttons_do_not_work(browser, tmp_path):
+    with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url, copies=0) as phones:
+        address, ben = hall.proposes(ADA, "A bench", "Of larch."), phones.of(BEN, service_workers="allow")
+        ben.evaluate(WAIT_FOR_WORKER)
+        for fault in (*FAULTS, f"{CACHES} = {LOST}", f"{CACHES} = () => new Promise(() => {{}})"):
+            ben.context.service_workers[-1].evaluate(f"() => {{ {fault} }}")
+            ben.goto(address)
+            wait_until_interactive(ben)
+            expect(ben.get_by_role("button", name="Yes, I agree")).to_be_enabled()
+        assert ben.evaluate("async () => Boolean(await caches.match('/rescue'))")
+        for fault in FAULTS:
+            ben.add_init_script(f"{HURRY}; {fault}")
+            ben.goto(address)
+            expect(ben.get_by_text("This browser cannot reach its storage")).to_be_visible()
+            expect(ben.get_by_text("Of larch.").first).to_be_visible()
