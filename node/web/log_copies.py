@@ -139,6 +139,13 @@ def _list_adopted(council: Council, link: BranchEpoch) -> Iterator[tuple[bytes, 
             yield version, version if titled is None else titled.id
 
 
+def pack_record(reader: CouncilReader, council: Council, id: bytes) -> bytes:
+    """Return the envelope of an operation with its whole title and text, or no bytes if this node lacks it."""
+    if id not in council or reader.find_envelope(council.id, id) is None:
+        return b""
+    return _pack_version(reader, council, id, has_text=True, room=_MAX_TEXT_BYTES)
+
+
 def _pack_version(reader: CouncilReader, council: Council, id: bytes, *, has_text: bool, room: int) -> bytes:
     """Return the envelope of a proposal's version with its whole title, and its whole text if `has_text`.
 
@@ -147,8 +154,10 @@ def _pack_version(reader: CouncilReader, council: Council, id: bytes, *, has_tex
     envelope = reader.find_envelope(council.id, id)
     assert envelope is not None, "an adopted version is kept"
     operation, contents = envelope.operation, _list_small_contents(envelope)
-    for index in (operation.body.get("title"), operation.body["text"] if has_text else None):
-        if index is not None and contents[index] is None and operation.contents[index].size <= room:
+    for index in (operation.body.get("title"), operation.body.get("text") if has_text else None):
+        if not isinstance(index, int) or index not in range(len(contents)):
+            continue
+        if contents[index] is None and operation.contents[index].size <= room:
             contents[index] = reader.find_attachment(council.id, id, index)
             room -= operation.contents[index].size
     places = [None if content is None else [content.salt, content.data] for content in contents]

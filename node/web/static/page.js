@@ -2,6 +2,7 @@
 import * as acts from "./form_actions.js";
 import { refusal, send, store, unsent } from "./cast_vote.js";
 import { begin, isKept, recall, refused, remember } from "./ballot_choice.js";
+import { withPress } from "./decisions.js";
 import * as drafts from "./drafts.js";
 import { remembered } from "./revoked_access.js";
 import { repeat } from "./repeated_operations.js";
@@ -48,7 +49,7 @@ document.addEventListener("submit", async (event) => {
   const [button, statusLine] = [event.submitter ?? form.querySelector("button:not([type])"), form.querySelector("[role=status]:not(.gone-from-sight)")];
   const partId = form.closest("[data-live]")?.id;
   stay(form.closest("[data-item]")?.dataset.item);
-  const result = await once(form, button, async () => {
+  const result = await withPress(form, button, () => once(form, button, async () => {
     if (await hasOwnerChanged()) return { go: location.pathname + location.search };
     read();
     statusLine.textContent = "";
@@ -67,7 +68,7 @@ document.addEventListener("submit", async (event) => {
       statusLine.textContent = inWords(form, error);
       return { wrong: true };
     }
-  });
+  }));
   if (!result) return;
   if (result.kept) {
     form.reset();

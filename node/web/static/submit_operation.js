@@ -1,6 +1,7 @@
 // Build and sign operations here. The node only provides their position in the log.
 import { encode } from "./codec.js";
 import { keep, kept } from "./browser_storage.js";
+import { checkBeforeSigning } from "./deciding_kinds.js";
 import { sign } from "./key.js";
 import { hex, operationText, parseOperation, personText, unhex } from "./ids.js";
 import { envelope, hash } from "./operation.js";
@@ -69,9 +70,19 @@ export async function place(council, needs = []) {
   return { ...at, ahead: at.now - Date.now() };
 }
 
-// Return an operation of a member, signed but not sent.
-export const prepared = (device, council, kind, body, at, { texts = [], files = [], parts = [] } = {}) =>
+const signAt = (device, council, kind, body, at, { texts = [], files = [], parts = [] } = {}) =>
   envelope({ council: parseOperation(council), author: device, depth: at.depth, deps: at.deps.map(parseOperation), time: Date.now() + at.ahead, kind, body, texts, files, parts });
+
+// Return an operation of a member, signed but not sent.
+export async function prepared(device, council, kind, body, at, contents = {}) {
+  await checkBeforeSigning({ ...contents, device, council, kind, body, at });
+  return signAt(device, council, kind, body, at, contents);
+}
+
+// Throw unless all of these operations may be signed. drafts: [kind, body, {needs, texts}] for each.
+export async function checkAll(device, council, drafts) {
+  for (const [kind, body, contents] of drafts) await checkBeforeSigning({ ...contents, device, council, kind, body });
+}
 
 // Publish one operation of a member: the node provides its position, and it is built, signed and sent here. body: the
 // body, or a function that builds one for that position.
@@ -134,11 +145,12 @@ export function voice(device, council) {
 // Return several operations of a member, each depending on the one before, signed but not sent.
 // drafts: [kind, body, {needs, texts}] for each.
 export async function preparedAll(device, council, drafts) {
+  await checkAll(device, council, drafts);
   const at = await place(council, [...new Set(drafts.flatMap(([, , { needs = [] } = {}]) => needs))]);
   let [deps, depth] = [at.deps, at.depth];
   const signed = [];
   for (const [kind, body, { needs = [], ...contents } = {}] of drafts) {
-    const operation = await prepared(device, council, kind, body, { ...at, depth, deps: [...new Set([...deps, ...needs])] }, contents);
+    const operation = await signAt(device, council, kind, body, { ...at, depth, deps: [...new Set([...deps, ...needs])] }, contents);
     signed.push(operation);
     [deps, depth] = [[operationText(operation.id)], depth + 1];
   }

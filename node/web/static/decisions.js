@@ -1,0 +1,75 @@
+// Compare everything that decides with what the page shows, before it is signed (`prepared` in submit_operation.js).
+//
+// A check gets a decision, and refuses it by throwing or by returning false:
+//   device, council, kind, body, texts, parts   what would be signed
+//   at        its position in the log, if that is known already
+//   find(id)  a verified operation of that council (signed_records.js)
+//   press     {form, button, label, council, find, passed}, or null if no button was pressed. `label` is what the button
+//             said, and `passed` has the decisions that this press has led to. Pages do not update during a press.
+import { useChecks } from "./deciding_kinds.js";
+import { NotShown, insistShown, isVisible, readShown } from "./shown_card.js";
+import { findRecord } from "./signed_records.js";
+
+// The kind of an effect -> the check for moving it or agreeing to it. That also gets `effect`, and the signed `motion`
+// unless it is new.
+const EFFECT_CHECKS = {
+  // texts
+
+  // motions
+
+  // federation
+};
+
+// The kind of an operation -> its check.
+const CHECKS = {
+  "motion.move": (decision) => checkEffect({ ...decision, effect: decision.body.effect, motion: null }),
+  "motion.assent": checkAssent,
+  // texts
+
+  // votes
+
+  // motions
+
+  // federation
+};
+
+async function runCheck(checks, kind, decision) {
+  if (Object.hasOwn(checks, kind)) insistShown((await checks[kind](decision)) !== false);
+}
+const checkEffect = (decision) => runCheck(EFFECT_CHECKS, decision.effect.kind, decision);
+
+async function checkAssent(decision) {
+  const motion = await decision.find(decision.body.motion);
+  insistShown(motion.kind === "motion.move");
+  await checkEffect({ ...decision, effect: motion.body.effect, motion });
+}
+
+// The presses that are being carried out. On a slow connection there can be several.
+const presses = new Set();
+
+// Run `work` for the press of a button, before anything has changed its label.
+export async function withPress(form, button, work) {
+  const press = { form, button, label: readShown(button), passed: [] };
+  // A `form` attribute lets a button in one card send the form of another.
+  if (form.contains(button) && isVisible(button)) presses.add(press);
+  try {
+    return await work();
+  } finally {
+    presses.delete(press);
+  }
+}
+
+// Throw unless one of the present presses asks for a decision.
+export async function checkDecision({ texts = [], parts = [], ...operation }) {
+  const { council, kind } = operation, find = (id) => findRecord(council, id), errors = [];
+  for (const press of presses.size ? [...presses].reverse() : [null]) {
+    try {
+      await runCheck(CHECKS, kind, { ...operation, texts, parts, find, press: press && Object.assign(press, { council, find }) });
+      return void press?.passed.push(operation);
+    } catch (cause) {
+      errors.push(cause instanceof TypeError ? new NotShown(null, { cause }) : cause);  // the page lacks a part, or a record a field
+    }
+  }
+  throw errors[0];
+}
+useChecks(checkDecision);

@@ -1,0 +1,47 @@
+// Read what a page shows to the person who presses a button. The server writes the page, so only visible text counts.
+import { gettext } from "./phone_words.js";
+
+// The page differs from what the phone was about to sign.
+export class NotShown extends Error {
+  constructor(message, options) {
+    super(message ?? gettext("This phone did not sign, because the page does not show what it was asked to sign. Load the page again. If this happens again, tell the others."), options);
+  }
+}
+
+export function insistShown(condition, message) {
+  if (!condition) throw new NotShown(message);
+}
+
+// Return a text without direction marks and soft hyphens, and with single spaces.
+export const normalise = (text) => text.replace(/[\u00ad\u061c\u200b\u200e\u200f\u2066-\u2069]/g, "").normalize("NFC").replace(/\s+/g, " ").trim();
+
+// Browsers draw something else in place of what these contain, or let attributes paint, move or reverse it.
+const UNREADABLE = "audio, bdo, canvas, font, iframe, marquee, math, meter, object, progress, svg, video, [bgcolor], [background], .skip";
+const isFolded = (element) => element.matches("details:not([open]) > :not(summary:first-of-type)");
+const clips = (style) => style.overflowY === "hidden" || style.overflowX === "hidden";
+
+// Return whether an element hides itself and everything in it.
+function hides(element) {
+  const style = getComputedStyle(element);
+  return style.display === "none" || style.opacity === "0" || style.clipPath !== "none" || style.contentVisibility === "hidden"
+    || element.matches(UNREADABLE) || isFolded(element) || (clips(style) && element.offsetHeight < 2);
+}
+const isPainted = (element) => element.getClientRects().length > 0 && getComputedStyle(element).visibility === "visible";
+const isInHidden = (element) => Boolean(element) && (hides(element) || isInHidden(element.parentElement));
+
+// Return whether people can see an element, if they scroll to it.
+export const isVisible = (element) => Boolean(element) && isPainted(element) && !isInHidden(element);
+
+function collectText(element, skipped) {
+  const showsText = isPainted(element) && !element.matches("details:not([open]), textarea");
+  const text = [...element.childNodes].map((node) => {
+    if (node.nodeType === Node.TEXT_NODE) return showsText ? node.data : "";
+    return node.nodeType !== Node.ELEMENT_NODE || hides(node) || (skipped && node.matches(skipped)) ? "" : collectText(node, skipped);
+  }).join("");
+  return getComputedStyle(element).display.startsWith("inline") && !element.matches("br") ? text : ` ${text} `;
+}
+
+// Return the visible text of an element, normalised, or "" if there is none. Fields are left out.
+// skipped: a selector for further parts to leave out.
+export const readShown = (element, skipped) => (!element || isInHidden(element) ? "" : normalise(collectText(element, skipped)));
+export const readVisible = (element) => readShown(element);
