@@ -125,8 +125,7 @@ export async function leave({ council, say }, { membership, name, others }, form
   await say("member.leave", { grant });
   await noteLeft(council, membership, grant).catch(() => {});  // a phone may refuse to store anything
   await call("/done", {});
-  await import("./copy_store.js").then(({ CopyStore }) => new CopyStore(council).clear()).catch(() => {});  // otherwise its next visit does this
-  return { go: `/left#${new URLSearchParams({ council: name, ...(others && { others }) })}` };
+  return { go: `/left#${new URLSearchParams({ council: name, id: council, ...(others && { others }) })}` };
 }
 
 // Sign out: this browser deletes its key. If its owner will not use it again, the device is also revoked. Members who
