@@ -97,7 +97,7 @@ class Phone:
 
 def list_lines(html: str) -> list[str]:
     """Return the words that are read out for each list item, including those of a change in it."""
-    html = re.sub(r'<ul class="diff">.*?</ul>', lambda diff: re.sub("</?li>", "", diff[0]), html, flags=re.DOTALL)
+    html = re.sub(r'<ul class="diff".*?</ul>', lambda diff: re.sub("</?li[^>]*>", "", diff[0]), html, flags=re.DOTALL)
     items = re.findall(r"<li\b[^>]*>(.*?)</li>", html, re.DOTALL)
     tags = r'<h2.*?</h2>|<span [^>]*aria-hidden="true">[^<]*|<[^>]+>'
     return [unescape(" ".join(re.sub(tags, " ", item).split())) for item in items]

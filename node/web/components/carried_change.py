@@ -74,7 +74,8 @@ def build_carried_change(
         text=replace(change.text, text=carried.text),
         title=carried.title,
         why="in_force",
-        differences=words._replace(added=files.added, removed=files.removed),
+        lookalike=None,
+        differences=words._replace(added=files.added, removed=files.removed, basis=files.basis),
         obstacle="long" if len(carried.text) > MAX_TEXT_LENGTH else change.obstacle,
     )
     address = f"{visit.path}/operations/{change.text.version}/contents"

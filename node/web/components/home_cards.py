@@ -145,7 +145,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     return HomeCard(
         item=item.id,
         key=get_item_key(item),
-        title=(form.title if form and form.template == "answer_ballot.html" else item.title) or text,
+        title=_choose_title(item, form) or text,
         words=text if item.title else "",
         until=item.until,
         address=get_answer_path(item_visit, item),
@@ -153,6 +153,14 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
         is_vote=item.kind in _VOTES,
         is_read_first=item.kind in _READ_KINDS,
     )
+
+
+def _choose_title(item: TurnAnswer, form: AnswerForm | None) -> str | None:
+    """Return the title of what a card's buttons sign. An amendment keeps the old one, since its changes show the new."""
+    if form is None:
+        return item.title
+    is_other_text = form.what.get("has_buttons") and item.title != form.what["changed"].basis_title
+    return form.title if is_other_text or form.template == "answer_ballot.html" else item.title
 
 
 def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None:

@@ -94,7 +94,7 @@ def build_own_answer(
         format_ids(given),
         format_ids(version.id for version in replaced),
         get_shown_text(visit, proposal, shown).holds,
-        find_proposed_matter(council, proposal, source.id) if council.head.seats else None,
+        find_proposed_matter(council, proposal, source.id) or ("" if council.head.seats else None),
         standing,
         not given and bool(replaced or (carried and visit.me in carried.supporters)),
         decides,

@@ -59,12 +59,12 @@ def make_impersonal(change: ChangeView) -> ChangeView:
     return change if change.why in ("in_force", None) else change._replace(why=None, differences=None)
 
 
-def add_subject(visit: Visit, change: ChangeView) -> ChangeView:
+def add_subject(visit: Visit, change: ChangeView, matter: str | None = None) -> ChangeView:
     """Return a change with the subject under which members agree to it, for pages that do not name that elsewhere."""
-    if not visit.council.head.seats:
-        return change
     proposal, version = locate_version(visit.council, parse_operation_id(change.text.version))
-    matter = find_proposed_matter(visit.council, proposal, version.id)
+    matter = find_proposed_matter(visit.council, proposal, version.id) if matter is None else matter
+    if not (matter or visit.council.head.seats):
+        return change
     return change._replace(matter=matter, effects=[*change.effects, *filter(None, [describe_scope(visit, matter)])])
 
 

@@ -1,9 +1,15 @@
 // The actions behind "I agree" for a text, a request to join or a motion, and those that withdraw it.
+import { checkCard } from "./decision_texts.js";
 import { attached, earlier, publishFileNames } from "./files.js";
-import { parseOperation, unhex } from "./ids.js";
-import { call, sayAll } from "./submit_operation.js";
+import { hex, operationText, parseOperation, unhex } from "./ids.js";
+import { findMotion, listOwnAgreements } from "./own_agreements.js";
+import { gettext } from "./phone_words.js";
+import { findRecord } from "./signed_records.js";
+import { call, checkAll, sayAll } from "./submit_operation.js";
 
 const ID_FIELDS = ["proposal", "replaces", "request", "version"];
+const toWithdrawal = (id) => ["motion.withdraw", { assent: parseOperation(id) }, { needs: [id] }];
+const isWithdrawal = ([kind]) => kind === "motion.withdraw";
 
 // Return the operations that express agreement, each as [kind, body, {needs}]: an assent to every open motion with this
 // effect, or a new motion if there is none.
@@ -13,7 +19,7 @@ const ID_FIELDS = ["proposal", "replaces", "request", "version"];
 async function planAgreement({ path }, { what, holds = null, voter = null, matter = null }) {
   const { assent, effect, needs, back } = await call(`${path}/agree/${what}`, { holds, voter, matter });
   const steps = [
-    ...back.map((id) => ["motion.withdraw", { assent: parseOperation(id) }, { needs: [id] }]),
+    ...back.map(toWithdrawal),
     ...assent.map((motion) => ["motion.assent", { motion: parseOperation(motion) }, { needs: [motion] }]),
   ];
   if (!effect) return steps;
@@ -26,16 +32,24 @@ async function planAgreement({ path }, { what, holds = null, voter = null, matte
 export async function agree(context, about) {
   const [first, ...copies] = about.what.split(" "), steps = await planAgreement(context, { ...about, what: first });
   for (const what of copies) steps.push(...(await planAgreement(context, { ...about, what })));
-  if (about.instead) await disagree(context, { what: about.instead, holds: about.holds });
+  const earlier = about.instead ? await planWithdrawal(context, { what: about.instead, holds: about.holds }) : [];
+  // What may be withdrawn depends on what is agreed to, so that is checked first.
+  await checkAll(context.device, context.council, [...steps, ...earlier].sort((a, b) => isWithdrawal(a) - isWithdrawal(b)));
+  for (const step of earlier) await context.say(...step);
   if (copies.length && steps.length) await sayAll(context.device, context.council, steps);
   else for (const step of steps) await context.say(...step);
 }
 
+// Throw unless the card around a form shows a version that the hall has prepared. files: the bytes of each.
+export const checkUnsigned = ({ council }, form, version, files, terms) =>
+  checkCard(form, { ...version, files: files.map(({ length }) => ({ size: length })) }, (id) => findRecord(council, id), terms);
+
 // Sign an amendment as the hall has merged it into the text `holds`, byte for byte, and agree to that.
-export async function agreeToMerge(context, { merge, holds, matter }) {
+export async function agreeToMerge(context, { merge, holds, matter }, _, form) {
   const { proposal, texts, files } = JSON.parse(merge);
   const contents = await Promise.all(files.map(async ({ address }) => new Uint8Array(await (await earlier(address)).arrayBuffer())));
   const body = { proposal: parseOperation(proposal), replaces: parseOperation(holds), text: 0, title: 1, ...attached(texts, files) };
+  await checkUnsigned(context, form, { proposal: hex(body.proposal), text: texts[0], title: texts[1] }, contents, { replaces: body.replaces, matter });
   const what = await context.say("proposal.amend", body, { needs: [proposal, holds], texts, files: contents });
   if (files.some(({ name }) => name)) await publishFileNames(context, what, files);
   await agree(context, { what, holds, matter });
@@ -48,12 +62,28 @@ export async function gather(context, { requests }) {
   await sayAll(context.device, context.council, steps);
 }
 
+// Return the operations that withdraw the agreements which the hall lists, and those which this phone remembers.
 // what: one id or several, for example if the person also agreed with an earlier text.
-export async function disagree({ path, say }, { what, holds = null }) {
-  for (const id of what.split(" ").filter(Boolean)) {
-    const { given } = await call(`${path}/agree/${id}`, { holds });
-    for (const assent of given) await say("motion.withdraw", { assent: parseOperation(assent) }, { needs: [assent] });
+async function planWithdrawal({ path, council, device }, { what, holds = null }) {
+  const ids = what.split(" ").filter(Boolean), given = [], find = (id) => findRecord(council, id);
+  for (const id of ids) given.push(...(await call(`${path}/agree/${id}`, { holds })).given);
+  async function listSubjects(agreement) {
+    const { id, body: { effect } } = await findMotion(agreement, find);
+    return [unhex(id), effect.version, effect.request].filter(Boolean).map(operationText);
   }
+  for (const id of given) ids.push(...(await listSubjects(await find(parseOperation(id)))));
+  const own = await listOwnAgreements(council, device);
+  // A restored hall may have lost a motion, which must not prevent the withdrawal from another.
+  const subjects = await Promise.allSettled(own.map(listSubjects));
+  const known = own.filter((_, index) => subjects[index].value?.some((id) => ids.includes(id))).map(({ id }) => operationText(unhex(id)));
+  return [...new Set([...given, ...known])].map(toWithdrawal);
+}
+
+export async function disagree(context, about) {
+  const steps = await planWithdrawal(context, about);
+  if (!steps.length) throw new Error(gettext("This phone found no agreement of yours to withdraw. Load the page again to see whether it still counts."));
+  await checkAll(context.device, context.council, steps);
+  for (const step of steps) await context.say(...step);
 }
 
 // Repeat from this phone the assents that a person gave on a lost one.

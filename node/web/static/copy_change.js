@@ -10,6 +10,7 @@
 //   ballot ID        the operations that are needed to check a ballot (vote_checks.js), as [id] or [cast, author]
 //   device KEY       the membership for which an epoch enrolled the key
 //   revocation KEY   whether an operation asks to revoke the key, with or without effect
+//   own agreements   the latest motions, assents and withdrawals that this phone has signed, as [depth, id]
 //   absorbed ID      whether an epoch names a result of this ballot
 //   result DIGEST    the number of the epoch that names the record of a result
 import { encode } from "./codec.js";
@@ -18,6 +19,7 @@ import { hex, parseOperation } from "./ids.js";
 import { digestOf, insist } from "./proof_signatures.js";
 
 export const MAX_COPY_BYTES = 256e6;
+const MAX_OWN_AGREEMENTS = 200;
 const BALLOT_KINDS = ["ballot.cast", "ballot.withdraw", "teller.seen", "teller.close", "teller.certify"];
 const ENROLLING_EFFECTS = ["admit", "enrol-device", "rekey"];
 const pack = ({ header, signature }, contents) => encode([header, signature, contents]);
@@ -96,6 +98,7 @@ export class CopyChange {
     state.operations += added.length;
     await this.expect(operations.flatMap(({ deps }) => deps));
     await this.indexBallots(added);
+    await this.indexOwnAgreements(added);
     for (const { kind, body } of added) if (kind === "device.revoke" && isId(body.device)) this.changed.set(`revocation ${hex(body.device)}`, true);
     return added.length;
   }
@@ -125,6 +128,13 @@ export class CopyChange {
     for (const [index, ballot] of ballots.entries()) this.changed.set(`ballot ${ballot}`, stored[index] ?? []);
     for (const { id, kind, author, body } of needed) this.changed.get(`ballot ${hex(body.ballot)}`).push(kind === "ballot.cast" ? [id, author] : [id]);
     this.watch(ballots);
+  }
+
+  async indexOwnAgreements(operations) {
+    const own = operations.filter(({ kind, author }) => /^motion\./.test(kind) && author === this.state.device).map(({ depth, id }) => [depth, id]);
+    if (!own.length) return;
+    const [earlier = []] = await this.get(["own agreements"]);
+    this.changed.set("own agreements", [...earlier, ...own].sort(([a], [b]) => a - b).slice(-MAX_OWN_AGREEMENTS));
   }
 
   // Note that these ballots have to be checked again.

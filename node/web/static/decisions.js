@@ -7,13 +7,15 @@
 //   press     {form, button, label, council, find, passed}, or null if no button was pressed. `label` is what the button
 //             said, and `passed` has the decisions that this press has led to. Pages do not update during a press.
 import { useChecks } from "./deciding_kinds.js";
+import { checkAdoption } from "./decision_texts.js";
+import { checkWithdrawal } from "./decision_withdrawals.js";
 import { NotShown, insistShown, isVisible, readShown } from "./shown_card.js";
 import { findRecord } from "./signed_records.js";
 
 // The kind of an effect -> the check for moving it or agreeing to it. That also gets `effect`, and the signed `motion`
 // unless it is new.
 const EFFECT_CHECKS = {
-  // texts
+  adopt: checkAdoption,
 
   // motions
 
@@ -24,7 +26,7 @@ const EFFECT_CHECKS = {
 const CHECKS = {
   "motion.move": (decision) => checkEffect({ ...decision, effect: decision.body.effect, motion: null }),
   "motion.assent": checkAssent,
-  // texts
+  "motion.withdraw": checkWithdrawal,
 
   // votes
 

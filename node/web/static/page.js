@@ -18,6 +18,7 @@ import { people, watch } from "./pin_lock.js";
 import { Away, call, inWords, place, voice } from "./submit_operation.js";
 import { isSilenced, notice, offers, rings, tells } from "./notifications.js";
 import { listCopiedCouncils } from "./copy_store.js";
+import { noteShownTexts } from "./shown_text.js";
 import { arrived } from "./admission_pending.js";
 import "./mentions.js";
 import "./new_dialog.js";
@@ -174,6 +175,7 @@ for (const form of document.querySelectorAll("form[data-shape]")) await prepare(
 
 // The hall does not know what only this browser stores, so fill it in again after each update of the page.
 async function fillLocalState() {
+  await noteShownTexts();
   for (const element of document.querySelectorAll("[data-own]")) await recall(element);
   for (const element of document.querySelectorAll("[hidden][data-picked]")) await remember(element);
   for (const element of document.querySelectorAll("[data-voted]")) element.hidden = !(await unsent(device, element.dataset.voted));
