@@ -31,12 +31,15 @@ _SETUP: Final = """async (council) => {
   const { openCopy, postForBytes } = await import("/copy_requests.js");
   self.copy = openCopy(council);
   self.update = (wantsAll) => copy.update("", (request) => postForBytes("/copy", request), wantsAll);
+  const [{ readSavedCopy }, { describeSavedCopy }] = [await import("/saved_copy.js"), await import("/saved_report.js")];
+  self.checkFile = async () => describeSavedCopy(await readSavedCopy(new Uint8Array(await file.arrayBuffer())));
 }"""
 _STEPS: Final = {
     "the first visit: all epochs, adopted texts, and the latest 5 MB": "update(false)",
     "all older operations, after a press": "update(true)",
     "a later visit without news": "update(false)",
-    "building the file": "copy.buildFile().then(({ size }) => (self.fileBytes = size))",
+    "building the file": "copy.buildFile().then((file) => (self.file = file))",
+    "reading that file, as the page /check does": "checkFile()",
 }
 _REFERENCE_SIGNATURES: Final = 1000
 _VERIFY: Final = f"""(async () => {{
@@ -115,7 +118,7 @@ def run(quick: bool) -> dict[str, Any]:
             steps[name] = {**_time_script(page, script), "bytes": sum(sizes)}
         state = page.evaluate("() => copy.getState().then(({ isComplete, operations }) => [isComplete, operations])")
         assert state == [True, len(commune.council)], state
-        disk, file = page.evaluate("async () => [(await navigator.storage.estimate()).usage, fileBytes]")
+        disk, file = page.evaluate("async () => [(await navigator.storage.estimate()).usage, file.size]")
         raw = _time_script(page, _VERIFY)["processor"] * len(commune.council) / _REFERENCE_SIGNATURES
         context.close()
     return {"operations": state[1], "days": 365 * years, "steps": steps, "raw": raw, "disk": disk, "file": file}

@@ -6,6 +6,8 @@ import { keyOf } from "./key.js";
 import { RescueClient } from "./rescue_client.js";
 import { readLink, readPasted, readRoomAddress, signLink } from "./rescue_link.js";
 import { isOldServerBack } from "./rescue_move.js";
+import { readSavedCopy } from "./saved_copy.js";
+import { describeSavedCopy } from "./saved_report.js";
 import { checkResult, compareSeen, formatSeen, isConfirmed, listFindings } from "./vote_checks.js";
 
 class MemoryStore {
@@ -68,7 +70,15 @@ async function askOldServer(copy, seed, origin) {
   return isOldServerBack(copy.store.council, await keyOf(fromHex(seed)));
 }
 
+// Return the lines of a report with all its folds open, as [the outermost fold or "", style, text].
+async function unfold(lines, fold = "") {
+  const all = [];
+  for await (const [style, text, listLines] of lines) all.push([fold, style, text], ...(listLines ? await unfold(listLines(), fold || text) : []));
+  return all;
+}
+
 const CALLS = {
+  readSaved: async (_, file, seal) => unfold(await describeSavedCopy(await readSavedCopy(fromHex(file)), seal)),
   askOldServer,
   adopt: async (copy, phone) => copy.adopt(await copies.get(phone).store.listAll()),
   listReplacements: (copy) => copy.listReplacements(),

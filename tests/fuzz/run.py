@@ -12,13 +12,14 @@ from .decoders import DECODERS
 from .message_handlers import ANSWERERS
 from .mutation import Mutator
 from .rescue_requests import RESCUES
+from .saved_copies import SAVED_COPIES
 from .signed_operations import SIGNED
 from .target import Target
 from .whole_node import WHOLE
 
 __all__ = ["TARGETS", "FuzzResult", "load_corpus", "run", "try_one"]
 
-TARGETS = (*DECODERS, *SIGNED, *ANSWERERS, *WHOLE, *RESCUES)
+TARGETS = (*DECODERS, *SIGNED, *ANSWERERS, *WHOLE, *RESCUES, *SAVED_COPIES)
 _FOLDER = Path(__file__).parent / "corpus"
 _MAX_POOL = 600  # the largest number of inputs that are kept as a basis for others
 _REOPEN_AFTER = 20_000  # number of inputs after which a target is opened again

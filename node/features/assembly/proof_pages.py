@@ -41,7 +41,7 @@ def download_proof(visit: VisitDependency, assembly: FromPath[str]) -> Response[
 
 @get("/check", sync_to_thread=False)
 def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[str]:
-    """Show the page on which anyone can verify a file that proves a result.
+    """Show the page on which anyone can verify a saved copy of a council, or a file that proves a result.
 
     The result is that of a vote, of an assembly, or of a decision by a council whose members are other councils.
     """

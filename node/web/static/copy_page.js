@@ -4,6 +4,7 @@ import { forget, forgetCopies, keep, kept } from "./browser_storage.js";
 import { describeCopy, isVisible, showComparison, showFinding, showLacking, showProblem, showReceipt, showResult } from "./copy_notices.js";
 import { deleteRemovedCopies, openCopy, postForBytes, readBytes } from "./copy_requests.js";
 import { hex, operationText, parseOperation, unhex } from "./ids.js";
+import { formatEpochCode } from "./proof_seal.js";
 import { findTitle, isResultHeadline } from "./result_words.js";
 import { listUncopied } from "./sent_operations.js";
 import { Away } from "./submit_operation.js";
@@ -70,6 +71,7 @@ async function show() {
   const state = await copy.getState(), { epoch, heads, isComplete, lacks, allowance } = state;
   const [description, holders] = ["copy-state", "copy-holders"].map((id) => document.getElementById(id));
   if (epoch) document.body.dataset.seen = formatSeen(epoch);
+  if (epoch) document.getElementById("copy-code")?.replaceChildren(formatEpochCode(epoch));
   if (description) description.textContent = describeCopy(state, Math.max(0, ...(await copy.findOperations(heads)).map((head) => Number(head?.time ?? 0))));
   if (holders && isComplete && !lacks && !isStoredPage()) holders.textContent = holders.dataset.counted;
   showProblem(problem);

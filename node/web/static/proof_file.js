@@ -54,7 +54,7 @@ async function checkAnyKind(data) {
   const beginning = decodeText(data.subarray(0, 200));
   if (beginning.trimStart().startsWith("{")) return checkReadable(decodeText(data));
   insist(!beginning.startsWith("PK\x03\x04"), "zip");
-  insist(data[0] >> 5 === CBOR_MAP, beginning.includes("folkmoot log") ? "log" : "other");
+  insist(data[0] >> 5 === CBOR_MAP, "other");
   const file = decode(data);
   if (file.sort === "folkmoot trace") return checkTrace(file);
   if (file.sort === "folkmoot assembly") return { votes: await checkAssembly(file), isAssembly: true };
@@ -62,12 +62,17 @@ async function checkAnyKind(data) {
   return { votes: [await checkCertificate(data)] };
 }
 
-// Return what a file proves: `votes`, or the `steps` of a trace. Throw `Invalid` with the reason if it proves nothing.
-// seals: what the reader typed as the council's seal. The result has `isSealed` if the file matches that.
-export async function checkFile(data, seals = "") {
+// Throw `Invalid` if this browser cannot verify signatures.
+export async function checkBrowser() {
   await verify(new Uint8Array(32), "operation", new Uint8Array(), new Uint8Array(64)).catch((cause) => {
     throw new Invalid("old", { cause });
   });
+}
+
+// Return what a file proves: `votes`, or the `steps` of a trace. Throw `Invalid` with the reason if it proves nothing.
+// seals: what the reader typed as the council's seal. The result has `isSealed` if the file matches that.
+export async function checkFile(data, seals = "") {
+  await checkBrowser();
   const proof = await checkAnyKind(data).catch((cause) => {
     // A missing field, or one of the wrong type, throws a built-in error such as TypeError.
     throw cause instanceof Invalid ? cause : new Invalid("damaged", { cause });

@@ -31,7 +31,7 @@ async function checkTurns({ file, record, opening, profile }) {
 }
 
 // Return the tellers' lists: the operations that count as on time, and the choices that they opened in a hidden ballot.
-async function readCloses({ file, record, opening, profile }) {
+export async function readCloses({ file, record, opening, profile }) {
   const closes = await readOperations(file.closes, "teller.close");
   insist(isSame(await digestOf(idsOf(closes)), record.value) && closes.every(({ author }) => isAmong(author, file.tellers)));
   insist(closes.every(({ body }) => isSame([body.ballot, body.instance], [record.ballot, record.instance])));

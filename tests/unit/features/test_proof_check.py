@@ -144,7 +144,7 @@ def test_changed_files_are_refused(tmp_path: Path) -> None:
     edited = [text.replace(*edit).encode() for edit in edits]
     others = [b"", b"PK\x03\x04", encode(encode({"format": "folkmoot log"})), b'{"a": 1}']
     reports = check_files(tmp_path, [shortened, *edited, *others, *flipped])
-    assert reports[:9] == ["damaged", *["edited"] * 4, "other", "zip", "log", "other"]
+    assert reports[:9] == ["damaged", *["edited"] * 4, "other", "zip", "other", "other"]
     assert set(reports[9:]) <= {"damaged", "newer", "other"}
 
 

@@ -1,0 +1,61 @@
+"""Tests of checking a phone's saved copy on the page `/check` of another computer, and from disk."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.pages.halls import BEN, Phones, find_barriers, run_hall
+
+pytestmark = pytest.mark.long
+
+FALSE_SCRIPT = """async (ballot) => {
+  const load = (name) => import(`${STATIC}/${name}.js`), council = location.pathname.split("/")[2];
+  const [{ kept }, { parseOperation }, { envelope }, { place, handIn }] =
+    await Promise.all(["browser_storage", "ids", "operation", "submit_operation"].map(load));
+  const { depth, deps } = await place(council, [ballot]);
+  await handIn(council, await envelope({
+    council: parseOperation(council), author: await kept("device"), depth, deps: deps.map(parseOperation),
+    kind: "ballot.cast", body: { ballot: parseOperation(ballot), revision: 0, choice: "yes" },
+  }));
+}"""
+WATCH_PROGRESS = """() => {
+  const bar = document.querySelector("progress");
+  new MutationObserver(() => (self.wasShown ||= !bar.hidden)).observe(bar, { attributes: true });
+}"""
+
+
+def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(browser, hall, phones, tmp_path):
+    copy, checker = tmp_path / "council.log", tmp_path / "check.html"
+    with run_hall(tmp_path / "home") as own, Phones(browser, own.url, copies=None) as own_phones:
+        ballot = own.asks("Sell the orchard?").rpartition("/")[2]
+        own_phones.of(BEN, fresh=True).evaluate(FALSE_SCRIPT, ballot)
+        ben = own_phones.of(BEN, fresh=True)  # so that a complete copy cannot be older than the vote
+        ben.goto(f"{own.path}/us")
+        ben.get_by_text("Get a second opinion").click()
+        code = ben.locator("#copy-code", has_text=":").inner_text()
+        with ben.expect_download() as download:
+            ben.get_by_role("button", name="Save the copy as a file").click()
+        download.value.save_as(copy)
+        assert find_barriers(ben) == []
+
+    page, requests = phones.new(), []
+    checker.write_bytes(page.request.get(f"{hall.url}/check/page").body())
+    page.on("request", lambda request: requests.append(request.url))
+    for address in (f"{hall.url}/check", checker.as_uri()):
+        page.goto(address, wait_until="networkidle")
+        page.evaluate(WATCH_PROGRESS)
+        assert address in requests
+        requests.clear()
+        page.locator("#file").set_input_files(copy)
+        page.locator("summary", has_text="Ben").click()
+        expect(page.get_by_text("Voted on “Sell the orchard?”: Yes.")).to_be_visible()
+        page.locator("summary", has_text="Earlier codes").click()
+        expect(page.get_by_text(code, exact=True)).to_be_visible()
+        expect(page.locator("progress")).to_be_hidden()
+        assert (requests, page.evaluate("() => wasShown")) == ([], True)
+        assert find_barriers(page) == []
+
+    page.locator("#file").set_input_files(
+        {"name": "cut.log", "mimeType": "text/plain", "buffer": copy.read_bytes()[:-9]}
+    )
+    expect(page.get_by_text("a part of it is missing")).to_be_visible()
+    expect(page.locator("#found")).to_be_hidden()

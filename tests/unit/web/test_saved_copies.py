@@ -1,0 +1,172 @@
+"""Tests of what the page `/check` says about honest and forged copies of a council: its real scripts, in Node.js."""
+
+import json
+from dataclasses import replace
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from node.api.queries.seals import compute_council_seal
+from protocol.codec import decode, encode
+from protocol.council.teller_tasks.votes_in_time import VotesInTime
+from protocol.ids import digest
+from protocol.keys import DECISION_DOMAIN, sign
+from protocol.log.operation import Content, decode_envelope
+from tests.phone_copies import PhoneFailure, run_phones
+from tests.rescues import enrol_device
+from tests.saved_copies import BEN, CLEO, build_council, move_text, pack_copy, read_copy
+from tests.small_councils import Person, Teller
+
+ADDED_UP = "This page added up the votes again, and got the same totals."
+VALID = "The signatures are valid."
+STRANGER = Person("Mallory")
+
+
+@pytest.fixture(scope="module")
+def phone():
+    with run_phones() as create:
+        yield create(bytes(32), b"")
+
+
+@pytest.fixture
+def world():
+    return build_council()
+
+
+def warns(report, words):
+    return VALID not in report["plain"] and any(words in warning for warning in report["warning"])
+
+
+def forge_epoch(world, edit, teller=None):
+    """Return a signed epoch that adopts "A shed", after `edit` has changed its record."""
+    world.assent(BEN, move_text(world, "A shed"))
+    epoch = world.council.compose()
+    edit(record := decode(epoch.data, 1 << 20))
+    return (teller or world.teller).seal(world.council, replace(epoch, data=encode(record)))
+
+
+def test_honest_copy_shows_the_seal_the_texts_and_the_results(phone, world):
+    seal = compute_council_seal(world.council)
+    report = read_copy(phone, pack_copy(world.said), seal)
+    assert (report["title"], report["warning"], report["code"][0]) == (["Mill Lane"], [], seal)
+    assert VALID in report["plain"]
+    assert {"A bench", "Buy a stove."} < set(report["Texts in force"])
+    assert {"Agreed (2 of 3): Ada and Ben.", "Agreed (2 of 3): Ben and Ada."} & set(report["Texts in force"])
+    assert {"A pump?", "Approved. Yes: 2. No: 1. Abstentions: 0. 3 of 3 voted.", ADDED_UP} < set(
+        report["Results of votes"]
+    )
+    assert "Voted on “A pump?”: No. This vote was counted." in report["Ada"]
+    with pytest.raises(PhoneFailure, match="foreign"):
+        read_copy(phone, pack_copy(world.said), "0" * 20)
+
+
+@pytest.mark.parametrize("is_enrolled", [False, True])
+def test_member_sees_what_all_her_devices_signed_and_nothing_by_strangers(phone, world, is_enrolled):
+    enrol_device(world, CLEO)
+    if is_enrolled:
+        assert world.epoch()
+    own = world.draft(CLEO.device_seed(1), "motion.assent", {"motion": move_text(world, "A shed")})
+    membership = world.council.head.persons()[CLEO.key]
+    bodies = {"device.enrol": {"membership": membership, **STRANGER.enrolment(membership)}, "member.absent": {}}
+    others = [world.draft(STRANGER.device_seed(), kind, body) for kind, body in bodies.items()]
+    lines = read_copy(phone, pack_copy([*world.said, own, *others]))["Cleo"]
+    assert [line.startswith("Device ") for line in lines[:3]] == [True, True, False]
+    assert lines[3] == "Agreed: approve “A shed”"
+
+
+def test_operations_of_any_shape_hide_nothing(phone, world):
+    genuine, chance = read_copy(phone, pack_copy(world.said)), Random(1)
+    values = [None, -1, 1 << 63, "length", b"", world.council.id, [], [[]], {"kind": "charter", "charter": 1}]
+    odd = [
+        world.draft(CLEO.device_seed(), one.operation.kind, {**one.operation.body, field: chance.choice(values)})
+        for one in world.said[1:]
+        for field in one.operation.body
+    ]
+    report = read_copy(phone, pack_copy([*world.said, *odd]))
+    for part in ("code", "warning", "Ben", "Texts in force", "Results of votes"):
+        assert report[part] == genuine[part]
+    assert len(report["Cleo"]) == len(genuine["Cleo"]) + 2 * len(odd)
+
+
+def test_no_vote_or_agreement_can_be_left_out_unnoticed(phone, world):
+    deciding = [one for one in world.said if one.operation.kind in {"ballot.cast", "motion.assent", "teller.certify"}]
+    assert len(deciding) == 6
+    for missing in deciding:
+        assert warns(read_copy(phone, pack_copy([one for one in world.said if one is not missing])), "are missing")
+
+
+def test_cut_or_changed_file_is_refused(phone, world):
+    data, chance = pack_copy(world.said), Random(1)
+    for place in chance.sample(range(200, len(data)), 20):
+        with pytest.raises(PhoneFailure, match=r"^\('cut'"):
+            read_copy(phone, data[:place])
+        with pytest.raises(PhoneFailure, match=r"^\('(cut|damaged)'"):
+            read_copy(phone, data[:place] + bytes([data[place] ^ 1]) + data[place + 1 :])
+
+
+@pytest.mark.parametrize(
+    "forgery", ["device", "roll", "removal", "text", "no assents", "repeated assent", "used assents"]
+)
+def test_what_a_teller_invents_is_reported(phone, world, forgery):
+    member, unbacked = {"membership": world.council.head.persons()[CLEO.key]}, "does not show that members agreed"
+    device = {"kind": "enrol-device", "device": STRANGER.device(), **member}
+    edit, words = {
+        "device": (lambda record: record["effects"].append(device), "without that member’s signature"),
+        "roll": (lambda record: record.update(roll=bytes(32)), "list of members and devices"),
+        "removal": (lambda record: record["effects"][0].update(kind="remove", **member), unbacked),
+        "text": (lambda record: record["effects"][0].update(version=world.council.id), unbacked),
+        "used assents": (lambda record: record["effects"].append(record["effects"][0]), unbacked),
+        "no assents": (lambda record: record["effects"][0].pop("assents"), unbacked),
+        "repeated assent": (lambda record: (ids := record["effects"][0]["assents"]).append(ids[0]), unbacked),
+    }[forgery]
+    forged = forge_epoch(world, edit)
+    assert warns(read_copy(phone, pack_copy([*world.said, forged])), words)
+
+
+def test_two_histories_have_two_codes_and_a_stranger_adds_none(phone, world):
+    before = read_copy(phone, pack_copy(world.said))
+    first, second, foreign = (forge_epoch(world, lambda _: None, teller) for teller in (None, None, Teller("other")))
+    one, other, both, invented = (
+        read_copy(phone, pack_copy([*world.said, *epochs]))
+        for epochs in ([first], [second], [first, second], [foreign])
+    )
+    assert one["code"] != other["code"]
+    assert one["Earlier codes"][0] == before["code"][1]
+    assert warns(both, "two different histories")
+    assert warns(invented, "do not follow from its signed history")
+    assert both["code"] == invented["code"] == before["code"]
+
+
+def test_false_totals_are_reported(phone, world):
+    place, honest = next((at, one) for at, one in enumerate(world.said) if one.operation.kind == "teller.certify")
+    record = decode(honest.contents[0].data, 1 << 20)
+    record["result"]["rounds"][0]["answers"][0][1] = 3
+    signature = sign(world.teller.seed, DECISION_DOMAIN, encode([digest(encode(record)), 0]))
+    parts = [
+        Content(b"", encode(part)) for part in (record, {"round": 0, "signatures": [[world.teller.key, signature]]})
+    ]
+    forged = world.draft(
+        world.teller.seed, "teller.certify", honest.operation.body, contents=tuple(parts), deps=honest.operation.deps
+    )
+    assert warns(read_copy(phone, pack_copy([*world.said[:place], forged])), "does not match the votes")
+    assert warns(read_copy(phone, pack_copy([*world.said, forged])), "two different signed results")
+
+
+def test_vote_that_the_teller_left_out_is_named(phone, monkeypatch):
+    list_casts = VotesInTime.casts
+    monkeypatch.setattr(VotesInTime, "casts", lambda *given: list_casts(*given)[1:])
+    report = read_copy(phone, pack_copy(build_council().said))
+    (name,) = (name for name in ("Ada", "Ben", "Cleo") if "This vote was not counted." in " ".join(report[name]))
+    assert f"not counted: the votes of {name}." in report["Results of votes"][-1]
+
+
+@pytest.mark.parametrize(
+    "name", ["ballots", "assembly", "committees", "group", "here", "programs", "shares", "turnover"]
+)
+def test_honest_histories_cause_no_warning(phone, name):
+    vector = json.loads((Path(__file__).parents[2] / "vectors" / f"council-{name}.json").read_text())
+    envelopes = [decode_envelope(bytes.fromhex(step["envelope"])) for step in vector["steps"]]
+    kept = {one.operation.id: one for one in envelopes if one.operation.id.hex() in vector["kept"]}
+    report = read_copy(phone, pack_copy(list(kept.values())))
+    assert (report["warning"], len(report["Earlier codes"])) == ([], vector["epochs"][-1]["number"])
