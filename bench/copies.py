@@ -17,6 +17,7 @@ from typing import Any, Final
 
 from playwright.sync_api import Page, sync_playwright
 
+from bench._presses import time_votes
 from bench._years import Commune
 from node.web.static_files import load_static_text
 from protocol.ids import format_operation_id
@@ -101,6 +102,8 @@ def _time_script(page: Page, script: str) -> dict[str, float]:
 def run(quick: bool) -> dict[str, Any]:
     """Return the times and transferred bytes of each of `steps`, the `raw` time, and the bytes on `disk` and as a `file`.
 
+    `vote` is the time from a press to the signature, with as many records in the copy.
+
     quick: create a hundredth of the events of one year.
     """
     years = 1 if quick else _YEARS
@@ -121,7 +124,16 @@ def run(quick: bool) -> dict[str, Any]:
         disk, file = page.evaluate("async () => [(await navigator.storage.estimate()).usage, file.size]")
         raw = _time_script(page, _VERIFY)["processor"] * len(commune.council) / _REFERENCE_SIGNATURES
         context.close()
-    return {"operations": state[1], "days": 365 * years, "steps": steps, "raw": raw, "disk": disk, "file": file}
+        vote = time_votes(playwright, len(commune.council), presses=1 if quick else 5)
+    return {
+        "operations": state[1],
+        "days": 365 * years,
+        "steps": steps,
+        "raw": raw,
+        "disk": disk,
+        "file": file,
+        "vote": vote,
+    }
 
 
 def table(result: dict[str, Any]) -> str:
@@ -137,6 +149,7 @@ def table(result: dict[str, Any]) -> str:
     lines += [
         f"{result['operations']} operations; {result['disk'] / 1e6:.1f} MB in the browser, {result['file'] / 1e6:.1f} MB as a file",
         f"{transferred / result['days'] / 1e3:.1f} kB for each day",
+        f"from a press on Vote to the signature: {result['vote']:.3f} s (target: 0.1 s)",
         f"only verifying the signatures: {result['raw']:.2f} s; the copy takes {processor / result['raw']:.1f} times that",
     ]
     return "\n".join(lines)

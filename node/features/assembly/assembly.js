@@ -4,11 +4,12 @@ import { cast, ready, store } from "./cast_vote.js";
 import { decode } from "./codec.js";
 import { chooseOffice, ELECTION_RULE, excludeOthers, findOffice, isSameOffice, readTicks } from "./elections.js";
 import { helped } from "./helped_voters.js";
-import { parseOperation, unhex } from "./ids.js";
+import { hex, parseOperation, unhex } from "./ids.js";
 import { codeFor, keyOfCode, useLetter } from "./letter_keys.js";
 import { begun } from "./page_update.js";
-import { call, say as sayAs } from "./submit_operation.js";
-import { castOf } from "./votes.js";
+import { buildCast, findSealing } from "./signed_ballots.js";
+import { Away, call, handIn, prepared } from "./submit_operation.js";
+import { confirmPlace, noteFailed, noteLatest, placeNext } from "./vote_order.js";
 
 const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 
@@ -189,12 +190,33 @@ const choiceOf = (fieldset) => {
 };
 const isChanged = (fieldset) => [...fieldset.querySelectorAll("input")].some((input) => input.checked !== input.defaultChecked);
 
-// Vote as the proxy of another member. The hall's draft names the earlier vote that this one replaces.
-async function castFor(context, ballot, owner, choice) {
-  const draft = await call(`${context.path}/b/${ballot}/proxy/${owner}`, {});
-  const { body, parts } = await castOf(ballot, { ...draft, hidden: false }, choice);
-  const needs = [ballot, draft.given, ...(draft.replaces ? [draft.replaces] : [])];
-  await context.say("proxy.cast", { ...body, for: parseOperation(owner) }, { needs, parts });
+// Publish the next operation of a sequence of revisions, and return its id. `sequence` and `named` are as for
+// `placeNext`. build: returns `{body, parts}` for `{revision, replaces}`.
+async function revise(device, council, sequence, named, build) {
+  const next = await placeNext(device, council, sequence, named), at = confirmPlace(sequence.name, next), { body, parts } = await build(next);
+  const operation = await prepared(device, council, sequence.kind, body, at, { parts });
+  await noteLatest(sequence.name, device, operation);
+  return handIn(council, operation).catch(async (error) => {
+    if (!(error instanceof Away)) await noteFailed(sequence.name, operation.id);
+    throw error;
+  });
+}
+
+// Vote as the proxy of another member.
+async function castFor({ device, council, path }, ballot, owner, choice) {
+  const offered = await call(`${path}/b/${ballot}/proxy/${owner}`, {}), sealing = await findSealing(device, council, ballot, owner, offered);
+  const sequence = { name: `proxy ${ballot} ${hex(device.publicKey)} ${owner}`, kind: "proxy.cast", subject: ballot, needs: [offered.given] };
+  await revise(device, council, sequence, offered.replaces, async (next) => {
+    const built = await buildCast(ballot, { ...next, ...sealing }, choice);
+    built.body.for = parseOperation(owner);
+    return built;
+  });
+}
+
+function appoint(device, council, assembly, to, named) {
+  const sequence = { name: `proxy ${assembly} ${hex(device.publicKey)}`, kind: "proxy.give", subject: assembly };
+  const body = { call: parseOperation(assembly), to: to ? parseOperation(to) : null };
+  return revise(device, council, sequence, named, ({ revision, replaces }) => ({ body: { ...body, revision, ...(replaces && { replaces: parseOperation(replaces) }) } }));
 }
 
 // Vote on an item with one press, for the member and for everyone whose proxy they hold. If the connection breaks, the
@@ -222,9 +244,8 @@ export async function answerItem(context, { ballots, kept }, _, form) {
 }
 
 // Appoint a proxy for the current member, or withdraw the appointment.
-export async function giveProxy(context, { assembly, revision, replaces }, formData) {
-  const to = formData.get("to"), body = { call: parseOperation(assembly), to: to ? parseOperation(to) : null, revision: Number(revision) };
-  await context.say("proxy.give", { ...body, ...(replaces && { replaces: parseOperation(replaces) }) }, { needs: [assembly, ...(replaces ? [replaces] : [])] });
+export async function giveProxy(context, { assembly, replaces }, formData) {
+  await appoint(context.device, context.council, assembly, formData.get("to"), replaces);
   return { go: `${context.path}/assembly/${assembly}` };
 }
 
@@ -310,9 +331,8 @@ export async function enterSlip(context, { assembly, given: proxies, helped: com
   const [owner, to] = [formData.get("owner"), formData.get("to")], digits = formData.get("code").replace(EASTERN_DIGITS, (digit) => String(digit.charCodeAt(0) & 15)).replace(/\D/g, "");
   if (owner === to) throw new Error("same");
   if (digits.length !== 16) throw new Error("digits");
-  const letter = await keyOfCode(digits, parseOperation(owner)), [revision, replaces] = JSON.parse(proxies)[owner] ?? [0, null];
-  const body = { call: parseOperation(assembly), to: parseOperation(to), revision, ...(replaces && { replaces: parseOperation(replaces) }) };
-  const signed = await sayAs(letter, context.council, "proxy.give", body, { needs: [assembly, ...(replaces ? [replaces] : [])] }).catch((error) => {
+  const letter = await keyOfCode(digits, parseOperation(owner)), [, replaces] = JSON.parse(proxies)[owner] ?? [];
+  const signed = await appoint(letter, context.council, assembly, to, replaces).catch((error) => {
     throw error.rule === "author" || error.status === 403 ? new Error("stranger") : error;
   });
   await context.say("comment.write", { on: parseOperation(signed), text: 0 }, { needs: [signed], texts: [comment] });

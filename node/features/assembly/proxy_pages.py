@@ -68,7 +68,6 @@ def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response
         assembly=assembly,
         when=format_time(called.body.begins, reader),
         candidates=_list_candidates(visit, called, visit.me),
-        revision=0 if replaced is None else replaced.revision + 1,
         replaces=None if replaced is None else format_operation_id(replaced.id),
         most=0 if rules is None else rules.proxies,
         has_vote=visit.council.head.members[visit.me].has_vote,

@@ -1,8 +1,9 @@
 // The choice on a page that asks for a vote: as data, and in words beside the button.
 import * as amounts from "./amounts.js";
-import { ready, unsent } from "./cast_vote.js";
+import { isOutdated, ready, unsent } from "./cast_vote.js";
 import { forget, keep, kept } from "./browser_storage.js";
 import { excludeOthers, readTicks } from "./elections.js";
+import { loadBallot } from "./signed_ballots.js";
 import { Away } from "./submit_operation.js";
 
 const drafts = new Map();
@@ -13,7 +14,7 @@ export const prepare = async (signer, council, ballot, voter) => drafts.set(ball
 // so the draft is fetched again to follow it.
 export async function drafted({ device, council }, ballot) {
   const { own, draft } = prepared(ballot), { cast } = document.getElementById("head").dataset;
-  if (!own && cast !== (draft.replaces ?? "")) {
+  if ((!own && cast !== (draft.replaces ?? "")) || (await isOutdated(device, prepared(ballot)))) {
     await prepare(device, council, ballot).catch((error) => {
       if (!(error instanceof Away)) throw error;
     });
@@ -138,6 +139,12 @@ function setUpPoints(form) {
   return update;
 }
 
+// Say what a ballot decides in the phone's own words, in place of the server's.
+function showDecision(form, lines) {
+  for (const old of document.querySelectorAll(".decides")) old.remove();
+  form.prepend(...lines.map((line) => Object.assign(document.createElement("p"), { className: "decides", dir: "auto", translate: false, textContent: line })));
+}
+
 // Fetch what a vote needs while the page is open, so that people can also vote without a connection.
 export async function begin({ council, device }, form) {
   const { ballot, shape } = form.dataset;
@@ -177,6 +184,7 @@ export async function begin({ council, device }, form) {
   const { voter } = form.dataset;
   const signer = voter ? await (await import("./helped_voters.js")).keyFor(council, voter) : device;
   await prepare(signer, council, ballot, voter);
+  showDecision(form, (await loadBallot(council, ballot)).lines);
   update();
   const queued = !voter && (await unsent(device, ballot));
   if (queued) showQueued(form, queued.words);

@@ -1,10 +1,11 @@
 // Votes: open ones, those hidden from everyone but the tellers until the close, and secret ones (docs/protocol.md, 10.1
 // and 17.1).
 import { forget, keep, kept, names } from "./browser_storage.js";
-import { decode } from "./codec.js";
 import { hex, operationText } from "./ids.js";
-import { Away, call, place, prepared } from "./submit_operation.js";
-import { castOf } from "./votes.js";
+import { noteSent } from "./sent_operations.js";
+import { buildCast, findSealing } from "./signed_ballots.js";
+import { Away, call, prepared } from "./submit_operation.js";
+import { confirmPlace, findSent, noteFailed, noteLatest, placeNext } from "./vote_order.js";
 
 // Each signed vote is stored under its own name until the hall has it. Nothing is overwritten, since several people may
 // vote here.
@@ -28,6 +29,7 @@ export const unsent = async (device, ballot) => {
 // revision would contradict each other.
 const nextDraft = (voteData, { revision, id, depth }) => ({
   ...voteData,
+  isBehind: false,
   own: true,  // this phone has signed more than the hall may know
   draft: { ...voteData.draft, revision: revision + 1, replaces: operationText(id) },
   at: { ...voteData.at, depth: depth + 1, deps: [voteData.ballot, operationText(id)] },
@@ -39,8 +41,10 @@ const nextDraft = (voteData, { revision, id, depth }) => ({
 export async function ready(device, council, ballot, voter = null) {
   const name = `asked ${voteOf(device, ballot)}`;
   const fetchData = async () => {
-    const draft = await call(`/c/${council}/b/${ballot}/draft`, { choice: null, voter });
-    const voteData = { council, ballot, draft, at: await place(council, draft.needs) };
+    const offered = await call(`/c/${council}/b/${ballot}/draft`, { choice: null, voter });
+    const sequence = { name: `cast ${voteOf(device, ballot)}`, kind: "ballot.cast", subject: ballot };
+    const { revision, replaces, ...position } = await placeNext(device, council, sequence, offered.replaces);
+    const voteData = { council, ballot, draft: { secret: offered.secret, revision, replaces }, ...position };
     if (!voter && !device.until) await keep(name, { ...voteData, since: Date.now() }).then(deleteExpired).catch(() => {});  // a phone may refuse to store anything
     return voteData;
   };
@@ -49,10 +53,14 @@ export async function ready(device, council, ballot, voter = null) {
     if (!cached) throw error;
     return cached;
   });
-  if (voteData.draft.hidden) await import("./hidden_vote.js");
-  if (voteData.draft.secret) await import("./secret_vote.js");
+  Object.assign(voteData.draft, await findSealing(device, council, ballot, voter, voteData.draft));
   const last = await unsent(device, ballot);
   return last ? nextDraft(voteData, last) : voteData;
+}
+
+// Return whether another window has voted since this data was prepared.
+export async function isOutdated(device, { ballot, draft }) {
+  return (await findSent(`cast ${voteOf(device, ballot)}`))?.revision >= draft.revision;
 }
 
 // Store the data needed to vote before the ballot's page is opened, since people can also vote on the home page.
@@ -63,7 +71,7 @@ export async function store(device, council, ballot) {
 // Stored data is deleted after this time. By then the ballot has closed, or the data can be fetched again.
 const MAX_AGE_MS = 60 * 86400000;
 async function deleteExpired() {
-  for (const name of (await names()).filter((name) => /^(asked|cast) /.test(name))) {
+  for (const name of (await names()).filter((name) => /^(asked|cast|proxy) /.test(name))) {
     const stored = await kept(name);
     if (stored && !(Date.now() - stored.since < MAX_AGE_MS)) await forget(name);
   }
@@ -72,18 +80,15 @@ async function deleteExpired() {
 // Sign the vote, store it, and send it. Return the outcome, and the data for the next vote. words: the choice as the
 // phone shows it while the vote waits. reason: left out of a hidden or secret vote, which it would expose.
 export async function cast(device, voteData, choice, words = "", reason = "") {
-  const { council, ballot, draft, at } = voteData;
-  const { body, parts } = await castOf(ballot, draft, choice);
+  const { council, ballot, draft } = voteData, sentName = `cast ${voteOf(device, ballot)}`, at = confirmPlace(sentName, voteData);
+  const { body, parts } = await buildCast(ballot, draft, choice);
   const texts = reason && !draft.hidden && !draft.secret ? [reason] : [];
   if (texts.length) body.reason = 0;
   const operation = await prepared(device, council, "ballot.cast", body, at, { parts, texts });
   const signed = { vote: voteOf(device, ballot), revision: draft.revision, id: operation.id, depth: at.depth, bytes: operation.bytes, words: draft.secret ? "" : words };
   const name = nameOf(device, ballot, draft.revision);
+  await noteLatest(sentName, device, operation);
   await keep(name, signed).catch(() => inMemory.set(name, signed));
-  // The result is checked against this, since a dishonest hall could keep the vote out of the copy (copy_page.js).
-  // It does not include the answer.
-  const [, , , , , time] = decode(decode(operation.bytes)[0]);
-  if (!device.until) await keep(`cast ${signed.vote}`, { id: hex(operation.id), revision: draft.revision, time, since: Date.now() }).catch(() => {});
   // If the vote is no longer queued, the task that runs whenever the hall is reachable has already sent it.
   const [came, next] = [(await send())[signed.vote] ?? { state: "known" }, nextDraft(voteData, signed)];
   // A change without a connection has to follow this vote, and not the stored data from before it.
@@ -108,6 +113,8 @@ export async function send() {
     );
     outcomes[vote.vote] = outcome;
     if (outcome.state === "waiting") continue;
+    if (outcome.state === "refused" || outcome.without_effect) await noteFailed(`cast ${vote.vote}`, vote.id);
+    else await noteSent([vote.bytes]).catch(() => {});  // a phone may refuse to store anything
     // Any page may have sent it, so store the refusal: the page of the ballot shows it until there is another vote.
     await (outcome.state === "refused" ? keep(REFUSED + vote.vote, outcome.message).catch(() => {}) : forget(REFUSED + vote.vote));
     if (!inMemory.delete(name)) await forget(name);

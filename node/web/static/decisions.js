@@ -9,6 +9,8 @@
 import { useChecks } from "./deciding_kinds.js";
 import { checkAdoption } from "./decision_texts.js";
 import { checkWithdrawal } from "./decision_withdrawals.js";
+import { OPENING_CHECKS } from "./decision_openings.js";
+import { VOTE_CHECKS } from "./decision_votes.js";
 import { NotShown, insistShown, isVisible, readShown } from "./shown_card.js";
 import { findRecord } from "./signed_records.js";
 
@@ -28,7 +30,8 @@ const CHECKS = {
   "motion.assent": checkAssent,
   "motion.withdraw": checkWithdrawal,
 
-  // votes
+  ...VOTE_CHECKS,
+  ...OPENING_CHECKS,
 
   // motions
 

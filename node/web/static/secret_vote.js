@@ -26,6 +26,10 @@ function decodePoint(bytes) {
   return point;
 }
 
+// Return the key of a quorum, given those of its tellers.
+/** @type {(keys: Uint8Array[]) => Uint8Array} */
+export const addKeys = (keys) => keys.map(decodePoint).reduce((sum, key) => sum.add(key)).toBytes();
+
 // Return the first valid point that begins with these 29 bytes. One in sixteen is valid.
 /** @type {(message: Uint8Array) => Point} */
 function embedInPoint(message) {
@@ -56,6 +60,14 @@ async function challenge(domain, ...fields) {
     return [size, field];
   });
   return modulo(toBigInt(new Uint8Array(await crypto.subtle.digest("SHA-512", join(ASCII.encode(domain), ...sized)))));
+}
+
+// Return whether a teller has proved that it knows the secret of its key. Otherwise it could choose one that cancels
+// those of the others. context: the ids of the council and the teller.
+/** @type {(published: { key: Uint8Array, proof: Uint8Array }, context: Uint8Array) => Promise<boolean>} */
+export async function isProven({ key, proof }, context) {
+  const [e, s] = [proof.subarray(0, 32), proof.subarray(32)].map(toBigInt), commitment = BASE.multiply(s).subtract(decodePoint(key).multiply(e));
+  return e === (await challenge("folkmoot ballot key 1\n", context, key, commitment.toBytes()));
 }
 
 /** @type {ChoiceEncoders} */

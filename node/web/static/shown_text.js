@@ -42,7 +42,7 @@ function readDocument(element) {
 }
 
 // Pages add the host of an address in ASCII if it has other letters.
-const dropHosts = (text) => text.replace(/((?:https?:\/\/|www\.)[!-.0-~]*[^\s!-~]\S*)(?: \([\w:-]*(?:\.|xn--)[!-'*-~]*\))+/giu, "$1");
+export const dropHosts = (text) => text.replace(/((?:https?:\/\/|www\.)[!-.0-~]*[^\s!-~]\S*)(?: \([\w:-]*(?:\.|xn--)[!-'*-~]*\))+/giu, "$1");
 
 export const showsNoOtherText = (part, text) =>
   [...part.querySelectorAll(".doc")].flatMap(readDocument).every((shown) => isSameText(dropHosts(shown), dropHosts(text ?? "")));

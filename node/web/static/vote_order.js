@@ -1,0 +1,76 @@
+// The revision, position and time of a member's next vote or proxy. The highest revision counts, and then the latest
+// time (docs/protocol.md, 10.2), so a server that chose them could make an earlier vote count.
+import { keep, kept } from "./browser_storage.js";
+import { decode } from "./codec.js";
+import { openCopy } from "./copy_requests.js";
+import { hex, operationText, parseOperation, unhex } from "./ids.js";
+import { gettext } from "./phone_words.js";
+import { insistShown } from "./shown_card.js";
+import { recordsOf } from "./signed_ballots.js";
+import { Away, place } from "./submit_operation.js";
+
+// Shared computers, and phones whose storage fails, only know what they have sent while the page is open.
+const inMemory = new Map();
+export const findSent = async (name) => inMemory.get(name) ?? (await kept(name).catch(() => null));
+
+// Record the last operation of a sequence, without its answer. Results are checked against this too (copy_page.js).
+export async function noteLatest(name, device, { id, bytes }) {
+  const [, , , depth, , time, , { revision }] = decode(decode(bytes)[0]), sent = { id: hex(id), revision, depth, time, since: Date.now() };
+  inMemory.set(name, sent);
+  if (!device.until) await keep(name, sent).then(() => inMemory.delete(name), () => {});
+}
+
+// Record that the hall has refused an operation, so that the next one does not build on it.
+export async function noteFailed(name, id) {
+  const sent = await findSent(name), failed = { ...sent, failed: true };
+  if (!sent || sent.id !== hex(id)) return;
+  if (inMemory.has(name)) inMemory.set(name, failed);
+  else await keep(name, failed).catch(() => inMemory.set(name, failed));
+}
+
+const summarise = ({ id, depth, time, body: { revision } }) => ({ id, depth, time, revision });
+
+// Return the casts that the copy has from all present devices of this key's owner.
+async function listCopiedCasts(council, ballot, key) {
+  const copy = openCopy(council), [state, index = []] = await copy.store.get(["state", `ballot ${ballot}`]);
+  const keys = state?.roll?.map(([, , , devices]) => devices.map(hex)).find((devices) => devices.includes(key)) ?? [key];
+  return (await copy.findOperations(index.filter(([, author]) => keys.includes(author)).map(([id]) => id))).map(summarise);
+}
+
+// Return `{revision, replaces, at, earliest, isBehind}` for the next operation of a sequence. `earliest` is its lowest
+// time. `isBehind`: whether the hall has lost an earlier one that would count instead, if it turned up again.
+// sequence: {name, kind, subject, needs}: the name for `noteLatest`, and the ids of the ballot or call, and of other deps.
+// named: the id of the operation to replace according to the server. It may come from a device that this one does not
+//   know, so it is followed unless this phone knows a later one.
+export async function placeNext(device, council, { name, kind, subject, needs = [] }, named) {
+  const find = (id) => recordsOf(council).find(parseOperation(id)), opening = await find(subject), theirs = named ? await find(named) : null;
+  insistShown(!theirs || (theirs.kind === kind && hex(theirs.body.ballot ?? theirs.body.call) === opening.id));
+  const sent = await findSent(name), copied = kind === "ballot.cast" ? await listCopiedCasts(council, opening.id, hex(device.publicKey)).catch(() => []) : [];
+  const offered = theirs && summarise(theirs), known = [offered, sent, ...copied].filter(Boolean);
+  const latest = known.reduce((best, one) => (one.revision > best.revision ? one : best), known[0] ?? null);
+  async function follow(last) {
+    const replaces = last && operationText(unhex(last.id)), deps = [subject, ...needs, ...(last ? [replaces] : [])], revision = last ? last.revision + 1 : 0;
+    let at = await place(council, deps);
+    if (!deps.every((id) => at.deps.includes(id))) {
+      const depths = await Promise.all(deps.map(async (id) => (id === replaces && last.depth) || (await find(id)).depth));
+      at = { ...at, deps, depth: 1 + Math.max(...depths) };
+    }
+    const rivals = known.filter((one) => one === sent || one.revision === revision);
+    return { revision, replaces, at, earliest: Math.max(0, ...rivals.map(({ time }) => time + 1)), isBehind: latest?.revision > revision };
+  }
+  if (latest === offered || sent?.failed) return follow(offered);
+  return follow(latest).catch((error) => {
+    if (error instanceof Away || !(error.status < 500)) throw error;
+    return follow(offered);  // a hall that was restored from a backup lacks the latest one
+  });
+}
+
+// Return the position with which to sign. If an earlier vote could count instead, the first press only throws a warning.
+const warned = new Set();
+export function confirmPlace(name, { at, earliest = 0, isBehind }) {
+  if (isBehind && !warned.has(name)) {
+    warned.add(name);
+    throw new Error(gettext("The hall no longer has your earlier answer, which could still count instead of this one. Tell the others. To send this one anyway, press again."));
+  }
+  return { ...at, ahead: Math.max(at.ahead, earliest - Date.now()) };
+}
