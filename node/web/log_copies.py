@@ -19,6 +19,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.log.operation import Content, Envelope, decode_envelope
 
+LOST_HEADER_FACT: Final = "lost header "
 PAGE_BYTES: Final = 128 * 1024
 """The size of the operations in one reply, at which a slow phone is busy for about a second."""
 _MAX_ATTACHMENT_BYTES: Final = 16 * 1024
@@ -140,9 +141,12 @@ def _list_adopted(council: Council, link: BranchEpoch) -> Iterator[tuple[bytes, 
 
 
 def pack_record(reader: CouncilReader, council: Council, id: bytes) -> bytes:
-    """Return the envelope of an operation with its whole title and text, or no bytes if this node lacks it."""
+    """Return the envelope of an operation with its whole title and text, or no bytes if this node lacks it.
+
+    Of an operation that was lost and signed again, only `[header]` is left.
+    """
     if id not in council or reader.find_envelope(council.id, id) is None:
-        return b""
+        return reader.load_fact(LOST_HEADER_FACT + (council.id + id).hex()) or b""
     return _pack_version(reader, council, id, has_text=True, room=_MAX_TEXT_BYTES)
 
 

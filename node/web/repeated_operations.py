@@ -18,11 +18,12 @@ from node.api.schemas import Accepted
 from node.councils import submission_result
 from node.plugins.own_kinds import is_own_kind
 from node.web.admin.restored_backup import find_backup_time
+from node.web.log_copies import LOST_HEADER_FACT
 from node.web.open_rescue import find_past_rescue
 from node.web.operations import submit_from_browser
 from node.web.rescue_uploads import SIGNED_AGAIN_FACT, load_signed_again
 from node.web.visits import AccessDenied, Visit, VisitDependency
-from protocol.codec import decode
+from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope, Operation, decode_envelope
@@ -105,6 +106,9 @@ async def replace_operation(visit: VisitDependency, body: RawBody) -> Accepted:
     if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
     raise_if_rejected(*await submit_from_browser(visit.hall, envelopes[1:]))
+    # Other phones compare the two headers before they agree again (`repeated_decisions.js`).
+    header = encode([old.operation.header])
+    visit.hall.local.service.save_fact(LOST_HEADER_FACT + (visit.council.id + old.operation.id).hex(), header)
     updated = load_signed_again(visit.service, visit.council.id) | {old.operation.id.hex(): new.operation.id.hex()}
     visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
     return Accepted()

@@ -11,7 +11,8 @@ import { checkAdoption } from "./decision_texts.js";
 import { checkWithdrawal } from "./decision_withdrawals.js";
 import { OPENING_CHECKS } from "./decision_openings.js";
 import { VOTE_CHECKS } from "./decision_votes.js";
-import { NotShown, insistShown, isVisible, readShown } from "./shown_card.js";
+import { operationText } from "./ids.js";
+import { NotShown, insistShown, isPlainPress, readShown } from "./shown_card.js";
 import { findRecord } from "./signed_records.js";
 
 // The kind of an effect -> the check for moving it or agreeing to it. That also gets `effect`, and the signed `motion`
@@ -55,8 +56,7 @@ const presses = new Set();
 // Run `work` for the press of a button, before anything has changed its label.
 export async function withPress(form, button, work) {
   const press = { form, button, label: readShown(button), passed: [] };
-  // A `form` attribute lets a button in one card send the form of another.
-  if (form.contains(button) && isVisible(button)) presses.add(press);
+  if (isPlainPress(form, button)) presses.add(press);
   try {
     return await work();
   } finally {
@@ -64,9 +64,18 @@ export async function withPress(form, button, work) {
   }
 }
 
+// Throw if the page acts in another council than its address says, or if the position that the server gave would leave
+// an agreement or a withdrawal without effect, although it reaches the copy.
+function checkPlace({ kind, body, at }) {
+  const [address] = /^\/c\/bafy[a-z2-7]{55}/.exec(location.pathname) ?? [], subject = kind.startsWith("motion.") && (body.motion ?? body.assent);
+  insistShown(!address || address === document.body.dataset.path);
+  insistShown(!at || !subject || at.deps.includes(operationText(subject)));
+}
+
 // Throw unless one of the present presses asks for a decision.
 export async function checkDecision({ texts = [], parts = [], ...operation }) {
   const { council, kind } = operation, find = (id) => findRecord(council, id), errors = [];
+  checkPlace(operation);
   for (const press of presses.size ? [...presses].reverse() : [null]) {
     try {
       await runCheck(CHECKS, kind, { ...operation, texts, parts, find, press: press && Object.assign(press, { council, find }) });

@@ -44,7 +44,14 @@ export function holdAll() {
 
 // Return a string that identifies a form by its `data-` attributes, also across updates of the page.
 export const named = ({ dataset }) => JSON.stringify({ ...dataset });
-const identify = (control) => `${named(control.form)} ${control.tagName} ${labelOf(control)}`;
+
+// Return the words that a control answers. If they change, it is a new control, even if it stays in its place.
+function readQuestion(control) {
+  if (control.closest(".msg, .discussion")) return "";
+  const parts = [...document.querySelectorAll("h1"), ...control.closest("[data-item], section, #main").querySelectorAll("h2, h3, summary, .said, .terms")];
+  return parts.filter((part) => part.compareDocumentPosition(control) === Node.DOCUMENT_POSITION_FOLLOWING).map((part) => part.offsetHeight > 1 && part.innerText).join();
+}
+const identify = (control) => `${named(control.form)} ${control.tagName} ${labelOf(control)} ${readQuestion(control)}`;
 
 // The page does not change while a finger is down: a press on a button that is replaced under it would be lost.
 let [released, release] = [null, null];

@@ -4,14 +4,17 @@ import { decode, encode } from "./codec.js";
 import { keep, kept } from "./browser_storage.js";
 import { hex, operationText, parseOperation } from "./ids.js";
 import * as rules from "./offline_rules.js";
-import { envelope } from "./operation.js";
+import { envelope, hash } from "./operation.js";
 import { OWN_KIND } from "./own_kinds.js";
+import { meansSame } from "./repeated_decisions.js";
 import { noteSent } from "./sent_operations.js";
 
 const TWO_WEEKS = 14 * 86400000, HOUR = 3600000;
 const MAX_OPERATIONS = 200, MAX_OPERATION_BYTES = 100000, MAX_BATCH_BYTES = 900000;  // operations, and bytes
 // Votes are left out: a restored hall has to ask for them again. Departures and revocations are in revoked_access.js.
 const REPEATED = /^(app|book|comment|list|meet|motion|order|proposal|quick|rota|talk|topic)\./;
+const COMPARED = /^(motion|proposal)\./;
+const readHeader = (bytes) => decode(decode(bytes)[0]);
 const storageKey = (council) => `signed ${council}`;
 
 // Store operations that the hall has accepted, unless several people use this browser.
@@ -19,7 +22,7 @@ export async function note(council, signed) {
   const device = await kept("device");
   if (!device || device.until) return;
   await noteSent(signed);
-  const decoded = signed.filter(({ length }) => length < MAX_OPERATION_BYTES).map((bytes) => ({ bytes, header: decode(decode(bytes)[0]) }));
+  const decoded = signed.filter(({ length }) => length < MAX_OPERATION_BYTES).map((bytes) => ({ bytes, header: readHeader(bytes) }));
   const fresh = decoded.filter(({ header }) => REPEATED.test(header[6]) || OWN_KIND.test(header[6])).map(({ bytes, header }) => ({ bytes, at: header[5] }));
   if (!fresh.length) return;
   const all = [...((await kept(storageKey(council))) ?? []), ...fresh], latest = fresh.at(-1).at;
@@ -32,17 +35,21 @@ export async function note(council, signed) {
 // draft: returns the position of a new operation in the log.
 export async function repeat({ path, council, device }, backupTime, post, draft, mayBeLost = ({ at }) => at > backupTime - HOUR) {
   const all = (await kept(storageKey(council))) ?? [];
+  const isOwn = (bytes) => hex(readHeader(bytes)[2]) === hex(device.publicKey);  // not a voter's on paper
   let hasGained = false;
   for (let hasProgress = true; hasProgress; ) {
     hasProgress = false;
     let room = MAX_BATCH_BYTES;
-    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && (room -= bytes.length) > 0);
+    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && isOwn(bytes) && (room -= bytes.length) > 0);
     if (!batch.length) break;
     const outcomes = await post(`${path}/again`, encode(batch.map(({ bytes }) => bytes)));
     for (const [index, { state, named }] of outcomes.entries()) {
       const item = batch[index];
       if (state === "later") continue;
-      if (state === "sign") item.bytes = await signAgain({ path, council, device }, item.bytes, named, post, draft);
+      if (state === "sign") {
+        item.ids = [...(item.ids ?? []), hex(await hash(decode(item.bytes)[0]))];
+        if (!isWithdrawn(item, all)) item.bytes = await signAgain({ path, council, device }, item.bytes, named, post, draft);
+      }
       Object.assign(item, { done: backupTime });
       hasProgress = true;
       hasGained ||= state !== "ended";
@@ -52,11 +59,17 @@ export async function repeat({ path, council, device }, backupTime, post, draft,
   return hasGained;
 }
 
+// A server could ask for an agreement again, and leave out its withdrawal. ids: all that it has had.
+const isWithdrawn = ({ ids }, all) => all.map(({ bytes }) => readHeader(bytes)).some(([, , , , , , kind, body]) => kind === "motion.withdraw" && ids.includes(hex(body.assent)));
+
+// Return the new operation, or the old one if the new ids would change what it decides. Texts keep their salts, so that
+// other phones can tell from the two headers that they are the same.
 async function signAgain({ path, council, device }, bytes, named, post, draft) {
   const [header, , contents] = decode(bytes), [, , , , , time, kind, body] = decode(header);
   const { deps, depth } = await draft(council, [...new Set(Object.values(named))]);
-  const [files, parts] = [true, false].map((salted) => contents.filter(([salt]) => Boolean(salt.length) === salted).map(([, data]) => data));
-  const fields = { council: parseOperation(council), author: device, depth, deps: deps.map(parseOperation), time, kind, body: sortIds(kind, replaceIds(body, named)), files, parts };
+  const texts = contents.filter(([salt]) => salt.length), parts = contents.filter(([salt]) => !salt.length).map(([, data]) => data);
+  const fields = { council: parseOperation(council), author: device, depth, deps: deps.map(parseOperation), time, kind, body: sortIds(kind, replaceIds(body, named)), texts, parts };
+  if (COMPARED.test(kind) && !(await meansSame(council, body, fields.body))) return bytes;
   const operation = await envelope(fields);
   await post(`${path}/again/signed`, encode([bytes, operation.bytes]));
   return operation.bytes;

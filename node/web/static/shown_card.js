@@ -32,10 +32,17 @@ const isInHidden = (element) => Boolean(element) && (hides(element) || isInHidde
 // Return whether people can see an element, if they scroll to it.
 export const isVisible = (element) => Boolean(element) && isPainted(element) && !isInHidden(element);
 
+// An element with a shadow tree can be painted without its own text.
+function isLaidOut(text) {
+  const range = new Range();
+  range.selectNodeContents(text);
+  return !text.data.trim() || range.getClientRects().length > 0;
+}
+
 function collectText(element, skipped) {
   const showsText = isPainted(element) && !element.matches("details:not([open]), textarea");
   const text = [...element.childNodes].map((node) => {
-    if (node.nodeType === Node.TEXT_NODE) return showsText ? node.data : "";
+    if (node.nodeType === Node.TEXT_NODE) return showsText && isLaidOut(node) ? node.data : "";
     return node.nodeType !== Node.ELEMENT_NODE || hides(node) || (skipped && node.matches(skipped)) ? "" : collectText(node, skipped);
   }).join("");
   return getComputedStyle(element).display.startsWith("inline") && !element.matches("br") ? text : ` ${text} `;
@@ -45,3 +52,13 @@ function collectText(element, skipped) {
 // skipped: a selector for further parts to leave out.
 export const readShown = (element, skipped) => (!element || isInHidden(element) ? "" : normalise(collectText(element, skipped)));
 export const readVisible = (element) => readShown(element);
+
+// A field's name replaces the property of that name on its form, and that of an image or a form on the document.
+const isProperty = (name) => name in Node.prototype || /^(body|children|dataset|elements|innerText|\w+Element\w*)$/.test(name);
+
+// Return whether a press on a button is one on what stands around it. With `form` and `for` attributes, a control or
+// a label in one card would act in another.
+export function isPlainPress(form, button) {
+  const names = [...document.querySelectorAll("[name], form [id], [form], object")].flatMap((element) => ["name", "id"].map((key) => element.getAttribute(key) ?? ""));
+  return !names.some(isProperty) && [button, ...form.elements].every((control) => form.contains(control)) && !button.labels?.length && isVisible(button);
+}

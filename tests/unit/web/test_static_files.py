@@ -187,3 +187,35 @@ def test_static_path_changes_when_the_bundler_changes(monkeypatch: pytest.Monkey
     for kept in (static_files._load_files, static_files.get_static_path):
         monkeypatch.setattr(static_files, kept.__name__, cache(kept.__wrapped__))
     assert static_files.get_static_path() != before
+
+
+def list_importers(name, module):
+    """Return the scripts that can reach an export of a module."""
+    pattern = rf'(\b{name}\b[^{{}};]*\}} from |\*[ \w]* from |import\()"\./{module}"'
+    return {script for script, path in OWN_SCRIPTS.items() if re.search(pattern, path.read_text())}
+
+
+def test_no_script_builds_a_decision_without_its_check():
+    """`submit_operation.js` asks `decisions.js`, and `repeated_operations.js` only repeats what has passed there."""
+    kinds = {
+        script: set(re.findall(r'"((?:assembly|ballot|member|motion|proposal|proxy|replacement|seat)\.\w+)"', calls))
+        for script in list_importers("envelope", "operation.js") - {"submit_operation.js", "repeated_operations.js"}
+        for calls in ["".join(re.findall(r"\b(?:envelope|next)\([^;]*", OWN_SCRIPTS[script].read_text()))]
+    }
+    founders = ["founding.js", "group.js", "join.js", "join_parent_council.js", "new_council.js", "paper_votes.js"]
+    assert kinds == {script: set() for script in [*founders, "rescue_client.js"]}
+    assert list_importers("useChecks", "deciding_kinds.js") == {"decisions.js"}
+
+
+def test_only_known_scripts_sign_operations_or_replacements_with_a_key():
+    harmless = {f'"{one}"' for one in ("enrolment", "leave", "possession", "rescue", "revocation", "room", "session")}
+    signers = {
+        (script, domain)
+        for script in list_importers("sign", "key.js")
+        for domain in re.findall(r"(?<![.\w])sign\([^,]+, ([^,]+),", OWN_SCRIPTS[script].read_text()) or ["unknown"]
+        if domain not in harmless
+    }
+    replacers = {("rescue_client.js", '"replacement"'), ("tellers.js", '"replacement"')}
+    assert signers == {("operation.js", '"operation"'), *replacers}
+    primitive = re.compile(r'subtle\.sign\((?!"HMAC")|signAsync')
+    assert [script for script, path in OWN_SCRIPTS.items() if primitive.search(path.read_text())] == ["key.js"]

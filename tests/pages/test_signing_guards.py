@@ -1,0 +1,105 @@
+"""What holds for every decision on a phone: only visible words count, and no other way of signing avoids the checks."""
+
+import pytest
+from playwright.sync_api import expect
+
+from protocol.codec import encode
+from tests.pages.halls import ADA, BEN, Phones, run_hall, wait_until_interactive
+
+REFUSAL = "This phone did not sign"
+READ = """async () => {
+  const { isPlainPress, readShown } = await import(`${STATIC}/shown_card.js`), button = document.querySelector("#card button");
+  return [readShown(document.getElementById("card")), button && isPlainPress(button.form, button)];
+}"""
+REPEAT = """async (lie) => {
+  const { keep, kept, envelope, repeat, decode, operationText, parseOperation } = Object.assign({}, ...(await Promise.all(
+    ["browser_storage", "operation", "repeated_operations", "codec", "ids"].map((name) => import(`${STATIC}/${name}.js`)))));
+  const { path } = document.body.dataset, council = path.split("/")[2], device = await kept("device");
+  const { call, place } = await import(`${STATIC}/submit_operation.js`), { now } = await place(council);
+  // These build on an operation that the server does not have, as after a restore.
+  const lose = (kind, body, texts) => envelope({ council: parseOperation(council), author: device, depth: 9, deps: [new Uint8Array(32)], time: now, kind, body, texts });
+  const named = {};
+  async function signAgain(old, ...later) {
+    let signed = null;
+    await keep(`signed ${council}`, [old, ...later].map(({ bytes }) => ({ bytes, at: now })));
+    const post = async (address, data) => {
+      if (address.endsWith("/again")) return decode(data).map((_, index) => ({ state: index ? "here" : "sign", named }));
+      signed = operationText(new Uint8Array(await crypto.subtle.digest("SHA-256", decode(decode(data)[1])[0])));
+      if (old !== assent) await call(address, data, "application/cbor");
+    };
+    await repeat({ path, council, device }, now, post, place);
+    return (named[operationText(old.id)] = signed);
+  }
+  const texts = await Promise.all(["A bench", "A yacht"].map((title) => lose("proposal.open", { title: 0, text: 1 }, [title, "By May."])));
+  const motions = await Promise.all(texts.map(({ id }) => lose("motion.move", { effect: { kind: "adopt", proposal: id, version: id, replaces: null } })));
+  const assent = await lose("motion.assent", { motion: motions[0].id }), [bench, yacht] = motions.map(({ id }) => operationText(id));
+  for (const old of [...texts, ...motions]) if (!(await signAgain(old))) throw new Error("not signed again");
+  if (lie === "another motion") named[bench] = named[yacht];
+  return Boolean(await signAgain(assent, ...(lie === "no withdrawal" ? [await lose("motion.withdraw", { assent: assent.id })] : [])));
+}"""
+
+
+def show(phone, address, html):
+    """Open a page with `html` added at the end of its main part."""
+    source = phone.evaluate("(address) => fetch(address).then((reply) => reply.text())", address)
+    body = source.replace("</main>", f'<section id="card">{html}</section></main>')
+    phone.route(address, lambda route: route.fulfill(body=body, content_type="text/html"))
+    phone.goto(address)
+    wait_until_interactive(phone)
+    phone.unroute(address)
+
+
+@pytest.fixture
+def ben(phones):
+    return phones.of(BEN, fresh=True, service_workers="block")
+
+
+def test_hidden_words_are_not_read(ben, hall):
+    hidden = """<p hidden>a</p><p class="gone-from-sight"><b>b</b></p><p class="skip">c</p><dialog>d</dialog>
+        <details><summary></summary>e<p>f</p><summary>g</summary></details><p class="meaning"><b>h</b></p>
+        <font color="white">i</font><svg><text>j</text></svg><p hidden="until-found">k</p><p popover>l</p>
+        <p><template shadowrootmode="closed">other words</template>m</p><bdo dir="rtl">n</bdo><canvas>o</canvas>"""
+    show(ben, f"{hall.path}/us", f"<h2>A <b>ben</b>ch</h2>{hidden}<p>by<br>May</p>")
+    assert ben.evaluate(READ)[0] == "A bench by May"
+
+
+@pytest.mark.long
+def test_press_counts_only_for_the_form_around_its_button(ben, hall):
+    for html, counts in {
+        "<form><button>Yes</button></form>": True,
+        '<form id="far"></form><button form="far">Yes</button>': False,
+        '<form id="far"><button>Yes</button></form><input form="far">': False,
+        '<form><button id="far">Yes</button></form><label for="far">No</label>': False,
+        '<form class="gone-from-sight"><button>Yes</button></form>': False,
+        '<form><input name="previousElementSibling"><button>Yes</button></form>': False,
+    }.items():
+        show(ben, f"{hall.path}/us", html)
+        assert ben.evaluate(READ)[1] is counts, html
+
+
+@pytest.mark.long
+def test_form_cannot_name_another_act_than_its_button(ben, hall):
+    absence = encode(["member.absent", {}, []]).hex()
+    acts = ['"signPluginForm" data-kind="council.invite" data-fixed="{}"', '"paperSay"']
+    form = '<form data-act={}><button value="{}">Yes, I agree</button><p role="status"></p></form>'
+    show(ben, f"{hall.path}/us", "".join(form.format(act, absence) for act in acts))
+    for one in ben.locator("#card form").all():
+        one.get_by_role("button").click()
+        expect(one).to_contain_text(REFUSAL)
+
+
+def test_button_pauses_when_the_words_above_it_change(ben, hall):
+    show(ben, f"{hall.path}/us", '<h2>A bench</h2><form data-act="agree"><button>Yes</button></form>')
+    pauses = """async (title) => {
+      const { change } = await import(`${STATIC}/moved_buttons.js`);
+      change(() => (document.querySelector("#card h2").textContent = title));
+      return "late" in document.querySelector("#card button").dataset;
+    }"""
+    assert [ben.evaluate(pauses, title) for title in ("A bench", "A yacht")] == [False, True]
+
+
+@pytest.mark.long
+def test_lost_agreement_is_only_signed_again_for_the_same_motion(browser, tmp_path):
+    with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones:
+        ada = phones.of(ADA)
+        assert [ada.evaluate(REPEAT, lie) for lie in (None, "another motion", "no withdrawal")] == [True, False, False]
