@@ -31,6 +31,7 @@ const UNBACKED = gettext("This copy does not show that members agreed to this.")
 const LIMITS = [
   gettext("Whether the copy is up to date. Anything after its latest decision can be left out unnoticed, and so can whatever the server never passed on."),
   gettext("Whether members meant what their devices signed. Only they can tell. Names and dates are what the devices claimed."),
+  gettext("Whether a missing name, title or text was deleted, or only left out of this copy."),
   gettext("Whether enough members agreed, and the council’s other rules, such as deadlines and who may do what."),
   gettext("Secret votes, lots, and how the winner follows from the votes, except in majority votes."),
 ];

@@ -9,9 +9,10 @@ import pytest
 
 from node.api.queries.seals import compute_council_seal
 from protocol.codec import decode, encode
+from protocol.council.epoch.transition import revocation_message
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
+from protocol.keys import DECISION_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content, decode_envelope
 from tests.phone_copies import PhoneFailure, run_phones
 from tests.rescues import enrol_device
@@ -73,6 +74,18 @@ def test_member_sees_what_all_her_devices_signed_and_nothing_by_strangers(phone,
     lines = read_copy(phone, pack_copy([*world.said, own, *others]))["Cleo"]
     assert [line.startswith("Device ") for line in lines[:3]] == [True, True, False]
     assert lines[3] == "Agreed: approve “A shed”"
+
+
+def test_removing_a_device_does_not_hide_what_it_signed(phone, world):
+    enrol_device(world, CLEO)
+    assert world.epoch()
+    membership = world.council.head.persons()[CLEO.key]
+    grant = sign(CLEO.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, membership, CLEO.device()))
+    world.say(BEN, "device.revoke", {"membership": membership, "device": CLEO.device(), "grant": grant})
+    assert world.epoch()
+    report = read_copy(phone, pack_copy(world.said))
+    assert report["Cleo"][3].startswith("Removed the device")
+    assert (report["Cleo"][5], report["warning"]) == ("Voted on “A pump?”: Yes. This vote was counted.", [])
 
 
 def test_operations_of_any_shape_hide_nothing(phone, world):
