@@ -363,7 +363,7 @@ def _format_readers(value: Any, _: int, language: Language) -> str:
 
 
 FieldFormatter = Callable[[Any, int, Language], str]
-_FIELD_TEXTS: Final[dict[tuple[str, ...], tuple[str, FieldFormatter]]] = {
+FIELD_TEXTS: Final[dict[tuple[str, ...], tuple[str, FieldFormatter]]] = {
     ("thresholds", "adoption"): (gettext_noop("Needed to approve a proposal: %(after)s. Before: %(before)s."), format_share),
     ("thresholds", "admission"): (gettext_noop("Needed to let someone in: %(after)s. Before: %(before)s."), format_share),
     ("thresholds", "removal"): (gettext_noop("Needed to ask someone to leave: %(after)s. Before: %(before)s."), format_share),
@@ -483,9 +483,9 @@ def describe_rule_changes(
     sentences = describe_assembly_change(old.get("assembly"), new.get("assembly"), members, language)
     newer = list_new_behaviours(old.get("rules"), new.get("rules"))
     old, new = _without_assemblies(old), _without_assemblies(new)
-    for path in _list_changed_paths(old, new):
-        old_value, new_value = _get_value(old, path), _get_value(new, path)
-        field_text = _FIELD_TEXTS.get(path)
+    for path in list_changed_paths(old, new):
+        old_value, new_value = get_value(old, path), get_value(new, path)
+        field_text = FIELD_TEXTS.get(path)
         if path == ("rules",) and (text := _describe_secrecy_change(old_value, new_value, language)):
             sentences.append(text)
             continue
@@ -547,7 +547,7 @@ def _only_enables_secret_votes(old: Mapping[str, Any], new: Mapping[str, Any]) -
     """Return whether the only difference between two charters is that the new one allows secret votes."""
     old_rules, new_rules = old.get("rules"), new.get("rules")
     return (
-        list(_list_changed_paths(old, new)) == [("rules",)]
+        list(list_changed_paths(old, new)) == [("rules",)]
         and isinstance(old_rules, list)
         and isinstance(new_rules, list)
         and SECRET_RULES not in old_rules
@@ -575,15 +575,17 @@ def describe_vote_observers(council: Council, names: PeopleNames, language: Lang
     return language.gettext("Who can see how we voted? %(who)s.", who=observers)
 
 
-def _list_changed_paths(old: Any, new: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
+def list_changed_paths(old: Any, new: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
+    """Yield the path of each field in which two charters differ."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
         for key in sorted({*old, *new}):
-            yield from _list_changed_paths(old.get(key), new.get(key), (*path, key))
+            yield from list_changed_paths(old.get(key), new.get(key), (*path, key))
     elif old != new:
         yield path
 
 
-def _get_value(charter: Any, path: Sequence[str]) -> Any:
+def get_value(charter: Any, path: Sequence[str]) -> Any:
+    """Return the value of a charter's field, or None if it has none."""
     for key in path:
         charter = charter.get(key) if isinstance(charter, Mapping) else None
     return charter

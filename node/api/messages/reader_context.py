@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from node.i18n.languages import Language, gettext_noop
 
-_MAX_NAMED_PEOPLE: Final = 4
+MAX_NAMED_PEOPLE: Final = 4
 """The largest number of people who are named in a sentence. The others are counted."""
 
 COUNTED: Final = gettext_noop("Counted, but not confirmed yet.")
@@ -95,11 +95,11 @@ def button_label(action: str, language: Language) -> str:
 
 def join_names(names: Sequence[str], language: Language) -> str:
     """Join names: `Ana, Ben and Mei`. If there are many, name the first ones and count the others."""
-    if len(names) <= _MAX_NAMED_PEOPLE:
+    if len(names) <= MAX_NAMED_PEOPLE:
         return language.format_list(names)
-    rest = len(names) - _MAX_NAMED_PEOPLE + 1
+    rest = len(names) - MAX_NAMED_PEOPLE + 1
     others = language.ngettext("%(number)s other", "%(number)s others", rest, number=rest)
-    return language.format_list([*names[: _MAX_NAMED_PEOPLE - 1], others])
+    return language.format_list([*names[: MAX_NAMED_PEOPLE - 1], others])
 
 
 def capitalize(text: str, language: Language | None = None) -> str:

@@ -1,6 +1,7 @@
 """Replace or reappoint tellers that are online but do not do their work: make an offer, sign it, and follow it."""
 
-from typing import NamedTuple
+from collections.abc import Mapping
+from typing import Any, NamedTuple
 
 import msgspec
 from litestar import post
@@ -29,11 +30,13 @@ class ShownOffer(NamedTuple):
 
     computers: the names of the new tellers; empty if they are the present ones.
     can_sign: whether the reader has something to sign, short of leaving this node's branch.
+    effect: the change, as plain data.
     """
 
     offer: ReplacementAnswer
     computers: list[str]
     can_sign: bool
+    effect: Mapping[str, Any]
 
 
 class OfferRequest(msgspec.Struct, frozen=True):
@@ -63,6 +66,7 @@ def list_shown_offers(visit: Visit) -> list[ShownOffer]:
             offer,
             [visit.names.computer(teller["node"]) for teller in tellers],
             is_asked if offer.signed < offer.needed else not offer.lost,
+            record.effects[0],
         )
     return list(shown.values())
 

@@ -6,8 +6,8 @@ A member sees the consequences of a change before asking the other members to ag
 from typing import Any, Final
 
 import msgspec
-from litestar import Response, get
-from litestar.params import FromQuery
+from litestar import Response, get, post
+from litestar.params import FromPath, FromQuery
 
 from node.api.messages.motion_details import (
     READERS,
@@ -25,10 +25,12 @@ from node.web.components.first_evening import build_base_charter
 from node.web.components.secret_votes import RulesOffer, build_rules_offer
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
+from protocol.codec import encode
 from protocol.council.charter import MAJORITY_MATTERS, NEWEST_RULES, VERSIONS, Charter, Threshold, parse_charter
 from protocol.council.epoch.motions import compute_removal_threshold
 from protocol.council.operations.kinds import CharterChange, Office
 from protocol.errors import Malformed
+from protocol.ids import digest as compute_digest
 
 _DAY_SECONDS: Final = 86_400
 _MATTERS: Final = ("adoption", "admission", "removal", "charter")
@@ -100,6 +102,7 @@ def show_rules(
         includes_usual=includes_usual,
         asked=bool(visit.browser.url.query),
         charter=msgspec.json.encode(data).decode(),
+        effect=CharterChange(data, current.digest()).data(),
         replaces=current.digest().hex(),
         needed=count.needed,
         of=count.of,
@@ -222,4 +225,16 @@ def _list_people(visit: Visit) -> list[Any]:
     )
 
 
-ROUTES = [show_rules, show_tasks]
+@post("/c/{council:str}/rules/signed/{digest:str}", status_code=200, sync_to_thread=False)
+def get_charter(visit: VisitDependency, digest: FromPath[str]) -> dict[str, str | None]:
+    """Return the charter with this digest as CBOR in hex, or None. A phone compares a proposed charter with it."""
+    council = visit.council
+    effects = [motion.effect for motion in council.pending().motions.values()]
+    charters = [
+        *(charter.encode() for charter in {one.digest(): one for one in council.charters}.values()),
+        *(encode(effect.charter) for effect in effects if isinstance(effect, CharterChange)),
+    ]
+    return {"charter": next((data.hex() for data in charters if compute_digest(data).hex() == digest), None)}
+
+
+ROUTES = [get_charter, show_rules, show_tasks]

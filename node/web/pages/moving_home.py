@@ -56,6 +56,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         answer=computer,
         known=home is not None,
         copied=home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)),
+        tellers=[] if home is None else [{"key": bytes.fromhex(home.teller), "node": bytes.fromhex(home.node)}],
         asked=_find_motion(visit),
         groups=get_groups_status(visit.hall.local),
     )

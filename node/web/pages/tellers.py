@@ -38,6 +38,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         counts=tellers,
         ours=next((teller for teller in tellers if teller.here), None),
         may=is_eligible,
+        own_change=build_teller_change(local, council).data() if is_eligible else None,
         since=since,
         has_moved=has_lost_its_server(local.service, council),
         needed=_count_needed_signatures(council)

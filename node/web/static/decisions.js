@@ -13,6 +13,7 @@ import { OPENING_CHECKS } from "./decision_openings.js";
 import { VOTE_CHECKS } from "./decision_votes.js";
 import { operationText } from "./ids.js";
 import { NotShown, insistShown, isPlainPress, readShown } from "./shown_card.js";
+import { MOTION_CHECKS, REPLACEMENT_CHECKS } from "./decision_motions.js";
 import { findRecord } from "./signed_records.js";
 
 // The kind of an effect -> the check for moving it or agreeing to it. That also gets `effect`, and the signed `motion`
@@ -20,7 +21,7 @@ import { findRecord } from "./signed_records.js";
 const EFFECT_CHECKS = {
   adopt: checkAdoption,
 
-  // motions
+  ...MOTION_CHECKS,
 
   // federation
 };
@@ -34,7 +35,7 @@ const CHECKS = {
   ...VOTE_CHECKS,
   ...OPENING_CHECKS,
 
-  // motions
+  ...REPLACEMENT_CHECKS,
 
   // federation
 };

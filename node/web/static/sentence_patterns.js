@@ -17,7 +17,10 @@ const escapeText = (part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 const allowDigitGroups = (source) => source.replace(/\d(?=(\d{3})+(?!\d))/g, "$&[,. \u066c]?");
 const toSource = (pattern) => fold(pattern).split(GAP).map((part, index) => (index % 2 ? gaps[part] : allowDigitGroups(escapeText(part)))).join("");
 
-export const ANY_TEXT = addGap(".+"), ANY_NUMBER = addGap("\\d+"), ANY_DAY = addGap("[^()]{1,40}"), ANY_KEY = addGap("z6mk\\w{4}…\\w{4}");
+export const ANY_TEXT = addGap(".+");
+export const ANY_NUMBER = addGap("\\d+");
+export const ANY_DAY = addGap("[^()]{1,40}");
+export const ANY_KEY = addGap("z6mk\\w{4}…\\w{4}");
 export const oneOf = (...patterns) => addGap(`(?:${patterns.map(toSource).join("|")})`);
 export const listOf = (patterns) => patterns.join(oneOf(", ", "، ", fold(formatList(["1", "2"])).slice(1, -1)));
 

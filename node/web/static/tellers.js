@@ -4,7 +4,10 @@
 import { agree } from "./agreement.js";
 import { sign } from "./key.js";
 import { parseOperation, unhex } from "./ids.js";
-import { call, handIn, prepared } from "./submit_operation.js";
+import { hash } from "./operation.js";
+import { readPart } from "./proof_signatures.js";
+import { findRecord } from "./signed_records.js";
+import { call, checkAll, handIn, prepared } from "./submit_operation.js";
 
 // Return the operation that publishes the epoch of a signing step, signed but not sent.
 function prepareEpoch({ council, device }, { number, deps, depth, record, signatures }) {
@@ -21,7 +24,9 @@ async function signReplacement(context, route, subject) {
       // A second signature is needed if the teller overtook the first. A third would not count either.
       if (signed.filter((offer) => offer === next.offer).length === 2) throw new Error("uncounted");
       signed.push(next.offer);
-      const signature = await sign(device, "replacement", unhex(next.digest));
+      const offer = await findRecord(council, parseOperation(next.offer));
+      await checkAll(device, council, [["replacement.sign", { offer: parseOperation(next.offer) }]]);
+      const signature = await sign(device, "replacement", await hash(readPart(offer, offer.body.record)));
       await say("replacement.sign", { offer: parseOperation(next.offer), signature }, { needs: [next.offer] });
     } else if (next.record) {
       const offer = await say("replacement.offer", { record: 0 }, { parts: [unhex(next.record)] });

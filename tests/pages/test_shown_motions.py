@@ -1,0 +1,130 @@
+"""A phone signs a motion within a council only if the page shows it."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id
+from tests.attacks.councils import new_tellers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, request_to_join, run_hall
+from tests.small_councils import Person, Teller
+
+pytestmark = pytest.mark.long
+
+DAN, ELIF = Person("Dan"), Person("إيلاف (2).")
+AGREE = "form[data-act^=agree] button"
+
+
+@pytest.fixture(scope="module")
+def ids():
+    return {}
+
+
+@pytest.fixture(scope="module")
+def lane(tmp_path_factory, ids):
+    def write_history(world):
+        admit_member(world, DAN, [ADA, BEN])
+        admit_member(world, ELIF, [ADA, BEN, CLEO])
+        world.clock += 59 * 86_400_000
+        people, charter = world.council.head.persons(), world.council.charter
+        ada, cleo, dan, elif_ = (people[who.key] for who in (ADA, CLEO, DAN, ELIF))
+        rules, text = charter.data(), world.proposal(CLEO, "A bench", "By May.")
+        rules["thresholds"] |= {"adoption": ["at_least", 3, 5], "removal": ["at_least", 1, 1]}
+        rules["durations"] |= {"discussion": 5 * 86_400, "notice": 90_000}
+        rules["limits"]["storage"] = 1024 << 20
+        rules |= {"name": "İz (new)", "purpose": "Two\nlines.", "visibility": "public", "template": "other"}
+        effects = {
+            "charter": {"kind": "charter", "charter": rules, "replaces": charter.digest()},
+            "remove": {"kind": "remove", "membership": elif_},
+            "remove Dan": {"kind": "remove", "membership": dan},
+            "treasurers": {"kind": "office", "office": "treasurer", "members": [ada, dan, elif_]},
+            "office": {"kind": "office", "office": "Keys", "members": list(people.values())},
+            "form": {"kind": "form", "committee": "Yard", "remit": "Trees.", "members": [ada, cleo, elif_]},
+            "erase": {"kind": "erase", "operation": text, "attachment": 1},
+            "tellers": new_tellers(world.council, Teller("barn")).data(),
+        }
+        made = {name: world.move(ADA, effect) for name, effect in effects.items()}
+        made |= {name: request_to_join(world, Person(name)) for name in ("Eve", "DAN")}
+        ids.update({name: format_operation_id(id) for name, id in (made | {"Cleo": cleo, "Dan": dan}).items()})
+
+    with run_hall(tmp_path_factory.mktemp("lane") / "home", past=write_history) as hall:
+        yield hall
+
+
+@pytest.fixture(scope="module")
+def ben(browser, lane):
+    with Phones(browser, lane.url) as phones:
+        yield phones.of(BEN, fresh=True)
+
+
+def signs(phone, button=AGREE):
+    """Press a button, and return whether the phone sends an operation. The node never gets it."""
+    sent, address = [], re.compile(r"/operations$")
+
+    def keep(route):
+        sent.append(route.request)
+        route.fulfill(status=400, json={"message": "Kept."})
+
+    phone.route(address, keep)
+    expect(phone.locator(button).first).to_be_visible()
+    phone.locator(button).first.click()
+    expect(phone.locator("main [role=status]:not(:empty)")).to_be_visible()
+    phone.unroute(address)
+    return bool(sent)
+
+
+def open_false_page(phone, address, true, false):
+    """Open a page in which the server has replaced a pattern, also in its updates."""
+    html, count = re.subn(true, false, phone.evaluate("async (address) => (await fetch(address)).text()", address))
+    assert count
+    phone.unroute_all()
+    phone.route(lambda url: url.endswith(address), lambda route: route.fulfill(body=html, content_type="text/html"))
+    phone.goto(address)
+
+
+@pytest.mark.parametrize(
+    "language", ["fr", *(pytest.param(code, marks=pytest.mark.exhaustive) for code in ("en", "de", "es", "tr", "ar"))]
+)
+def test_honest_motions_are_signed(browser, lane, ids, language):
+    with Phones(browser, lane.url) as phones:
+        phone = phones.of(BEN, locale=language)
+        expect(phone.locator("html")).to_have_attribute("lang", language)
+        for name in ("charter", "remove", "treasurers", "office", "form", "erase", "tellers", "DAN"):
+            phone.goto(f"{lane.path}/m/{ids[name]}")
+            assert signs(phone), phone.locator("main").inner_text()
+        phone.goto(f"{lane.path}/us")
+        assert signs(phone, "[data-act=gather] button")
+
+
+@pytest.mark.parametrize(
+    ("motion", "true", "false"),
+    [
+        ("remove Dan", "ask Dan to", "ask Cleo to"),
+        ("remove Dan", ">Yes<", ">Say no<"),
+        ("charter", ">Who can read what", " hidden>Who can read what"),
+        ("charter", "template: other", ""),
+        ("treasurers", ", Dan", ""),
+        ("tellers", "Code: ....", "Code: 0000"),
+    ],
+)
+def test_a_motion_that_is_shown_falsely_is_not_signed(lane, ids, ben, motion, true, false):
+    open_false_page(ben, f"{lane.path}/m/{ids[motion]}", true, false)
+    assert not signs(ben)
+
+
+def test_no_hidden_rule_is_proposed(lane, ben):
+    open_false_page(ben, f"{lane.path}/rules?supporters=4", "&#34;members&#34;", "&#34;public&#34;")
+    assert not signs(ben, "[data-act=rules] button")
+
+
+def test_no_unnamed_applicant_is_admitted(lane, ben):
+    open_false_page(ben, f"{lane.path}/us", "Eve and | and Eve", "")
+    assert not signs(ben, "[data-act=gather] button")
+
+
+def test_a_task_goes_to_the_ticked_name(lane, ids, ben):
+    open_false_page(ben, f"{lane.path}/tasks", ids["Cleo"], ids["Dan"])
+    ben.get_by_label("What needs doing?").fill("Bins")
+    ben.get_by_label("Cleo").check()
+    assert not signs(ben, "[data-act=office] button")
