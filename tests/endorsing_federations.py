@@ -124,20 +124,21 @@ class TieredWorld:
         assert rule is not None
         return build_endorsement_question(rule)
 
-    def ask(self, subject: bytes, *, who: bytes | None = None, **more: Any) -> bytes:
+    def ask(self, subject: bytes, *, who: bytes | None = None, words: str = "", **more: Any) -> bytes:
         """Open a ballot of this council that asks its member councils to endorse an adopted version of a text; return
         the ballot's id.
 
         subject: the id of the version.
         who: the seed that signs it, by default the teller's.
+        words: its text.
         more: other fields of the ballot.
         """
         world = self.world
         question = {"rule": "majority-qualified/1", "settings": dict(self.question().settings)}
         terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + 1000 * WINDOW}
-        body = {"title": 0, **terms, "endorses": subject, **more}
-        title = (attachment("Do you endorse it?"),)
-        envelope = world.draft(who or world.teller.seed, "ballot.open", body, contents=title)
+        body = {"title": 0, **terms, "endorses": subject, **({"text": 1} if words else {}), **more}
+        texts = tuple(attachment(text) for text in ("Do you endorse it?", words) if text)
+        envelope = world.draft(who or world.teller.seed, "ballot.open", body, contents=texts)
         world.insert(envelope)
         run_tellers(world, self.tellers, 0, "teller.accept")
         return envelope.operation.id

@@ -1,11 +1,12 @@
 """Render the small print above a button that signs a motion."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from markupsafe import Markup
 
 from node.api.messages.signed_terms import list_terms
+from node.web.federation_terms import list_federation_terms, list_proposed_terms
 from node.web.visits import Visit
 from protocol.codec import decode
 from protocol.council.operations.kinds import Move
@@ -14,10 +15,25 @@ from protocol.ids import parse_operation_id
 _LINE = Markup('<p class="small terms" dir="auto" translate="no">%s</p>')
 
 
+def render_lines(lines: Iterable[str]) -> Markup:
+    """Render lines as small print."""
+    return Markup().join(_LINE % line for line in dict.fromkeys(lines))
+
+
+def render_proposed_terms(visit: Visit, kind: str | None, other: str, **fields: Any) -> Markup:
+    """Render the lines of `list_proposed_terms`."""
+    return render_lines(list_proposed_terms(visit, kind, other, **fields))
+
+
 def render_terms(visit: Visit, effect: Mapping[str, Any] | str, in_full: bool = False) -> Markup:
     """Render the lines of `list_terms` for an effect: plain data, or its CBOR encoding in hex."""
     data = decode(bytes.fromhex(effect), len(effect)) if isinstance(effect, str) else effect
-    return Markup().join(_LINE % line for line in list_terms(visit.council, visit.names, data, in_full=in_full))
+    return render_lines(
+        [
+            *list_terms(visit.council, visit.names, data, in_full=in_full),
+            *list_federation_terms(visit, visit.council, data),
+        ]
+    )
 
 
 def render_motion_terms(visit: Visit, id: str, in_full: bool = False) -> Markup:

@@ -32,7 +32,7 @@ from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.formatted_text import find_direction, list_headings, render_marked, render_member_text, render_paragraphs
 from node.web.log_copies import is_copied
-from node.web.motion_terms import render_motion_terms, render_terms
+from node.web.motion_terms import render_motion_terms, render_proposed_terms, render_terms
 from node.web.notifications.alert_choices import AlertChoices
 from node.web.replaced_server import find_replacement_notice
 from node.web.rescue_exchange import name_delivery
@@ -214,6 +214,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
         "offers": lambda action, id: action in visit.get_actions(id).allowed,
         "takes_back": lambda action, id: action in visit.get_actions(id).undoable,
         "effect_terms": partial(render_terms, visit),
+        "proposed_terms": partial(render_proposed_terms, visit),
         "motion_terms": partial(render_motion_terms, visit),
         "feature_links": partial(_list_links, visit),
         **_build_parent_links(visit, spot),

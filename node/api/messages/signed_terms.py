@@ -52,14 +52,15 @@ def _list_charter_terms(
         before, after = get_value(old, path), get_value(new, path)
         is_rounded = any(isinstance(value, int) and value % _UNITS.get(path[0], 1) for value in (before, after))
         if path not in FIELD_TEXTS or is_rounded or (None in (before, after) and path != ("size", "reason")):
-            yield f"{'.'.join(path)}: {_format_value(after)}"
+            yield f"{'.'.join(path)}: {format_value(after)}"
         elif in_full:
             for name in reversed(path):
                 before, after = {name: before}, {name: after}
             yield from describe_rule_changes(before, after, len(council.head.members), names.language)
 
 
-def _format_value(value: object) -> str:
+def format_value(value: object) -> str:
+    """Write a signed value exactly, as charter_words.js does."""
     match value:
         case None:
             return "–"
@@ -68,8 +69,8 @@ def _format_value(value: object) -> str:
         case bytes():
             return value.hex()
         case list() | tuple():
-            return f"[{', '.join(map(_format_value, value))}]"
+            return f"[{', '.join(map(format_value, value))}]"
         case dict():
-            return f"({'; '.join(f'{name}: {_format_value(value[name])}' for name in sorted(value))})"
+            return f"({'; '.join(f'{name}: {format_value(value[name])}' for name in sorted(value))})"
         case _:
             return str(value)

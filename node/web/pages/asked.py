@@ -40,6 +40,8 @@ from node.web.components.matters import describe_scope_for_commune, get_ballot_m
 from node.web.components.parent_council import get_mandate, get_parent_ballot
 from node.web.components.tellers import describe_parent_silence
 from node.web.components.voted_texts import can_show_all, describe_voted_change, list_texts_above
+from node.web.federation_terms import list_ballot_terms
+from node.web.motion_terms import render_lines
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.council import Council
@@ -161,6 +163,7 @@ def _describe_question(visit: Visit, parent: Council, parent_ballot: Ballot, tex
         "ours": own_sums,
         "notes": [*answer.notes, *describe_counting_choices(parent_names, parent_ballot)],
         "rules": list_voted_rules(service, parent, parent_ballot),
+        "terms": render_lines(list_ballot_terms(visit, parent, parent_ballot)),
         "answers": ANSWER_LABELS,
         "parent": mandate.parent,
         "quiet": describe_parent_silence(visit, parse_operation_id(mandate.parent), get_reader(visit).language),

@@ -57,6 +57,7 @@ async def show_endorsement(visit: VisitDependency, subject: FromPath[str]) -> Re
         "endorsement.html",
         "us",
         it=endorsement,
+        effect=None if referral is None else referral.effect,
         version=None if endorsement.proposal is None else make_impersonal(await build_change(visit, id)),
         question=None if settings is None else json.dumps(to_builtins(build_endorsement_question(settings))),
         days=(days := max(_DEFAULT_DAYS, -(-endorsement.notice // 86_400))),

@@ -12,6 +12,7 @@ from litestar.response import Redirect
 
 from node.api.messages.motion_details import describe_joining
 from node.api.messages.objections import list_objections
+from node.api.messages.phrases import format_term
 from node.api.messages.referrals import find_referral, find_waiting
 from node.api.messages.status import list_reasons, list_signed_reasons
 from node.api.queries.mandates import list_mandates, list_retired_keys, list_substitutes, list_used_delegate_keys
@@ -85,6 +86,7 @@ def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") ->
     ):
         return _render_question(visit, format_operation_id(address.council))
     name = "" if address is None else " ".join(address.name.split())
+    consent = None if address is None else _build_delegate_consent(visit, address.council, [])
     return render_page(
         visit,
         "join_parent_council.html",
@@ -96,7 +98,8 @@ def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") ->
         name=name,
         words=message,
         means=describe_joining(name, get_reader(visit).language),
-        speaking=None if address is None else _build_delegate_consent(visit, address.council, []),
+        speaking=consent,
+        term=consent and format_term(0, consent.term * 1000, visit.names.language),
         said=None if address is None else _format_reason(address, message),
     )
 

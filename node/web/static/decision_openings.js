@@ -1,5 +1,6 @@
 // The checks before a phone opens or withdraws a ballot, or calls or supports an assembly (decisions.js). An opening
 // decides nothing alone, since each voter's phone checks it again. Dates are therefore left to the page.
+import { showsEndorsement } from "./decision_instructions.js";
 import { whole } from "./amounts.js";
 import { isLabelled, setsUsualRules } from "./decision_votes.js";
 import { parseOperation } from "./ids.js";
@@ -56,6 +57,7 @@ const opensSurvey = (press) => isLabelled(press, gettext("Ask all of us, for thr
 async function checkOpening(decision) {
   const { council, body, texts, press } = decision, records = recordsOf(council);
   if (isLabelled(press, gettext("Ask again"), gettext("Ask with more time"))) return checkRepeated(decision, records);
+  if (body.endorses) return insistShown(await showsEndorsement(decision));
   if (isLabelled(press, gettext("Put it to a vote"))) return checkMoved(decision, records);
   if (opensSurvey(press)) return insistShown(!body.effect && isSameText(readOne(press.form.closest("section"), ":scope > h2"), texts[0]));
   if (await setsUsualRules(body.effect, records)) return insistShown(fits(normalise(texts[0]), gettext("From tomorrow, more than half of us let newcomers in")));

@@ -7,6 +7,7 @@
 //   press     {form, button, label, council, find, passed}, or null if no button was pressed. `label` is what the button
 //             said, and `passed` has the decisions that this press has led to. Pages do not update during a press.
 import { useChecks } from "./deciding_kinds.js";
+import { FEDERATION_CHECKS, SEAT_CHECKS } from "./decision_federation.js";
 import { checkAdoption } from "./decision_texts.js";
 import { checkWithdrawal } from "./decision_withdrawals.js";
 import { OPENING_CHECKS } from "./decision_openings.js";
@@ -23,7 +24,7 @@ const EFFECT_CHECKS = {
 
   ...MOTION_CHECKS,
 
-  // federation
+  ...FEDERATION_CHECKS,
 };
 
 // The kind of an operation -> its check.
@@ -37,7 +38,7 @@ const CHECKS = {
 
   ...REPLACEMENT_CHECKS,
 
-  // federation
+  ...SEAT_CHECKS,
 };
 
 async function runCheck(checks, kind, decision) {

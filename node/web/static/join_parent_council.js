@@ -6,16 +6,18 @@ import { operationText, parseOperation, unhex } from "./ids.js";
 import { envelope } from "./operation.js";
 import { person } from "./person_key.js";
 import { leaving, proofs } from "./proofs.js";
-import { Away, call, place } from "./submit_operation.js";
+import { Away, call, checkAll, place } from "./submit_operation.js";
 
 // Ask the members two things that they answer with one press: whether we belong to the other council, and who would
 // represent us there.
 export async function together(context, { parent, way, reason, ...terms }, formData) {
   const ownConsent = formData.get("speak") === "me" ? await consent(context, { parent, ...terms }, formData.get("words")) : null;
-  const { path, council, say } = context;
+  const { path, council, device, say } = context;
+  const joining = ["motion.move", { effect: { kind: "join", parent: parseOperation(parent) }, ...(reason && { reason: 0 }) }, { texts: reason ? [reason] : [] }];
+  await checkAll(device, council, [joining]);
   // This council's nodes read the other council's address from this comment in their own log.
   await say("comment.write", { on: parseOperation(council), text: 0 }, { needs: [council], texts: [way] });
-  await say("motion.move", { effect: { kind: "join", parent: parseOperation(parent) }, ...(reason && { reason: 0 }) }, { texts: reason ? [reason] : [] });
+  await say(...joining);
   if (ownConsent) await mandate(context, { parent, ...terms }, [ownConsent]);
   return { go: `${path}/together/${parent}` };
 }

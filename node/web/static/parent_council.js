@@ -7,17 +7,21 @@ import { keep, kept } from "./browser_storage.js";
 import { keyOf, sign } from "./key.js";
 import { parseOperation, parsePerson, personText } from "./ids.js";
 import { commentAtHome } from "./messages.js";
-import { call } from "./submit_operation.js";
+import { call, checkAll } from "./submit_operation.js";
 import { seedOf } from "./recovery_words.js";
 
 // Propose an instruction, or assent to the motion that has the same one. Assents to other instructions are withdrawn.
-export async function tell({ path, say }, { ballot }, formData, form) {
+export async function tell({ path, council, device, say }, { ballot }, formData, form) {
   const why = formData.get("why")?.trim() ?? "";
   const { assent, effect, back } = await call(`${path}/asked/${ballot}`, { choice: choiceOf(form), why });
+  const steps = [
+    ...back.map((id) => ["motion.withdraw", { assent: parseOperation(id) }, { needs: [id] }]),
+    ...assent.map((id) => ["motion.assent", { motion: parseOperation(id) }, { needs: [id] }]),
+    ...(effect ? [["motion.move", { effect: { ...effect, parent: fromHex(effect.parent), ballot: fromHex(effect.ballot) } }]] : []),
+  ];
+  await checkAll(device, council, steps);
   if (why && !effect) await commentAtHome({ say }, why);  // only a new motion has room for a reason
-  for (const id of back) await say("motion.withdraw", { assent: parseOperation(id) }, { needs: [id] });
-  for (const id of assent) await say("motion.assent", { motion: parseOperation(id) }, { needs: [id] });
-  if (effect) await say("motion.move", { effect: { ...effect, parent: fromHex(effect.parent), ballot: fromHex(effect.ballot) } });
+  for (const step of steps) await say(...step);
   return { go: location.pathname };
 }
 

@@ -2,6 +2,7 @@
 import { loadSealing } from "./ballot_keys.js";
 import { openCopy } from "./copy_requests.js";
 import { describeEffect } from "./effect_words.js";
+import { withForeign } from "./foreign_records.js";
 import { hex, parseOperation } from "./ids.js";
 import { gettext } from "./phone_words.js";
 import { insistShown } from "./shown_card.js";
@@ -18,6 +19,7 @@ const readCopy = (council, name) => openCopy(council).store.get([name]).then(([v
 export const recordsOf = (council) => ({
   find: (id) => findRecord(council, id),
   findCharter: (digest) => fetchCharter(council, digest).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
+  findForeign: (id) => withForeign({}, council).findForeign(id).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
   findMembership: async (person) => (await readCopy(council, "state"))?.roll?.find((row) => hex(row[1]) === hex(person))?.[0],
 });
 
