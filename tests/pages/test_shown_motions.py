@@ -44,7 +44,7 @@ def lane(tmp_path_factory, ids):
             "erase": {"kind": "erase", "operation": text, "attachment": 1},
             "tellers": new_tellers(world.council, Teller("barn")).data(),
         }
-        made = {name: world.move(ADA, effect) for name, effect in effects.items()}
+        made = {name: world.move(ADA, effect, (text,)) for name, effect in effects.items()}
         made |= {name: request_to_join(world, Person(name)) for name in ("Eve", "DAN")}
         ids.update({name: format_operation_id(id) for name, id in (made | {"Cleo": cleo, "Dan": dan}).items()})
 
