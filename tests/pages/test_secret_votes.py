@@ -32,7 +32,7 @@ from tests.small_councils import Person, World
 KEPT = """async () => {
   const { names, kept } = await import(STATIC + '/browser_storage.js');
   const values = await Promise.all((await names()).filter((name) => !/^(device$|asked |councils )/.test(name)).map(kept));
-  const isPublic = (value) => Object.keys(value).join() === 'id,revision,time,since';  // every member sees that of a vote
+  const isPublic = (value) => ['id,revision,depth,time,since', 'name,id,kind,subject'].includes(Object.keys(value).join());  // every member sees that of a vote
   return JSON.stringify([values.filter((value) => !isPublic(value)), {...localStorage}, {...sessionStorage}]);
 }"""
 """A script that returns what the pages have stored on a phone.

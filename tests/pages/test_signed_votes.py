@@ -81,6 +81,7 @@ def test_nothing_is_signed_on_a_falsified_page(lane, ben, question, label, swaps
     for pair in swaps:
         swap[:] = pair
         ben.goto(address)
+        expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()  # The last choice is restored first.
         ben.get_by_label(label, exact=True).check()
         ben.get_by_role("button", name="Vote", exact=True).click()
         expect(ben.locator("form[data-shape] .wrong")).to_contain_text("This phone did not sign")

@@ -5,7 +5,7 @@ import { hex, operationText } from "./ids.js";
 import { noteSent } from "./sent_operations.js";
 import { buildCast, findSealing } from "./signed_ballots.js";
 import { Away, call, prepared } from "./submit_operation.js";
-import { confirmPlace, findSent, noteFailed, noteLatest, placeNext } from "./vote_order.js";
+import { confirmPlace, findCopied, findSent, noteFailed, noteLatest, placeNext } from "./vote_order.js";
 
 // Each signed vote is stored under its own name until the hall has it. Nothing is overwritten, since several people may
 // vote here.
@@ -58,9 +58,10 @@ export async function ready(device, council, ballot, voter = null) {
   return last ? nextDraft(voteData, last) : voteData;
 }
 
-// Return whether another window has voted since this data was prepared.
-export async function isOutdated(device, { ballot, draft }) {
-  return (await findSent(`cast ${voteOf(device, ballot)}`))?.revision >= draft.revision;
+// Return whether this phone has learned of a later vote, from another window or device, since this data was prepared.
+export async function isOutdated(device, { council, ballot, draft }) {
+  const [sent, { casts }] = await Promise.all([findSent(`cast ${voteOf(device, ballot)}`), findCopied(device, council, ballot)]);
+  return [sent, ...casts].some((one) => one?.revision >= draft.revision);
 }
 
 // Store the data needed to vote before the ballot's page is opened, since people can also vote on the home page.

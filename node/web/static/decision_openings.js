@@ -9,7 +9,8 @@ import { readText } from "./proof_signatures.js";
 import { checkAddress, checkDescription, checkTitle, findCard } from "./shown_ballot.js";
 import { insistShown, normalise, readShown } from "./shown_card.js";
 import { fits, isEqual, listNames, readOne } from "./shown_choice.js";
-import { isSameText, loadVersion } from "./shown_text.js";
+import { loadVersion } from "./shown_text.js";
+import { isSameText } from "./text_comparison.js";
 import { recordsOf } from "./signed_ballots.js";
 
 const listTicked = (form, name) => [...form.querySelectorAll(`label [name="${name}"]:checked`)].map((input) => input.closest("label"));

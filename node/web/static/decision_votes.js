@@ -7,7 +7,7 @@ import { gettext } from "./phone_words.js";
 import { readText } from "./proof_signatures.js";
 import { checkAddress, checkQuestion, checkTitle, findCard } from "./shown_ballot.js";
 import { insistShown, isVisible, normalise, readShown } from "./shown_card.js";
-import { checkChoice, fieldOf, fits, isEqual, listNames, readAnswer, readOne } from "./shown_choice.js";
+import { ANY, checkChoice, fieldOf, fits, isEqual, listNames, readAnswer, readOne } from "./shown_choice.js";
 import { choices, loadBallot, recordsOf } from "./signed_ballots.js";
 
 export const isLabelled = (press, ...labels) => Boolean(press) && labels.some((label) => fits(press.label, label));
@@ -23,9 +23,17 @@ export async function setsUsualRules(effect, records) {
 
 // Throw unless the form says who can read the vote, as the ballot does. names: those of a voter on paper.
 function checkSecrecy(card, { hidden, secret }, names) {
-  if (hidden || secret?.length) return;  // the vote is sealed, whatever the page says
+  if (secret?.length) return;  // no page can promise more than that
   const shown = readOne(card, ".readers");
-  const sentences = [gettext("Everyone here can see how you voted."), gettext("All members can read your amounts, with your name."), ...names.map((name) => gettext("Everyone here can see how %(name)s voted.", { name }))];
+  const sentences = hidden ? [
+    gettext("No one sees the votes before the end, except the hall’s computer."),
+    gettext("No one sees the votes before the end, except %(name)s, who runs this server.", { name: ANY }),
+    gettext("All members can read your amounts after the end, with your name."),
+  ] : [
+    gettext("Everyone here can see how you voted."),
+    gettext("All members can read your amounts, with your name."),
+    ...names.map((name) => gettext("Everyone here can see how %(name)s voted.", { name })),
+  ];
   insistShown(sentences.some((sentence) => fits(shown, sentence)));
 }
 
@@ -33,8 +41,9 @@ function checkSecrecy(card, { hidden, secret }, names) {
 function findAnswer(form, voter, names) {
   const parts = [...form.querySelectorAll("fieldset[data-for]")];
   if (!parts.length) {
-    const whose = readOne(form, ".send .whose");
-    insistShown(names.length ? names.some((name) => fits(whose, gettext("%(name)s’s answer:", { name }))) : !form.querySelector(".whose, input.secret"));
+    const whose = readShown(form.querySelector(".send > p"), "#says"), [, , , , , page, named] = location.pathname.split("/");
+    const labels = voter ? names.map((name) => gettext("%(name)s’s answer:", { name })) : ["", gettext("Your answer:"), gettext("Not sent yet:")];
+    insistShown(labels.some((label) => fits(whose, label)) && (voter ? named === operationText(voter) : page !== "for"));
     return form;
   }
   const legends = names.length ? names.map((name) => gettext("%(name)s’s answer", { name })) : [gettext("Your answer")];

@@ -4,7 +4,8 @@ import { gettext, ngettext } from "./phone_words.js";
 import { readText } from "./proof_signatures.js";
 import { insistShown, normalise, readShown } from "./shown_card.js";
 import { fits, readOne } from "./shown_choice.js";
-import { checkShownText, dropHosts, isSameText, loadVersion } from "./shown_text.js";
+import { checkShownText, dropHosts, loadVersion } from "./shown_text.js";
+import { isSameText } from "./text_comparison.js";
 
 const MAX_TITLE_LENGTH = 200;
 
@@ -21,7 +22,7 @@ export function checkAddress({ id, body }) {
 export async function checkTitle(card, opening, records) {
   const { title: index, effect } = opening.body, own = readText(opening, index);
   const [heading] = listVisible(card, "h1, h2, .voted-on"), shown = heading ? readShown(heading) : "";
-  insistShown(listVisible(card, "h1").length < 2);
+  insistShown(listVisible(card, location.pathname.split("/")[3] === "b" && card.matches("main") ? "h1" : ":is(h1, h2, h3):not(.voted-text *)").length === 1);
   if (own?.trim() ? isSameText(shown, own) : fits(shown, gettext("A vote")) || fits(shown, gettext("This has not arrived yet."))) return;
   insistShown(effect?.kind === "adopt");
   const full = (await loadVersion(effect.replaces ?? effect.version, records.find)).title ?? gettext("an untitled proposal"), letters = [...full];
@@ -52,6 +53,7 @@ async function checkTexts(card, { effect, pins = [], proposal }, records, isAgai
     if (isAgainst && [gettext("This was deleted."), gettext("This has not arrived yet.")].some((words) => readShown(parts[index]).startsWith(normalise(words)))) continue;
     if (isAgainst && readText(version, version.body.text)?.length > MAX_TEXT_LENGTH) continue;
     const { title, text } = await checkShownText(parts[index], unhex(version.id), records.find, { replaces: adopts ? effect.replaces : null });
+    insistShown(listVisible(parts[index].parentElement, ":scope > h2").every((heading) => isSameText(readShown(heading), title)));
     // A text that is its own title may be shown only as that.
     insistShown(title !== text || listVisible(parts[index], ".doc, .diff").length || listVisible(card, "h1, h2, b").some((heading) => isSameText(readShown(heading), title)));
   }

@@ -18,9 +18,9 @@ export function readOne(part, selector) {
   return texts[0] ?? "";
 }
 
-// Stands for a short part of a sentence that the phone cannot work out, such as a date in the hall's time zone.
-export const ANY = "\ue000";
-export const fits = (shown, sentence) => new RegExp(`^${normalise(sentence).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll(ANY, "[^()]{1,40}")}$`).test(shown);
+// Stands for a part of a sentence that the phone cannot work out, such as a date in the hall's time zone.
+export const ANY = "\ud800";  // no signed text can have it
+export const fits = (shown, sentence) => new RegExp(`^${normalise(sentence).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\ud800/gu, ".{1,200}")}$`).test(shown);
 
 // Return how the choices of a question are encoded, as `{sort, answers, options}`.
 export function getChoiceFormat({ rule, options = [] }) {
@@ -33,7 +33,7 @@ export function getChoiceFormat({ rule, options = [] }) {
 
 // Return the names under which pages show a member, as sentences for `fits`. Namesakes get a date or a key.
 export async function listNames(membership, records) {
-  const name = (await nameMember(membership, records)).replaceAll(ANY, ""), { person } = (await records.find(membership)).body;
+  const name = await nameMember(membership, records), { person } = (await records.find(membership)).body;
   return [name, gettext("%(name)s (joined %(day)s)", { name, day: ANY }), `${name} (${person ? shortenKey(person) : ANY})`];
 }
 
@@ -93,19 +93,20 @@ function readElection(part, names) {
   return [ticked, [noOne], places.filter((place) => !ticked.includes(place)).sort(ascending)].filter(({ length }) => length);
 }
 
-const EASY = "Easy";  // the end of the first option of each need (node/parsing/pledges.py)
+const EASY = "Easy";  // in the first option of each need (node/parsing/pledges.py)
 function readPledges(part, { options, settings: { budget, costs } }) {
   const boxes = all(part, ".amounts");
   insistShown(costs?.length === options.length && boxes.length * 3 === options.length);
   return boxes.flatMap((box, need) => {
     const name = readOne(box, "legend [dir]"), rows = all(box, ".answer");
-    insistShown(fits(name ? `${name}: ${EASY}` : EASY, options[3 * need]) && rows.length === 3);
+    const worth = costs[3 * need], easy = worth === 1 ? EASY : `${EASY} (1 = ${worth})`;
+    insistShown(fits(name ? `${name}: ${easy}` : easy, options[3 * need]) && rows.length === 3);
     insistShown(readNumbers(readOne(box, "legend").slice(name.length))[0] === [budget].flat()[need]);
     let previous = 0;
     return rows.map((row) => {
       const before = previous;
       previous = whole(fieldOf(row).value) ?? previous;
-      return (previous - before) / costs[3 * need];
+      return (previous - before) / worth;
     });
   });
 }

@@ -1,6 +1,6 @@
 // The revision, position and time of a member's next vote or proxy. The highest revision counts, and then the latest
 // time (docs/protocol.md, 10.2), so a server that chose them could make an earlier vote count.
-import { keep, kept } from "./browser_storage.js";
+import { keep, kept, withinSeconds } from "./browser_storage.js";
 import { decode } from "./codec.js";
 import { openCopy } from "./copy_requests.js";
 import { hex, operationText, parseOperation, unhex } from "./ids.js";
@@ -30,12 +30,16 @@ export async function noteFailed(name, id) {
 
 const summarise = ({ id, depth, time, body: { revision } }) => ({ id, depth, time, revision });
 
-// Return the casts that the copy has from all present devices of this key's owner.
-async function listCopiedCasts(council, ballot, key) {
+// Return what the copy knows: the `casts` from all present devices of this key's owner, and the keys of the `others`.
+async function readCopy(council, ballot, key) {
   const copy = openCopy(council), [state, index = []] = await copy.store.get(["state", `ballot ${ballot}`]);
-  const keys = state?.roll?.map(([, , , devices]) => devices.map(hex)).find((devices) => devices.includes(key)) ?? [key];
-  return (await copy.findOperations(index.filter(([, author]) => keys.includes(author)).map(([id]) => id))).map(summarise);
+  const rows = state?.roll?.map(([, , , devices]) => devices.map(hex)) ?? [], own = rows.find((devices) => devices.includes(key));
+  const casts = await copy.findOperations(index.filter(([, author]) => (own ?? [key]).includes(author)).map(([id]) => id));
+  return { casts: casts.map(summarise), others: own ? rows.filter((row) => row !== own).flat() : [] };
 }
+const COPY_SECONDS = 1;  // a long write can hold up the copy, and the storage may fail
+export const findCopied = (device, council, ballot) =>
+  withinSeconds(COPY_SECONDS, readCopy(council, hex(parseOperation(ballot)), hex(device.publicKey))).catch(() => ({ casts: [], others: [] }));
 
 // Return `{revision, replaces, at, earliest, isBehind}` for the next operation of a sequence. `earliest` is its lowest
 // time. `isBehind`: whether the hall has lost an earlier one that would count instead, if it turned up again.
@@ -44,8 +48,8 @@ async function listCopiedCasts(council, ballot, key) {
 //   know, so it is followed unless this phone knows a later one.
 export async function placeNext(device, council, { name, kind, subject, needs = [] }, named) {
   const find = (id) => recordsOf(council).find(parseOperation(id)), opening = await find(subject), theirs = named ? await find(named) : null;
-  insistShown(!theirs || (theirs.kind === kind && hex(theirs.body.ballot ?? theirs.body.call) === opening.id));
-  const sent = await findSent(name), copied = kind === "ballot.cast" ? await listCopiedCasts(council, opening.id, hex(device.publicKey)).catch(() => []) : [];
+  const sent = await findSent(name), { casts, others } = await findCopied(device, council, subject), copied = kind === "ballot.cast" ? casts : [];
+  insistShown(!theirs || (theirs.kind === kind && hex(theirs.body.ballot ?? theirs.body.call) === opening.id && !others.includes(theirs.author)));
   const offered = theirs && summarise(theirs), known = [offered, sent, ...copied].filter(Boolean);
   const latest = known.reduce((best, one) => (one.revision > best.revision ? one : best), known[0] ?? null);
   async function follow(last) {
@@ -56,7 +60,8 @@ export async function placeNext(device, council, { name, kind, subject, needs = 
       at = { ...at, deps, depth: 1 + Math.max(...depths) };
     }
     const rivals = known.filter((one) => one === sent || one.revision === revision);
-    return { revision, replaces, at, earliest: Math.max(0, ...rivals.map(({ time }) => time + 1)), isBehind: latest?.revision > revision };
+    const earliest = Math.max(Math.min(Number(opening.time), Date.now()), ...rivals.map(({ time }) => time + 1));  // the opener chose its time
+    return { revision, replaces, at, earliest, isBehind: latest?.revision > revision };
   }
   if (latest === offered || sent?.failed) return follow(offered);
   return follow(latest).catch((error) => {
