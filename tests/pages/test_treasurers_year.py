@@ -226,11 +226,11 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
 
     page = house.goes("/year")
     balance = f"€{(house.bank.there + 450) / 100:,.2f}"
-    expect(page.get_by_text(f"There is {balance} now.")).to_be_visible()
+    expect(page.locator("#sums").get_by_text(f"There is {balance} now.")).to_be_visible()
     expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
     assert find_barriers(page) == []
     page.get_by_role("link", name="A summary of each month, to print").click()
     house.goes("/year")
     press_button(page, "Ask for approval")
-    expect(page.get_by_text(f"There is {balance} now.")).to_be_visible()
+    expect(page.locator(".doc").get_by_text(f"There is {balance} now.")).to_be_visible()

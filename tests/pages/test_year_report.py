@@ -29,15 +29,15 @@ def test_treasurer_charges_households_and_submits_the_yearly_report(phones: Phon
     ben.goto(f"{hall.path}/us")
     ben.get_by_role("link", name="Money").click()
     ben.get_by_role("link", name="Yearly accounts").click()
-    expect(ben.get_by_text("bank: CHF 50.00")).to_be_visible()
+    expect(ben.locator("#sums").get_by_text("bank: CHF 50.00")).to_be_visible()
     expect(ben.get_by_role("button")).to_have_count(0)
 
     ada.goto(f"{hall.path}/year")
     assert find_barriers(ada) == []
     ada.get_by_role("checkbox", name="flat 08").uncheck()
     ada.get_by_role("button", name="Record it").click()
-    expect(ada.get_by_text("all of us: CHF 160.50")).to_be_visible()
+    expect(ada.locator("#sums").get_by_text("all of us: CHF 160.50")).to_be_visible()
     ada.get_by_label("The report’s title").fill("2026")
     ada.get_by_role("button", name="Ask for approval").click()
     expect(ada.get_by_role("heading", name="2026")).to_be_visible()
-    expect(ada.get_by_text("There is CHF 50.00 now.")).to_be_visible()
+    expect(ada.locator("#text .doc").get_by_text("There is CHF 50.00 now.")).to_be_visible()

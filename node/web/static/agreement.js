@@ -32,11 +32,12 @@ async function planAgreement({ path }, { what, holds = null, voter = null, matte
 export async function agree(context, about) {
   const [first, ...copies] = about.what.split(" "), steps = await planAgreement(context, { ...about, what: first });
   for (const what of copies) steps.push(...(await planAgreement(context, { ...about, what })));
-  const earlier = about.instead ? await planWithdrawal(context, { what: about.instead, holds: about.holds }) : [];
+  if (steps.every(isWithdrawal)) return;  // the member agrees already
+  const replaced = about.instead ? await planWithdrawal(context, { what: about.instead, holds: about.holds }) : [];
   // What may be withdrawn depends on what is agreed to, so that is checked first.
-  await checkAll(context.device, context.council, [...steps, ...earlier].sort((a, b) => isWithdrawal(a) - isWithdrawal(b)));
-  for (const step of earlier) await context.say(...step);
-  if (copies.length && steps.length) await sayAll(context.device, context.council, steps);
+  await checkAll(context.device, context.council, [...steps, ...replaced].sort((a, b) => isWithdrawal(a) - isWithdrawal(b)));
+  for (const step of replaced) await context.say(...step);
+  if (copies.length) await sayAll(context.device, context.council, steps);
   else for (const step of steps) await context.say(...step);
 }
 

@@ -10,7 +10,7 @@ import { gettext } from "./phone_words.js";
 import { isSame, readPart } from "./proof_signatures.js";
 import { isVisible, readVisible } from "./shown_card.js";
 import { findHeading, getCard, hasLine, listBefore, says } from "./shown_motion.js";
-import { isSameText } from "./shown_text.js";
+import { isSameText } from "./text_comparison.js";
 import { ANY_TEXT } from "./sentence_patterns.js";
 
 const WAY_PREFIX = "mootway1", CHECKSUM_BYTES = 4;

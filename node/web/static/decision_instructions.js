@@ -16,7 +16,8 @@ import { checkDescription } from "./shown_ballot.js";
 import { insistShown, isVisible, readVisible } from "./shown_card.js";
 import { checkChoice } from "./shown_choice.js";
 import { hasLine, listBefore, says } from "./shown_motion.js";
-import { checkWords, isSameText, loadVersion } from "./shown_text.js";
+import { checkWords, loadVersion } from "./shown_text.js";
+import { isSameText } from "./text_comparison.js";
 
 const DAY = 86400000, PLURAL_COUNTS = [1, 2, 3, 11, 100];
 

@@ -24,7 +24,7 @@ function normalise({ members, shares, tellers, committee, remit, ...others }) {
 }
 
 // Return the effect of the motion or the request to join with this id, if it is the same change as `effect`.
-async function findTwin(press, id, effect) {
+export async function findTwin(press, id, effect) {
   const { kind, body } = await press.find(parseOperation(id)), twin = kind === "motion.move" ? body.effect : { kind: "admit", request: parseOperation(id) };
   return isSame(normalise(effect), normalise(twin)) && twin;
 }

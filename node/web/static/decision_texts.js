@@ -1,9 +1,11 @@
-// The checks for agreeing to a text, and for withdrawing such an agreement.
-import { hex, parseOperation } from "./ids.js";
+// The checks for agreeing to a text, and for withdrawing such an agreement or a proposal.
+import { hex, parseOperation, unhex } from "./ids.js";
+import { findMembers } from "./own_agreements.js";
 import { gettext, ngettext } from "./phone_words.js";
 import { ANY_NUMBER, ANY_TEXT, fits } from "./sentence_patterns.js";
 import { insistShown, isVisible, readShown } from "./shown_card.js";
-import { checkShownFiles, checkShownMatter, checkWords, isSameText, listVisible, loadVersion, showsNoOtherText } from "./shown_text.js";
+import { checkShownFiles, checkShownMatter, checkWords, listVisible, loadVersion, showsNoOtherText } from "./shown_text.js";
+import { isSameText } from "./text_comparison.js";
 
 const PLURAL_EXAMPLES = [0, 1, 2, 3, 11, 100];
 const says = (label, ...sentences) => sentences.some((sentence) => fits(label, sentence));
@@ -16,7 +18,7 @@ export const saysWithdraw = ({ label }) => says(label, gettext("Withdraw my agre
 
 // Return the part of the page that a form answers, and the title that it shows there.
 function readCard(form) {
-  const page = location.pathname.split("/")[3], main = form.closest("main");
+  const page = location.pathname.split("/")[3], main = document.querySelector("main");
   const read = (part, selector) => listVisible(part, selector).map((title) => readShown(title));
   const [card, titles] = form.matches(".editor") ? [form, "h2.named"]
     : page === "p" ? [main, read(main, "h1").length ? "h1" : null]
@@ -25,6 +27,9 @@ function readCard(form) {
     : [main, read(main, ".text-title").length ? ".text-title" : "h1"];
   return { card, titles: titles ? read(card, titles) : read(document, ".bar > div > b") };
 }
+
+// The address is enough to name a text that has lost its title.
+const isNamed = (titles, { title }) => (title === null ? location.pathname.split("/")[3] === "p" : titles.length && titles.every((one) => isSameText(one, title)));
 
 // Twins show the same words, but the address says which one the member has opened.
 async function checkAddress({ proposal }, find) {
@@ -48,8 +53,11 @@ export async function checkCard(form, version, find, { replaces, matter } = {}) 
     return insistShown(isSameText(title.value, version.title) && isSameText(text.value, version.text) && !(replaces || matter || version.files.length));
   }
   const { card, titles } = readCard(form), shown = await checkWords(card, version, find, replaces);
+  // An amendment has to be shown as one.
+  insistShown(!replaces || shown.bases.some(({ proposal }) => proposal === version.proposal));
   // A card may have the old title, if its changes show the new one. A preview has none that equals its text.
   const names = [version, ...shown.bases.filter(({ isRenamed }) => isRenamed)].map((one) => one.title);
+  insistShown(card.contains(form));
   insistShown(titles.length || (isSameText(version.title, version.text) && listVisible(card, ".doc").length));
   insistShown(titles.every((one) => names.some((name) => name !== null && isSameText(one, name))));
   if (isEditor) {
@@ -65,21 +73,38 @@ export async function checkAdoption({ effect, press, find }) {
   const version = await loadVersion(effect.version, find);
   insistShown(saysAgree(press) && version.proposal === hex(effect.proposal));
   await checkCard(press.form, version, find, effect);
-  press.agreed = version;
+  press.agreed = [...(press.agreed ?? []), version];
 }
 
-export async function checkTextWithdrawal({ effect, press, find }) {
-  const version = await loadVersion(effect.version, find), { form, agreed } = press;
+// Return whether agreeing to the versions `agreed` replaces an agreement to `earlier`. That is so for a text by the same
+// author or by the member, and under the first two versions of the rules for any text of the proposal.
+async function isReplaced({ council, device, find }, earlier, agreed) {
+  if (agreed.some(({ id, proposal }) => id === earlier.id || proposal !== earlier.proposal)) return false;
+  const [old, ...later] = await Promise.all([earlier, ...agreed].map(({ id }) => find(unhex(id))));
+  const keys = [...later.map(({ author }) => author), hex(device.publicKey)];
+  if (keys.includes(old.author)) return true;
+  const { rules } = (await find(parseOperation(council))).body.charter;
+  if (!rules.some((rule) => /^folkmoot\/(?![12]$)/.test(rule))) return true;
+  // Without a copy, the phone cannot tell an author's second device from another author.
+  const [author, ...others] = await findMembers(council, [old.author, ...keys]);
+  return author && others.every(Boolean) ? others.includes(author) : later.some(({ depth }) => old.depth <= depth);
+}
+
+export async function checkTextWithdrawal(decision) {
+  const { effect, press, find } = decision, { form, agreed } = press, version = await loadVersion(effect.version, find);
   await checkAddress(version, find);
-  // An agreement replaces those to other texts of the same proposal.
-  if (agreed) return insistShown(agreed.proposal === version.proposal && agreed.id !== version.id);
-  const { card, titles } = readCard(form), isTitled = titles.length && titles.every((title) => isSameText(title, version.title ?? ""));
-  // The address is enough to name a text that has lost its title.
-  const isNamed = isTitled || (version.title === null && location.pathname.split("/")[3] === "p");
-  if (saysWithdraw(press)) return insistShown(isNamed && showsNoOtherText(card, version.text));
+  if (agreed) return insistShown(await isReplaced(decision, version, agreed));
+  const { card, titles } = readCard(form);
+  if (saysWithdraw(press)) return insistShown(isNamed(titles, version) && showsNoOtherText(card, version.text));
   // A refusal can withdraw the agreement to an earlier text, which may have had another title.
   const answers = listVisible(form, "label:has(> :checked)").map((label) => readShown(label));
   insistShown(says(press.label, gettext("Send")) && says(answers.join(), gettext("No, withdraw it")));
   const refused = await loadVersion(parseOperation(form.dataset.on), find);
-  insistShown(refused.proposal === version.proposal && (isNamed || titles.some((title) => isSameText(title, refused.title ?? gettext("This has not arrived yet.")))));
+  insistShown(refused.proposal === version.proposal && [version, refused].some((one) => isNamed(titles, one)));
+}
+
+export async function checkProposalWithdrawal({ body, press: { form, label }, find }) {
+  const shown = await loadVersion(parseOperation(form.dataset.version), find);
+  await checkAddress(shown, find);
+  insistShown(says(label, gettext("Withdraw my proposal")) && shown.proposal === hex(body.proposal) && isNamed(readCard(form).titles, shown));
 }

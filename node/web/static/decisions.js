@@ -8,7 +8,7 @@
 //             said, and `passed` has the decisions that this press has led to. Pages do not update during a press.
 import { useChecks } from "./deciding_kinds.js";
 import { FEDERATION_CHECKS, SEAT_CHECKS } from "./decision_federation.js";
-import { checkAdoption } from "./decision_texts.js";
+import { checkAdoption, checkProposalWithdrawal } from "./decision_texts.js";
 import { checkWithdrawal } from "./decision_withdrawals.js";
 import { OPENING_CHECKS } from "./decision_openings.js";
 import { VOTE_CHECKS } from "./decision_votes.js";
@@ -32,6 +32,7 @@ const CHECKS = {
   "motion.move": (decision) => checkEffect({ ...decision, effect: decision.body.effect, motion: null }),
   "motion.assent": checkAssent,
   "motion.withdraw": checkWithdrawal,
+  "proposal.withdraw": checkProposalWithdrawal,
 
   ...VOTE_CHECKS,
   ...OPENING_CHECKS,

@@ -12,6 +12,9 @@ const READ_TEXTS = "read texts", MAX_READ_TEXTS = 500;
 const recall = (name) => kept(name).catch(() => null);
 const recallFromCopy = (council, names) => openCopy(council).store.get(names).catch(() => []);
 
+// Return the member to whom each device belongs, as far as the copy knows.
+export const findMembers = (council, keys) => recallFromCopy(council, keys.map((key) => `device ${key}`));
+
 // Return the motion to which an operation agrees. Whoever moves one agrees to it.
 export const findMotion = async (agreement, find) => (agreement.kind === "motion.assent" ? find(agreement.body.motion) : agreement);
 
@@ -41,7 +44,7 @@ async function hasAgreed(council, version, find) {
   if (!given.length) return false;
   const agreement = await find(parseOperation(given[0])), { body } = await findMotion(agreement, find);
   const key = hex(((await recall(`above ${council}`)) ?? (await recall("device")))?.publicKey ?? []);
-  const [me, author] = await recallFromCopy(council, [`device ${key}`, `device ${agreement.author}`]);
+  const [me, author] = await findMembers(council, [key, agreement.author]);
   return hex(body.effect.version) === version && (agreement.author === key || Boolean(me && me === author));
 }
 

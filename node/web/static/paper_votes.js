@@ -136,7 +136,7 @@ export async function paper(context, { ballot, voter, helped: comment }, formDat
 
 // Do the same for an assent: people without a phone agree with a text, admit someone, or decide about the rules.
 export const paperAgree = (context, { what, holds, matter, voter, helped: comment }, formData) =>
-  signTogether(context, voter, comment, formData, (say) => agree({ ...context, say }, { what, holds, matter, voter }));
+  signTogether(context, voter, comment, formData, (say, device) => agree({ ...context, device, say }, { what, holds, matter, voter }));
 
 // Confirm an entry, or say that someone cannot do their task. The button has the contents to sign.
 export const paperSay = (context, { voter, helped: comment }, formData, _, { value }) => {
@@ -151,7 +151,7 @@ async function signTogether(context, voter, comment, formData, act) {
   const { name } = await keyFor(context.council, voter);
   const { seed } = await open(name, formData.get("figures"));
   const [device, signed] = [await keyOf(seed), []];
-  await act(async (...args) => signed[signed.push(await sayAs(device, context.council, ...args)) - 1]);
+  await act(async (...args) => signed[signed.push(await sayAs(device, context.council, ...args)) - 1], device);
   const last = signed.at(-1), remark = { on: parseOperation(last), text: 0 };
   await sayAs(device, context.council, "comment.write", remark, { needs: [last], texts: [comment] });
   await context.say("comment.write", remark, { needs: [last], texts: [comment] });

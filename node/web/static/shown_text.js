@@ -7,8 +7,6 @@ import { readText } from "./proof_signatures.js";
 import { insistShown, isVisible, readShown } from "./shown_card.js";
 import { areAllChanges, flatten, isSameText, readSides } from "./text_comparison.js";
 
-export * from "./text_comparison.js";
-
 const FORMATTING = "p, a, span, em, strong, bdi", MARKS = { DEL: "gone", INS: "new" };
 export const listVisible = (part, selector) => [...part.querySelectorAll(selector)].filter(isVisible);
 
@@ -71,11 +69,19 @@ function readMarked(row) {
   return parts;
 }
 
+// Return whether a row is compared with the text, or says that it is about something else.
+function isLabelled(row) {
+  const kind = row.matches(".settled") ? "settled" : row.dataset.row ?? "", label = readShown(row.querySelector(".spot")).split("·")[0];
+  const labels = { settled: gettext("Already decided"), removed: gettext("Removed file:"), added: gettext("New file:"), matter: gettext("Which subject is it about?") };
+  return Object.hasOwn(labels, kind) ? isSameText(label, labels[kind]) : /^title$| /.test(kind) || !row.querySelector(".said, del, ins");
+}
+
 // Check a list of changes, and return the version with which it compares. isComplete: whether it has all changes.
 async function checkChanges(list, version, find) {
   const listRows = (name) => listVisible(list, `:scope > [data-row${name}]:not(.settled)`);
   const rows = listRows('*=" "').map(readRow), titles = listRows("=title").map((row) => readSides(readMarked(row)));
   const isComplete = !listRows("=unknown").length, removed = listRows("=removed").length, basis = await loadVersion(parseOperation(list.dataset.basis), find);
+  insistShown(listVisible(list, ":scope > *").every(isLabelled));
   insistShown(isComplete ? basis.text !== null && areAllChanges(basis.text, version.text, rows) : !rows.length);
   insistShown(titles.every(([old, next]) => isSameText(old, basis.title ?? old) && isSameText(next, version.title)));
   // The editor has no row for the title of a text that serves as its own title.
@@ -95,7 +101,9 @@ function askToRead(list, text) {
   const [frame, words] = ["whole-text", "said doc"].map((className) => Object.assign(document.createElement("div"), { className, dir: "auto" }));
   words.append(...text.split("\n").map((line) => Object.assign(document.createElement("p"), { textContent: line.replace(/\p{Bidi_Control}/gu, "") })));
   frame.append(words);
-  list.after(frame);
+  const show = () => [...document.querySelectorAll(".diff")].find((one) => one.isEqualNode(list))?.after(frame);
+  show();
+  document.addEventListener("renewed", show);
   throw new Error(gettext("This phone has not shown you the earlier text. Read the whole text above, then press again."));
 }
 
@@ -112,7 +120,7 @@ export async function checkWords(part, version, find, replaces) {
   insistShown(!replaced || [version, ...bases].some((one) => (replaced.title === null ? one.id === replaced.id : isSameText(one.title ?? "", replaced.title))));
   if (!isWhole) {
     // Anyone can write a version from which any text differs only a little.
-    const known = await Promise.all(bases.filter(({ isComplete }) => isComplete).map((basis) => basis.id === replaced?.id || isKnown(basis, find)));
+    const known = await Promise.all(bases.filter(({ isComplete }) => isComplete).map((basis) => (replaced ? basis.id === replaced.id : isKnown(basis, find))));
     insistShown(known.length);
     if (!known.includes(true)) askToRead(lists[0], text);
   }

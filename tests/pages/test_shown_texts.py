@@ -1,0 +1,128 @@
+"""A phone agrees to the text that its page shows, and withdraws from it, whatever the server says."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id, parse_operation_id
+from protocol.log.operation import decode_envelope
+from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, run_hall, wait_until_idle, wait_until_interactive
+from tests.small_councils import Person
+
+pytestmark = pytest.mark.long
+
+REFUSED = "This phone did not sign"
+
+
+@pytest.fixture(scope="module")
+def lane(tmp_path_factory):
+    """A council of four, so that a second agreement decides nothing."""
+
+    def admit_dan(world):
+        admit_member(world, Person("Dan"), [ADA, BEN])
+
+    with run_hall(tmp_path_factory.mktemp("lane") / "home", past=admit_dan) as hall:
+        yield hall
+
+
+@pytest.fixture
+def ben(browser, lane):
+    with Phones(browser, lane.url) as phones:
+        yield (phone := phones.of(BEN))
+        phone.unroute_all(behavior="wait")
+
+
+def get_id(address):
+    return address.rpartition("/")[2]
+
+
+def amend(lane, who, address, text):
+    proposal = parse_operation_id(get_id(address))
+    body = {"proposal": proposal, "replaces": proposal, "text": 0}
+    id = lane.node.say(who, lane.world.council.id, "proposal.amend", body, [text], [get_id(address)])
+    return format_operation_id(id)
+
+
+def press(phone, label, change=""):
+    """Press a button right after the script `change` has run, and return the operations that the phone sends."""
+    sent = []
+
+    def note(request):
+        if request.url.endswith("/operations"):
+            sent.append(decode_envelope(request.post_data_buffer).operation)
+
+    wait_until_interactive(phone)
+    phone.on("request", note)
+    script = f"(button) => {{ const $ = (s) => button.closest('details, main').querySelector(s); {change}; button.form.requestSubmit(button) }}"
+    phone.get_by_role("button", name=label, exact=True).evaluate(script)
+    wait_until_idle(phone)
+    phone.remove_listener("request", note)
+    return sent
+
+
+def change_plans(phone, **fields):
+    phone.unroute("**/agree/*")
+    phone.route("**/agree/*", lambda route: route.fulfill(json=route.fetch().json() | fields))
+
+
+def test_agreement_is_signed_only_for_the_text_on_the_page(lane, ben):
+    text = "# Wood\n- Of *larch*, 20\u202e30\xa0€.\n> “See” https://bücher.example/a, or z\u0301\u0302\u0303\u0304.\nحديقة\u200f"
+    shown, twin = lane.proposes(CLEO, "A bench", text), lane.proposes(ADA, "A bench", "Sell the house.")
+    own, other, rival = (
+        parse_operation_id(get_id(one)).hex() for one in (shown, twin, amend(lane, ADA, shown, "Oak."))
+    )
+    effect = {"kind": "adopt", "proposal": own, "version": own, "replaces": None}
+    ben.goto(shown)
+    for lie in ({"proposal": other, "version": other}, {"version": rival}, {"matter": "water"}, {"replaces": rival}):
+        change_plans(ben, assent=[], effect=effect | lie)
+        assert press(ben, "Yes, I agree") == [], lie
+        expect(ben.get_by_text(REFUSED)).to_be_visible()
+    ben.unroute("**/agree/*")
+    for change in ("$('h1').append(' 2')", "$('.doc em').hidden = true", "button.textContent = 'Send'"):
+        assert press(ben, "Yes, I agree", change) == [], change
+        ben.reload()
+    assert [one.kind for one in press(ben, "Yes, I agree")] == ["motion.assent"]
+
+
+def test_changes_have_to_be_complete_and_in_their_place(lane, ben):
+    address = lane.proposes(CLEO, "Pets", "# Allowed\n- cats\n- dogs\n# Banned\n- goats\n\nEach costs 10 euros.")
+    ben.goto(address)
+    assert press(ben, "Yes, I agree")
+    text = "# Allowed\n- cats\n# Banned\n- goats\n- dogs\n\nEach costs 90 euros."
+    unread = amend(lane, CLEO, address, text)
+    amend(lane, CLEO, address, text)
+
+    def open_card():
+        ben.goto(lane.path)
+        ben.locator("details.turn", has_text="Pets").evaluate("(card) => (card.open = true)")
+
+    def compare_with_unread_version(route):
+        reply, changes = (
+            route.fetch(),
+            f'<ul class="diff" data-basis="{unread}"><li data-row="same">The same.</li></ul>',
+        )
+        route.fulfill(response=reply, body=re.sub(r'(?s)<ul class="diff".*?</ul>', changes, reply.text()))
+
+    for change in ("$('.diff li').remove()", "$('.moved bdi').append('!')", "$('.swap ins').textContent = 9"):
+        open_card()
+        assert press(ben, "I still agree", change) == [], change
+    ben.route(lane.path, compare_with_unread_version)
+    open_card()
+    assert press(ben, "I still agree") == []
+    expect(ben.get_by_text("Read the whole text above")).to_be_visible()
+    expect(ben.locator("[open] .doc")).to_contain_text("90 euros")
+    assert [one.kind for one in press(ben, "I still agree")] == ["motion.withdraw", "motion.move"]
+
+
+def test_withdrawal_is_of_the_own_agreement_to_what_is_shown(lane, ben):
+    ben.goto(lane.proposes(CLEO, "A fence", "Of wire."))
+    (other,) = press(ben, "Yes, I agree")
+    ben.goto(lane.proposes(CLEO, "A hedge", "Of beech."))
+    change_plans(ben, back=[format_operation_id(other.id)])
+    assert press(ben, "Yes, I agree") == []
+    change_plans(ben, given=[format_operation_id(other.id)])
+    (own,) = press(ben, "Yes, I agree")
+    assert press(ben, "Withdraw my agreement") == []
+    change_plans(ben, given=[])
+    assert [one.body for one in press(ben, "Withdraw my agreement")] == [{"assent": own.id}]
