@@ -103,3 +103,23 @@ def test_lost_agreement_is_only_signed_again_for_the_same_motion(browser, tmp_pa
     with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones:
         ada = phones.of(ADA)
         assert [ada.evaluate(REPEAT, lie) for lie in (None, "another motion", "no withdrawal")] == [True, False, False]
+
+
+def test_record_from_the_server_must_have_the_id_and_the_signed_texts(ben, hall):
+    """No copy has these operations, so the phone asks the server."""
+    find = """async (lie) => {
+      const { findRecord, envelope, kept, parseOperation, decode, encode } = Object.assign({}, ...(await Promise.all(
+        ["signed_records", "operation", "browser_storage", "ids", "codec"].map((name) => import(`${STATIC}/${name}.js`)))));
+      const council = document.body.dataset.path.split("/")[2], author = await kept("device");
+      const where = lie === "council" ? new Uint8Array(32) : parseOperation(council);
+      const write = (title) => envelope({ council: where, author, depth: 1, deps: [], kind: "talk.open", body: { title: 0 }, texts: [title] });
+      const asked = await write("A yacht"), [own, other] = [asked, await write("A bench")].map(({ bytes }) => decode(bytes));
+      await serve([...encode({ id: other, signature: [own[0], other[1], own[2]], text: [own[0], own[1], other[2]] }[lie] ?? own)]);
+      return findRecord(council, asked.id).then(({ kind }) => kind, ({ message }) => message.split(",")[0]);
+    }"""
+    ben.goto(f"{hall.path}/us")
+    served = []
+    ben.expose_function("serve", lambda data: served.append(bytes(data)))
+    ben.route("**/signed/*", lambda route: route.fulfill(body=served[-1]) if served else route.fallback())
+    found = [ben.evaluate(find, lie) for lie in (None, "id", "signature", "text", "council")]
+    assert found == ["talk.open", *[REFUSAL] * 4]
