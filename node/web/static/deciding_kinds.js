@@ -1,5 +1,5 @@
 // The kinds of operations that decide something. Pages sign them only after the checks of decisions.js.
-export const isDeciding = (kind) => /^(assembly|ballot|motion|proxy|replacement|seat)\.\w+$/.test(kind) || kind === "proposal.withdraw";
+export const isDeciding = (kind) => /^(assembly|ballot|motion|proxy|replacement|seat)\.\w+$/.test(kind) || ["member.absent", "member.leave", "proposal.withdraw"].includes(kind);
 
 // The service worker and the pages for visitors sign no decisions, and do not load the checks.
 // Scripts that are loaded later have their own copy of this module, so a variable would not do.

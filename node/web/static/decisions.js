@@ -9,6 +9,7 @@
 import { useChecks } from "./deciding_kinds.js";
 import { FEDERATION_CHECKS, SEAT_CHECKS } from "./decision_federation.js";
 import { checkAdoption, checkProposalWithdrawal } from "./decision_texts.js";
+import { MEMBERSHIP_CHECKS } from "./decision_membership.js";
 import { checkWithdrawal } from "./decision_withdrawals.js";
 import { OPENING_CHECKS } from "./decision_openings.js";
 import { VOTE_CHECKS } from "./decision_votes.js";
@@ -21,29 +22,26 @@ import { findRecord } from "./signed_records.js";
 // unless it is new.
 const EFFECT_CHECKS = {
   adopt: checkAdoption,
-
   ...MOTION_CHECKS,
-
   ...FEDERATION_CHECKS,
 };
 
 // The kind of an operation -> its check.
 const CHECKS = {
+  ...MEMBERSHIP_CHECKS,
   "motion.move": (decision) => checkEffect({ ...decision, effect: decision.body.effect, motion: null }),
   "motion.assent": checkAssent,
   "motion.withdraw": checkWithdrawal,
   "proposal.withdraw": checkProposalWithdrawal,
-
   ...VOTE_CHECKS,
   ...OPENING_CHECKS,
-
   ...REPLACEMENT_CHECKS,
-
   ...SEAT_CHECKS,
 };
 
+// Without a check, nothing is signed.
 async function runCheck(checks, kind, decision) {
-  if (Object.hasOwn(checks, kind)) insistShown((await checks[kind](decision)) !== false);
+  insistShown(Object.hasOwn(checks, kind) && (await checks[kind](decision)) !== false);
 }
 const checkEffect = (decision) => runCheck(EFFECT_CHECKS, decision.effect.kind, decision);
 
