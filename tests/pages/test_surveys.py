@@ -67,6 +67,9 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         fay.get_by_role("button", name="Ask all of us").click()
         fay.wait_for_url("**/b/*")
         ballot = fay.url.rpartition("/")[2]
+        expect(
+            fay.get_by_role("button", name="Vote", exact=True)
+        ).to_be_enabled()  # The page reloads when voting starts.
         assert find_barriers(fay) == []
         expect(fay.get_by_text("0 means no, 1 if need be, and 2 yes.")).to_be_visible()
         for place, who in enumerate(PEOPLE):
