@@ -54,7 +54,7 @@ async function showsErasure(press, { operation, attachment }) {
   }
   const asks = gettext("Ask the others to delete the copies");
   const isAsked = isLabelled(press, asks) || (isLabelled(press, gettext("Delete what I wrote")) && says(press.button.form.querySelector("input:checked")?.closest("label"), asks));
-  return isAsked && page === "p" && ["proposal.suggest", "proposal.amend"].includes(kind) && isSame(await findProposal(press, operation), await findProposal(press, parseOperation(id)));
+  return isAsked && page === "p" && kind === "proposal.suggest" && attachment === body.text && isSame(await findProposal(press, operation), await findProposal(press, parseOperation(id)));
 }
 
 export const FORMS = {
