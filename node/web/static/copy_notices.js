@@ -1,6 +1,7 @@
 // Show what a phone finds in its copy of the log (copy_page.js). The words and the elements are the phone's own, so
 // that a page cannot change them or leave them out.
 import { gettext, language } from "./phone_words.js";
+import { isVisible } from "./shown_card.js";
 
 // Only `dropped`, `miscounted` and `differs` cannot happen to an honest server.
 const FINDINGS = {
@@ -45,7 +46,6 @@ function create(tag, attributes, ...children) {
 }
 const createButton = (action, label) => create("button", { type: "button", class: "do quiet", "data-copy-button": action }, label);
 const createTitle = (title) => create("b", {}, create("bdi", {}, title ?? gettext("(the title is missing)")));
-export const isVisible = (element) => element.offsetHeight > 1 && element.offsetWidth > 1 && !element.closest(".gone-from-sight, .skip, details:not([open])") && getComputedStyle(element).visibility === "visible";
 
 // Show a notice above the page's content, or remove it if `element` is falsy.
 const notices = new Map();

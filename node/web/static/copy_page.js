@@ -1,12 +1,13 @@
 // Keep this phone's copy up to date while a page is open, and show its state and what the phone has checked.
 // Pages load this last, and never wait for it.
 import { forget, forgetCopies, keep, kept } from "./browser_storage.js";
-import { describeCopy, isVisible, showComparison, showFinding, showLacking, showProblem, showReceipt, showResult } from "./copy_notices.js";
+import { describeCopy, showComparison, showFinding, showLacking, showProblem, showReceipt, showResult } from "./copy_notices.js";
 import { deleteRemovedCopies, openCopy, postForBytes, readBytes } from "./copy_requests.js";
 import { hex, operationText, parseOperation, unhex } from "./ids.js";
 import { formatEpochCode } from "./proof_seal.js";
 import { findTitle, isResultHeadline } from "./result_words.js";
 import { listUncopied } from "./sent_operations.js";
+import { isVisible } from "./shown_card.js";
 import { Away } from "./submit_operation.js";
 import { checkResult, compareSeen, formatSeen, hasResult, isConfirmed, listFindings } from "./vote_checks.js";
 
