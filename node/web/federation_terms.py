@@ -97,7 +97,7 @@ def _has_exact_words(visit: Visit, effect: Mapping[str, Any]) -> bool:
     """Return whether a phone can put an instruction's answer into the same words as the page."""
     found, split = _find_ballot(visit, effect), effect.get("split", [])
     is_whole = len(split) <= 1 and all(share == total for share, total, _ in split)
-    return found is not None and is_whole and "costs" not in found[1].body.question.settings
+    return found is not None and is_whole and not found[1].body.question.options
 
 
 def list_unsigned_names(visit: Visit, council: Council, effect: Mapping[str, Any]) -> Iterator[str]:

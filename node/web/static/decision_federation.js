@@ -132,13 +132,13 @@ async function showsFederationMotion(decision) {
 }
 
 // Return whether a press takes back an agreement to this effect.
-export async function showsFederationWithdrawal(decision) {
-  const { press, effect } = decision, [page] = readAddress();
+export async function showsFederationWithdrawal({ press, effect }) {
+  const [page, id] = readAddress();
   if (page === "asked") return effect.kind === "instruct" && replacesAnswer(press, effect);
   if (!isLabelled(press, gettext("Withdraw my agreement"), gettext("Undo"))) return false;
-  const twins = await listTwins(press, effect);
-  if (page === "m") return twins.length > 0;
-  if (page === "together") return twins.length > 0 && ["join", "mandate"].includes(effect.kind) && operationText(effect.parent) === (readAddress()[1] ?? operationText(effect.parent));
+  // These forms have no small print, so the address says what is meant.
+  if (page === "m") return (await listTwins(press, effect)).length > 0;
+  if (page === "together") return ["join", "mandate"].includes(effect.kind) && (!id || id === operationText(effect.parent));
   const heading = findHeading(press.button);
   return says(heading, await readNames(press, getCard(heading)).heading(effect));
 }

@@ -6,7 +6,7 @@ import { PHRASES } from "./effect_words.js";
 import { ShownNames, buildTitle, findWaitingEffect, lookAbove } from "./federation_headings.js";
 import { FEDERATION_KINDS, findTitle, formatEpochCode, formatSignedAnswer, listWholeChoices } from "./federation_words.js";
 import { withForeign } from "./foreign_records.js";
-import { hex, operationText } from "./ids.js";
+import { hex, operationText, parseOperation } from "./ids.js";
 import { isLabelled, readAddress } from "./motion_forms.js";
 import { ShownWords, buildHeading } from "./motion_headings.js";
 import { gettext, ngettext } from "./phone_words.js";
@@ -97,6 +97,9 @@ async function checkQuestion(press, instruction, isAgainst) {
   const card = press.form.closest("main"), names = readNames(press, card), { records } = names, above = new ShownNames(lookAbove(records), names.terms);
   const opening = await records.findForeign(instruction.ballot), { endorses, effect, text } = opening.body;
   insistShown(opening.kind === "ballot.open" && opening.council === hex(instruction.parent));
+  // Two ballots may have the same words. The address may also name the text that this one is about.
+  const addressed = await records.findForeign(parseOperation(readAddress()[1]));
+  insistShown(addressed?.kind !== "ballot.open" || addressed.id === opening.id);
   const waiting = endorses && (await findWaitingEffect(endorses, records)), versionId = endorses ?? (effect?.kind === "adopt" && effect.version);
   const titles = [await names.ballotTitle(instruction)];
   if (waiting) insistShown(await showsWaitingDetails(waiting, above, opening));

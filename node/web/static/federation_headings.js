@@ -1,13 +1,12 @@
 // The sentences with which pages ask about other councils, as patterns (sentence_patterns.js) made from signed records.
 import { parseEnvelope } from "./copy_epochs.js";
 import { shortenKey } from "./effect_words.js";
-import { SignedNames, countDays, findCouncilName, findPersonName, findTitle, formatDays, formatSignedAnswer, formatStart, joinInOrder, labelAnswer, listWholeChoices, shortenId, toOneLine } from "./federation_words.js";
+import { SignedNames, countDays, findCouncilName, findPersonName, findTitle, formatDays, formatSignedAnswer, formatStart, labelAnswer, listWholeChoices, shortenId, toOneLine } from "./federation_words.js";
 import { hex } from "./ids.js";
 import { ShownWords } from "./motion_headings.js";
 import { gettext } from "./phone_words.js";
 import { readPart } from "./proof_signatures.js";
-import { ANY_DAY, ANY_TEXT, fits, listOf, oneOf } from "./sentence_patterns.js";
-import { ANY, getChoiceFormat, listOptionNames } from "./shown_choice.js";
+import { ANY_TEXT, fits, listOf, oneOf } from "./sentence_patterns.js";
 
 const MAX_NAME_LENGTH = 60, MAX_APPLICANT_LENGTH = 80, MAX_TITLE_LENGTH = 200;
 const NOTHING = "\udfff";  // no text fits this pattern
@@ -109,12 +108,11 @@ export class ShownNames extends SignedNames {
     return oneOf(gettext("“%(title)s”", { title: await this.ballotTitle(effect) }), gettext("a vote"));
   }
 
-  async answer(effect) {
-    const opening = await this.records.findForeign(effect.ballot), choices = listWholeChoices(effect);
-    if (!opening || !choices || opening.body.question.settings?.costs) return this.has(formatSignedAnswer(effect)) ? ANY_TEXT : NOTHING;
-    const labels = await listOptionNames(opening.body, lookAbove(this.records));
-    const options = labels.map((names, place) => oneOf(...names.map((name) => name.replaceAll(ANY, ANY_DAY))) + oneOf("", ` (#${place + 1})`));
-    return listOf(choices.map((choice) => buildChoice(opening.body, options, choice)));
+  // Other answers than yes, no and the like are in the small print as they are signed.
+  answer(effect) {
+    const labels = listWholeChoices(effect)?.map(labelAnswer);
+    if (labels?.every(Boolean)) return listOf(labels);
+    return this.has(formatSignedAnswer(effect)) ? ANY_TEXT : NOTHING;
   }
 
   // Return the pattern for all headings that ask whether to agree to an effect.
@@ -127,18 +125,6 @@ export class ShownNames extends SignedNames {
   async hasDetails(effect) {
     return effect.kind !== "mandate" || (this.has(await this.phrase(effect)) && this.has(formatStart(effect)));
   }
-}
-
-// Return a choice in words (`format_choice` in node/api/messages/vote_counts.py).
-function buildChoice({ question, effect }, options, choice) {
-  const { sort } = getChoiceFormat(question), list = (places) => listOf(places.map((place) => options[place]));
-  if (sort === "question") return labelAnswer(choice) ?? NOTHING;
-  if (choice.every((one) => one === null)) return oneOf(gettext("None of them"), gettext("Abstention"));
-  if (sort === "grades") return listOf(choice.flatMap((mark, place) => (mark === null ? [] : [`${options[place]} ${mark}`])));
-  if (sort === "approvals") return list(choice);
-  const isTicked = effect?.candidates && choice.slice(0, 2).some((tier) => `${tier}` === `${options.length - 1}`);
-  const hasRest = choice.flat().length === options.length && choice.length > 1 && choice.at(-1).length > 1;
-  return oneOf(joinInOrder((hasRest ? choice.slice(0, -1) : choice).map(list)), isTicked ? list(choice[0]) : NOTHING);
 }
 
 async function askAboutMandate({ delegates }, council, names) {

@@ -1,0 +1,57 @@
+"""A phone signs decisions about other councils only as its page shows them."""
+
+import time
+
+import pytest
+from playwright.sync_api import expect
+
+from node.parsing.effect_sheet import EffectSheet, format_sheet
+from protocol.codec import encode
+from protocol.council.operations.kinds import CharterChange
+from protocol.ids import format_operation_id
+from tests.endorsing_federations import found_federation, found_named_commune
+from tests.pages.halls import Phones, run_hall, wait_until_interactive
+
+pytestmark = pytest.mark.long
+REPLY_WITH = """(plan) => {
+  const send = fetch;
+  window.fetch = async (path, options) => (options?.method === "POST" && path.includes("/asked/") ? Response.json(plan) : send(path, options));
+}"""
+FETCH = "async (address) => [...new Uint8Array(await (await fetch(address)).arrayBuffer())]"
+
+
+def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(browser, tmp_path, real_time_moot):
+    mill, barn = found_named_commune("Mill", 3), found_named_commune("Barn", 2)
+    valley = found_federation(mill, barn, name="Valley")
+    valley.world.clock = time.time_ns() // 1_000_000 - 3_600_000
+    deadline = valley.world.clock + 86_400_000
+    change, before = valley.build_charter_change(name="Dale"), valley.world.council.charter.data()
+    sheet = EffectSheet(CharterChange(change["charter"], change["replaces"]), "Valley", 2, [], before=before)
+    rules = valley.ask(valley.decide(change)["charter"], words=format_sheet(sheet), deadline=deadline)
+    suspension = valley.decide({"kind": "suspend", "seat": valley.seats[1], "suspended": True})["subject"]
+    other, private = valley.ask(suspension, deadline=deadline), valley.world.proposal(valley.people[0])
+    effect = {"kind": "instruct", "parent": valley.id.hex(), "ballot": rules.hex(), "split": [[1, 1, "no"]]}
+
+    with (
+        run_hall(tmp_path / "home", others=[mill.world, valley.world], warm=real_time_moot) as hall,
+        Phones(browser, hall.url) as phones,
+    ):
+        page, place = phones.of(mill.people[1], council="Mill"), hall.place(mill.world)
+        send = page.locator("#our-answer").get_by_role("button", name="Send")
+
+        def choose_no(ballot):
+            page.goto(f"{place}/asked/{format_operation_id(ballot)}")
+            wait_until_interactive(page)
+            page.get_by_role("radio", name="No", exact=True).check()
+
+        for lie in ({"ballot": other.hex()}, {"split": [[1, 1, "yes"]]}):
+            choose_no(rules)
+            page.evaluate(REPLY_WITH, {"assent": [], "back": [], "effect": {**effect, **lie}})
+            send.click()
+            expect(page.locator("#our-answer")).to_contain_text("This phone did not sign")
+        for ballot in (rules, other):
+            choose_no(ballot)
+            expect(page.locator("#wishes li")).to_have_count(0)
+            send.click()
+            expect(page.locator("#wishes")).to_contain_text("NoYou said this.")
+        assert bytes(page.evaluate(FETCH, f"{place}/foreign/{format_operation_id(private)}")) == encode({})
