@@ -21,6 +21,7 @@ from protocol.council.council import Council
 from protocol.council.operations.kinds import CharterChange
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_did_key, parse_did_key, parse_operation_id
+from protocol.light_client.mandate import MAX_DELEGATES
 from protocol.log.operation import decode_envelope
 
 _LAST_START: Final = datetime(9999, 1, 1, tzinfo=UTC).timestamp()
@@ -82,8 +83,8 @@ def list_proposed_terms(visit: Visit, kind: str | None, other: str, **fields: An
         rest = [person for person in rest if person != visit.person]
         people = [*rest, visit.person] if effect.pop("after") else [visit.person, *rest]
         unsigned = {"device": bytes(32), "grant": bytes(64), "possession": bytes(64)}
-        effect["delegates"] = [{"person": person, **unsigned} for person in people]
-        effect.update(since=0, until=effect.pop("term") * 1000)
+        effect["delegates"] = [{"person": person, **unsigned} for person in people[:MAX_DELEGATES]]
+        effect.update(since=0, until=max(0, effect.pop("term")) * 1000)
     sentences = [] if kind is None else [_describe(visit.council, visit.names, effect)]
     return [*sentences, *list_unsigned_names(visit, visit.council, effect)]
 

@@ -66,18 +66,17 @@ def _list_readable(visit: Visit) -> Iterator[_Readable]:
 
 
 def _list_subjects(visit: Visit, parent: Council, ballot: Ballot) -> Iterator[_Readable]:
-    """Yield the texts that a ballot is about, those that they would replace, and whatever its effect names."""
+    """Yield the texts that a ballot is about, and whatever its effect names."""
     origin, effect = parent, ballot.body.effect or {}
     if ballot.endorsing and effect:
         top = visit.service.councils.get(effect["parent"])
-        if top is None or effect["ballot"] not in top.box.ballots:
+        original = None if top is None else top.box.ballots.get(effect["ballot"])
+        if top is None or original is None or original.body.endorses != ballot.body.endorses:
             return
-        origin, ballot = top, top.box.ballots[effect["ballot"]]
+        origin, ballot, effect = top, original, {}
     for version in list_ballot_versions(origin, ballot):
         yield origin, version, _WHOLE
         yield from _list_names(origin, version)
-        if (text := origin.head.in_force(origin.talk.proposal_of[version])) is not None:
-            yield origin, text.version, _WHOLE
     asked = find_asked_effect(visit.service, origin, ballot)
     for id in _list_ids(effect if asked is None else asked.sheet.effect.data()):
         yield from _list_names(origin, id)

@@ -51,7 +51,7 @@ export const labelAnswer = (choice) => new Map([
 // Return the choices of an instruction, or null if it divides the vote.
 export function listWholeChoices({ split = [], allowed = [] }) {
   if (!split.length) return allowed.length ? allowed : null;
-  return split.length === 1 && split[0][0] === split[0][1] && !allowed.length ? [split[0][2]] : null;
+  return split.length === 1 && split[0].length === 3 && split[0][0] === split[0][1] && !allowed.length ? [split[0][2]] : null;
 }
 
 async function describeInstruction(effect, words, council) {

@@ -8,7 +8,7 @@ import { chooseOffice } from "./elections.js";
 import { operationText, parseOperation, parsePerson, personText, unhex } from "./ids.js";
 import { person as personOf, preparedEnds } from "./person_key.js";
 import { ending, leaving } from "./proofs.js";
-import { answer, call, place, prepared, say as sayAs, sayAt } from "./submit_operation.js";
+import { answer, call, checkAll, place, prepared, say as sayAs, sayAt } from "./submit_operation.js";
 
 async function move({ path, say }, effect, reason, needs = []) {
   const text = reason?.trim();
@@ -53,12 +53,13 @@ export async function letterAgain({ path }, { membership }) {
 
 // Agree to each step of a seat's repair: [its motion or null, its effect in hex CBOR]. Each operation builds on the one
 // before, so that no node has the last without the others.
-export async function resumeSeat({ say }, { steps }) {
-  let needs = [];
-  for (const [motion, effect] of JSON.parse(steps)) {
-    if (motion) needs = [await say("motion.assent", { motion: parseOperation(motion) }, { needs: [motion, ...needs] })];
-    else needs = [await say("motion.move", { effect: decode(unhex(effect)) }, { needs })];
-  }
+export async function resumeSeat({ council, device, say }, { steps }) {
+  const drafts = JSON.parse(steps).map(([motion, effect]) => (motion
+    ? ["motion.assent", { motion: parseOperation(motion) }, { needs: [motion] }]
+    : ["motion.move", { effect: decode(unhex(effect)) }, { needs: [] }]));
+  await checkAll(device, council, drafts);
+  let before = [];
+  for (const [kind, body, { needs }] of drafts) before = [await say(kind, body, { needs: [...needs, ...before] })];
   return { go: location.pathname };
 }
 
