@@ -4,8 +4,8 @@
 //   device, council, kind, body, texts, parts   what would be signed
 //   at        its position in the log, if that is known already
 //   find(id)  a verified operation of that council (signed_records.js)
-//   press     {form, button, label, council, find, passed}, or null if no button was pressed. `label` is what the button
-//             said, and `passed` has the decisions that this press has led to. Pages do not update during a press.
+//   press     {form, button, label, council, find}, or null if no button was pressed. `label` is what the button
+//             said. Pages do not update during a press.
 import { useChecks } from "./deciding_kinds.js";
 import { FEDERATION_CHECKS, SEAT_CHECKS } from "./decision_federation.js";
 import { checkAdoption, checkProposalWithdrawal } from "./decision_texts.js";
@@ -56,7 +56,7 @@ const presses = new Set();
 
 // Run `work` for the press of a button, before anything has changed its label.
 export async function withPress(form, button, work) {
-  const press = { form, button, label: readShown(button), passed: [] };
+  const press = { form, button, label: readShown(button) };
   if (isPlainPress(form, button)) presses.add(press);
   try {
     return await work();
@@ -79,8 +79,7 @@ export async function checkDecision({ texts = [], parts = [], ...operation }) {
   checkPlace(operation);
   for (const press of presses.size ? [...presses].reverse() : [null]) {
     try {
-      await runCheck(CHECKS, kind, { ...operation, texts, parts, find, press: press && Object.assign(press, { council, find }) });
-      return void press?.passed.push(operation);
+      return await runCheck(CHECKS, kind, { ...operation, texts, parts, find, press: press && Object.assign(press, { council, find }) });
     } catch (cause) {
       errors.push(cause instanceof TypeError ? new NotShown(null, { cause }) : cause);  // the page lacks a part, or a record a field
     }

@@ -51,7 +51,7 @@ function collectText(element, skipped) {
 // Return the visible text of an element, normalised, or "" if there is none. Fields are left out.
 // skipped: a selector for further parts to leave out.
 export const readShown = (element, skipped) => (!element || isInHidden(element) ? "" : normalise(collectText(element, skipped)));
-export const readVisible = (element) => readShown(element);
+export const readVisible = (element) => readShown(element);  // for `map`, which passes an index too
 
 // A field's name replaces the property of that name on its form, and that of an image or a form on the document.
 const isProperty = (name) => name in Node.prototype || /^(body|children|dataset|elements|innerText|\w+Element\w*)$/.test(name);
