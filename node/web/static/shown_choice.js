@@ -75,7 +75,7 @@ export function readAnswer(label) {
   return Object.keys(labels).find((answer) => labels[answer].some((words) => fits(label, words)));
 }
 
-const readNumbers = (text) => (text.replace(/(?<=\p{Nd})[\s.,'’\u066c](?=\p{Nd}{3})/gu, "").match(/\p{Nd}+/gu) ?? []).map((digits) => whole(digits) ?? Number(digits));
+const readNumbers = (text) => (text.replace(/(\p{Nd})[\s.,'’\u066c](?=\p{Nd}{3})/gu, "$1").match(/\p{Nd}+/gu) ?? []).map((digits) => whole(digits) ?? Number(digits));
 
 // Return `{ticked, other, rows, places}` for a list of boxes. `other`: the label of a ticked box that is no option.
 function readBoxes(part, names) {
