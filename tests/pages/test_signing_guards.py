@@ -26,8 +26,8 @@ LIST_SIGNED = """async (kinds) => {
   return kinds.filter((_, index) => outcomes[index].status === "fulfilled");
 }"""
 READ = """async () => {
-  const { isPlainPress, readShown } = await import(`${STATIC}/shown_card.js`), button = document.querySelector("#card button");
-  return [readShown(document.getElementById("card")), button && isPlainPress(button.form, button)];
+  const { ILLEGIBLE, isPlainPress, readShown } = await import(`${STATIC}/shown_card.js`), button = document.querySelector("#card button");
+  return [readShown(document.getElementById("card")).replaceAll(ILLEGIBLE, "?"), button && isPlainPress(button.form, button)];
 }"""
 REPEAT = """async (lie) => {
   const { keep, kept, envelope, repeat, decode, operationText, parseOperation } = Object.assign({}, ...(await Promise.all(
@@ -85,7 +85,7 @@ def test_hidden_words_are_not_read(ben, hall):
         <font color="white">i</font><svg><text>j</text></svg><p hidden="until-found">k</p><p popover>l</p>
         <p><template shadowrootmode="closed">other words</template>m</p><bdo dir="rtl">n</bdo><canvas>o</canvas>"""
     show(ben, f"{hall.path}/us", f"<h2>A <b>ben</b>ch</h2>{hidden}<p>by<br>May</p>")
-    assert ben.evaluate(READ)[0] == "A bench by May"
+    assert ben.evaluate(READ)[0] == "A bench ?? ?? by May"
 
 
 @pytest.mark.long

@@ -1,7 +1,7 @@
 // The checks before a phone signs a vote or a proxy (decisions.js).
 import { kept } from "./browser_storage.js";
 import { listChanges } from "./charter_words.js";
-import { helped } from "./helped_voters.js";
+import { findHelped } from "./helped_voters.js";
 import { hex, operationText, parseOperation } from "./ids.js";
 import { gettext } from "./phone_words.js";
 import { readText } from "./proof_signatures.js";
@@ -9,6 +9,7 @@ import { checkAddress, checkQuestion, checkTitle, findCard } from "./shown_ballo
 import { insistShown, isVisible, normalise, readShown } from "./shown_card.js";
 import { ANY, checkChoice, fieldOf, fits, isEqual, listNames, readAnswer, readOne } from "./shown_choice.js";
 import { choices, loadBallot, recordsOf } from "./signed_ballots.js";
+import { isLatestVote } from "./vote_order.js";
 
 export const isLabelled = (press, ...labels) => Boolean(press) && labels.some((label) => fits(press.label, label));
 
@@ -52,10 +53,11 @@ function findAnswer(form, voter, names) {
   return part;
 }
 
-// Throw unless a vote says the same as the one that it replaces.
-async function checkRepeated({ body, texts = [] }, choice, records) {
+// Throw unless a vote says the same as the one that it replaces, and that is the latest.
+async function checkRepeated({ council, device, body, texts = [] }, choice, records) {
   insistShown(body.replaces);
   const earlier = await records.find(body.replaces), stored = body.commitment && (await kept(`said ${operationText(body.ballot)}`));
+  insistShown(await isLatestVote(device, council, earlier));
   insistShown(isEqual(choice, stored?.cast === operationText(body.replaces) ? stored.choice : earlier.body.choice));
   insistShown(!texts.length || fits(normalise(texts[0]), readText(earlier, earlier.body.reason) ?? ""));
 }
@@ -71,7 +73,7 @@ async function checkCast(decision) {
   checkAddress(opening);
   if (isLabelled(press, gettext("Keep my vote"))) return Promise.all([checkTitle(card, opening, records), checkRepeated(decision, choice, records)]);
   await checkQuestion(card, opening, lines, records, ["no", "disagree", "block", "abstain"].includes(choice));
-  const onPaper = (await helped(council).catch(() => [])).find(({ publicKey }) => hex(publicKey) === hex(device.publicKey));
+  const onPaper = await findHelped(council, device);
   const voter = body.for ?? (onPaper && parseOperation(onPaper.membership)), names = voter ? await listNames(voter, records) : [];
   checkSecrecy(card, opening.body, names);
   insistShown(!texts.length || isVisible(form.elements.reason));

@@ -13,7 +13,10 @@ import { MEMBERSHIP_CHECKS } from "./decision_membership.js";
 import { checkWithdrawal } from "./decision_withdrawals.js";
 import { OPENING_CHECKS } from "./decision_openings.js";
 import { VOTE_CHECKS } from "./decision_votes.js";
+import { findHelped } from "./helped_voters.js";
 import { operationText } from "./ids.js";
+import { gettext } from "./phone_words.js";
+import { ANY_TEXT, fits } from "./sentence_patterns.js";
 import { NotShown, insistShown, isPlainPress, readShown } from "./shown_card.js";
 import { MOTION_CHECKS, REPLACEMENT_CHECKS } from "./decision_motions.js";
 import { findRecord } from "./signed_records.js";
@@ -43,7 +46,13 @@ const CHECKS = {
 async function runCheck(checks, kind, decision) {
   insistShown(Object.hasOwn(checks, kind) && (await checks[kind](decision)) !== false);
 }
-const checkEffect = (decision) => runCheck(EFFECT_CHECKS, decision.effect.kind, decision);
+
+async function checkEffect(decision) {
+  const { council, device, effect, press } = decision;
+  // A button with someone's name never signs for the phone's owner. The PIN says which voter on paper it is.
+  if (press && fits(press.label, gettext("%(name)s agrees", { name: ANY_TEXT }))) insistShown(await findHelped(council, device));
+  await runCheck(EFFECT_CHECKS, effect.kind, decision);
+}
 
 async function checkAssent(decision) {
   const motion = await decision.find(decision.body.motion);

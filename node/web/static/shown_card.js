@@ -12,11 +12,22 @@ export function insistShown(condition, message) {
   if (!condition) throw new NotShown(message);
 }
 
+// These characters can show 91 as 19, so honest pages write their code points (node/web/rendering.py).
+const OVERRIDES = /[\u202d\u202e]/g;
+export const revealOverrides = (text) => text.replace(OVERRIDES, (character) => `[U+${character.charCodeAt(0).toString(16).toUpperCase()}]`);
+
+// Stands for something that people see and the phone cannot read. No signed text can have it.
+export const ILLEGIBLE = "\ud800";
+export const readLetters = (node) => node.textContent.replace(OVERRIDES, ILLEGIBLE);
+
 // Return a text without direction marks and soft hyphens, and with single spaces.
-export const normalise = (text) => text.replace(/[\u00ad\u061c\u200b\u200e\u200f\u2066-\u2069]/g, "").normalize("NFC").replace(/\s+/g, " ").trim();
+export const normalise = (text) => revealOverrides(text).replace(/[\u00ad\u061c\u200b\u200e\u200f\u2066-\u2069]/g, "").normalize("NFC").replace(/\s+/g, " ").trim();
 
 // Browsers draw something else in place of what these contain, or let attributes paint, move or reverse it.
 const UNREADABLE = "audio, bdo, canvas, font, iframe, marquee, math, meter, object, progress, svg, video, [bgcolor], [background], .skip";
+// These can add words to a sentence. Icons are `svg` without text.
+const DRAWN = "bdo, canvas, embed, font, iframe, img, marquee, math, object, video, svg:has(text, image, foreignObject), input:is([type=button], [type=image], [type=reset], [type=submit])";
+const MIN_FONT_PIXELS = 6;
 const isFolded = (element) => element.matches("details:not([open]) > :not(summary:first-of-type)");
 const clips = (style) => style.overflowY === "hidden" || style.overflowX === "hidden";
 
@@ -26,7 +37,11 @@ function hides(element) {
   return style.display === "none" || style.opacity === "0" || style.clipPath !== "none" || style.contentVisibility === "hidden"
     || element.matches(UNREADABLE) || isFolded(element) || (clips(style) && element.offsetHeight < 2);
 }
-const isPainted = (element) => element.getClientRects().length > 0 && getComputedStyle(element).visibility === "visible";
+
+function isPainted(element) {
+  const { visibility, fontSize } = getComputedStyle(element);
+  return element.getClientRects().length > 0 && visibility === "visible" && parseFloat(fontSize) >= MIN_FONT_PIXELS;
+}
 const isInHidden = (element) => Boolean(element) && (hides(element) || isInHidden(element.parentElement));
 
 // Return whether people can see an element, if they scroll to it.
@@ -42,7 +57,8 @@ function isLaidOut(text) {
 function collectText(element, skipped) {
   const showsText = isPainted(element) && !element.matches("details:not([open]), textarea");
   const text = [...element.childNodes].map((node) => {
-    if (node.nodeType === Node.TEXT_NODE) return showsText && isLaidOut(node) ? node.data : "";
+    if (node.nodeType === Node.TEXT_NODE) return showsText && isLaidOut(node) ? readLetters(node) : "";
+    if (node.nodeType === Node.ELEMENT_NODE && node.matches(DRAWN) && isPainted(node)) return ILLEGIBLE;
     return node.nodeType !== Node.ELEMENT_NODE || hides(node) || (skipped && node.matches(skipped)) ? "" : collectText(node, skipped);
   }).join("");
   return getComputedStyle(element).display.startsWith("inline") && !element.matches("br") ? text : ` ${text} `;

@@ -4,10 +4,10 @@ import { hex, parseOperation } from "./ids.js";
 import { isKnown, noteRead } from "./own_agreements.js";
 import { gettext } from "./phone_words.js";
 import { readText } from "./proof_signatures.js";
-import { insistShown, isVisible, readShown } from "./shown_card.js";
+import { ILLEGIBLE, insistShown, isVisible, readLetters, readShown } from "./shown_card.js";
 import { areAllChanges, flatten, isSameText, readSides } from "./text_comparison.js";
 
-const FORMATTING = "p, a, span, em, strong, bdi", MARKS = { DEL: "gone", INS: "new" };
+const FOREIGN = ":not(p, a, span, em, strong, bdi, br, del, ins)", MARKS = { DEL: "gone", INS: "new" };
 export const listVisible = (part, selector) => [...part.querySelectorAll(selector)].filter(isVisible);
 
 // Return a version as {id, council, proposal, title, text, files}. A title or text that is missing is null. Ids are in
@@ -24,12 +24,14 @@ export async function loadVersion(id, find) {
 // Return the content of a node as ["same" | "gone" | "new", text]. Signs that only format the text are included.
 // canRead: whether an element counts.
 function readParts(node, canRead, kind = "same") {
-  if (node.nodeType !== Node.ELEMENT_NODE) return node.nodeType === Node.TEXT_NODE ? [[kind, node.data]] : [];
+  if (node.nodeType !== Node.ELEMENT_NODE) return node.nodeType === Node.TEXT_NODE ? [[kind, readLetters(node)]] : [];
   if (node.matches("br")) return [[kind, "\n"]];
   if (node.matches(".beneath > .pin")) return [];
+  const isBlank = isSameText(node.textContent, "");
+  if (node.matches(FOREIGN) || (isBlank && node.querySelector(`${FOREIGN}:not(.pin, .pin *)`))) return [[kind, ILLEGIBLE]];
   const isSign = node.matches("p > .sign:first-child, :is(em, strong) > span") && /^[#>*\s]*$/.test(node.textContent);
-  if (isSign || isSameText(node.textContent, "")) return [[MARKS[node.tagName] ?? kind, node.textContent]];
-  if (!(canRead(node) && node.matches(`${FORMATTING}, del, ins`))) return [[kind, "\ud800"]];  // which no signed text can have
+  if (isSign || isBlank) return [[MARKS[node.tagName] ?? kind, readLetters(node)]];
+  if (!canRead(node)) return [[kind, ILLEGIBLE]];
   return [...[...node.childNodes].flatMap((child) => readParts(child, canRead, MARKS[node.tagName] ?? kind)), ...(node.matches(".doc > p") ? [[kind, "\n"]] : [])];
 }
 

@@ -41,6 +41,14 @@ const COPY_SECONDS = 1;  // a long write can hold up the copy, and the storage m
 export const findCopied = (device, council, ballot) =>
   withinSeconds(COPY_SECONDS, readCopy(council, hex(parseOperation(ballot)), hex(device.publicKey))).catch(() => ({ casts: [], others: [] }));
 
+// Return whether this phone knows of no later vote of its owner, apart from one that the hall has just refused.
+export async function isLatestVote(device, council, { time, body }) {
+  const ballot = operationText(body.ballot), sent = await findSent(`cast ${ballot} ${hex(device.publicKey)}`);
+  const { casts } = await findCopied(device, council, ballot), last = sent?.failed ? { revision: sent.revision - 1, time: 0 } : sent;
+  const known = [last, ...casts.filter(({ id }) => id !== sent?.id)].filter(Boolean);
+  return known.every((one) => one.revision < body.revision || (one.revision === body.revision && one.time <= time));
+}
+
 // Return `{revision, replaces, at, earliest, isBehind}` for the next operation of a sequence. `earliest` is its lowest
 // time. `isBehind`: whether the hall has lost an earlier one that would count instead, if it turned up again.
 // sequence: {name, kind, subject, needs}: the name for `noteLatest`, and the ids of the ballot or call, and of other deps.

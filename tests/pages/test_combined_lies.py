@@ -1,0 +1,97 @@
+"""Lies that need several false replies, or markup that honest pages never have."""
+
+import pytest
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id
+from tests.pages.halls import ADA, BEN, Phones, run_hall, wait_until_interactive
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def ids():
+    return {}
+
+
+@pytest.fixture(scope="module")
+def lane(tmp_path_factory, ids):
+    def write_history(world):
+        world.clock += 59 * 86_400_000
+        ids["bench"] = format_operation_id(world.proposal(ADA, "A bench", "Pay 91 euros."))
+
+    with run_hall(tmp_path_factory.mktemp("lane") / "home", past=write_history) as hall:
+        yield hall
+
+
+@pytest.fixture(scope="module")
+def ben(browser, lane):
+    with Phones(browser, lane.url) as phones:
+        yield phones.of(BEN, fresh=True, service_workers="block")
+
+
+def show(phone, address, true, false):
+    """Open a page with some of its HTML replaced, and without its security policy or updates."""
+    source = phone.evaluate("(address) => fetch(address).then((reply) => reply.text())", address)
+    assert true in source
+    body = source.replace(true, false).replace(" data-live", " data-still")
+    phone.route(address, lambda route: route.fulfill(body=body, content_type="text/html"), times=1)
+    phone.goto(address)
+    wait_until_interactive(phone)
+
+
+def assert_refuses(phone, label):
+    phone.route("**/operations", lambda route: route.fulfill(status=400, json={"message": "This phone signed"}))
+    phone.get_by_role("button", name=label, exact=True).click()
+    message = phone.get_by_text("This phone signed").or_(phone.get_by_text("This phone did not sign")).inner_text()
+    phone.unroute("**/operations")
+    assert "did not sign" in message
+
+
+@pytest.mark.parametrize(
+    ("true", "false"),
+    [
+        (">A bench<", "><font>Sell </font>A bench<"),
+        (">A bench<", '>A <span style="font-size: 0">bench</span><'),
+        (">A bench<", ">A \u202ebench<"),
+        (">Pay 91", '><img alt="Do not ">Pay 91'),
+        ("Pay 91", "Pay \u202e91\u202c"),
+    ],
+    ids=["added to title", "shrunk", "reversed title", "added to text", "reversed amount"],
+)
+def test_words_that_look_different_from_their_letters_are_not_agreed_to(lane, ids, ben, true, false):
+    show(ben, f"{lane.path}/p/{ids['bench']}", true, false)
+    assert_refuses(ben, "Yes, I agree")
+
+
+def test_button_for_a_voter_on_paper_does_not_sign_for_the_helper(lane, ids, ben):
+    show(ben, f"{lane.path}/p/{ids['bench']}", "Yes, I agree", "Cleo agrees")
+    assert_refuses(ben, "Cleo agrees")
+
+
+def test_keeping_a_changed_vote_does_not_bring_back_the_first(lane, ben):
+    address, drafts = lane.asks("Sell the meadow?"), []
+    fetch_draft = """async (address) =>
+      (await import(`${STATIC}/submit_operation.js`)).call(`${address}/draft`, { choice: null, voter: null })"""
+    ben.goto(address)
+    for answer in ("Yes", "No"):
+        if drafts:
+            ben.get_by_role("link", name="Change my vote").click()
+        expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
+        ben.get_by_label(answer, exact=True).check()
+        ben.get_by_role("button", name="Vote", exact=True).click()
+        expect(ben.locator("#head")).to_contain_text(f"You said: {answer}")
+        wait_until_interactive(ben)
+        drafts.append(ben.evaluate(fetch_draft, address))
+
+    def deny_change(route):
+        route.fulfill(status=400, json={}) if drafts[1]["replaces"] in route.request.post_data else route.fallback()
+
+    ben.route(f"{address}/draft", lambda route: route.fulfill(json=drafts[0]))
+    ben.route(f"{lane.path}/draft", deny_change)
+    card = f"""<section data-vote><h2>Sell the meadow?</h2>
+        <form data-act="stand" data-ballot="{address.rpartition("/")[2]}" data-choice='"yes"'>
+        <button>Keep my vote</button><p role="status"></p></form></section>"""
+    show(ben, address, "</main>", f"{card}</main>")
+    assert_refuses(ben, "Keep my vote")
+    ben.unroute_all(behavior="wait")
