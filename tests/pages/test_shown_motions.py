@@ -5,7 +5,9 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from protocol.council.operations.members import revocation_message
 from protocol.ids import format_operation_id
+from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import new_tellers
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, request_to_join, run_hall
 from tests.small_councils import Person, Teller
@@ -16,6 +18,32 @@ DAN, ELIF = Person("Dan"), Person("إيلاف (2).")
 AGREE = "form[data-act^=agree] button"
 
 
+def leave_an_archive(world):
+    """Write an archive by a member who is then removed, and return its id."""
+    fay = Person("Fay")
+    member = world.admit(fay, ADA, BEN)
+    archive = world.say(fay, "archive.open", {"title": 0}, texts=("Minutes",))
+    body = {"on": archive, "texts": [0], "pages": [[0, 0, None]]}
+    world.say(fay, "archive.add", body, (archive,), texts=('{"title":"May","posts":[{"text":"Rain."}]}',))
+    removal = world.move(ADA, {"kind": "remove", "membership": member})
+    for who in (BEN, CLEO):
+        world.assent(who, removal)
+    world.epoch()
+    return archive
+
+
+def agree_on_a_lost_phone(world, motions):
+    ben = world.council.head.persons()[BEN.key]
+    keys = {name: key for name, key in BEN.enrolment(ben, 1).items() if name != "person"}
+    world.say(BEN, "device.enrol", {"membership": ben, **keys})
+    world.epoch()
+    for motion in motions:
+        world.assent(BEN, motion, device=1)
+    grant = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, ben, BEN.device(1)))
+    world.say(BEN, "device.revoke", {"membership": ben, "device": BEN.device(1), "grant": grant})
+    world.epoch()
+
+
 @pytest.fixture(scope="module")
 def ids():
     return {}
@@ -24,12 +52,13 @@ def ids():
 @pytest.fixture(scope="module")
 def lane(tmp_path_factory, ids):
     def write_history(world):
+        archive = leave_an_archive(world)
         admit_member(world, DAN, [ADA, BEN])
         admit_member(world, ELIF, [ADA, BEN, CLEO])
         world.clock += 59 * 86_400_000
         people, charter = world.council.head.persons(), world.council.charter
         ada, cleo, dan, elif_ = (people[who.key] for who in (ADA, CLEO, DAN, ELIF))
-        rules, text = charter.data(), world.proposal(CLEO, "A bench", "By May.")
+        rules, text = charter.data(), world.proposal(BEN, "A bench", "By May.")
         rules["thresholds"] |= {"adoption": ["at_least", 3, 5], "removal": ["at_least", 1, 1]}
         rules["durations"] |= {"discussion": 5 * 86_400, "notice": 90_000}
         rules["limits"]["storage"] = 1024 << 20
@@ -45,6 +74,13 @@ def lane(tmp_path_factory, ids):
             "tellers": new_tellers(world.council, Teller("barn")).data(),
         }
         made = {name: world.move(ADA, effect, (text,)) for name, effect in effects.items()}
+        agree_on_a_lost_phone(world, [made["charter"]])
+        version = world.say(
+            BEN, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("By July.",)
+        )
+        world.say(DAN, "proposal.suggest", {"on": version, "text": 0}, (version,), texts=("By June.",))
+        world.say(BEN, "talk.erase", {"operation": version, "attachments": [0]}, (version,))
+        made |= {"version": version, "archive": archive, "text": text}
         made |= {name: request_to_join(world, Person(name)) for name in ("Eve", "DAN")}
         ids.update({name: format_operation_id(id) for name, id in (made | {"Cleo": cleo, "Dan": dan}).items()})
 
@@ -69,7 +105,7 @@ def signs(phone, button=AGREE):
     phone.route(address, keep)
     expect(phone.locator(button).first).to_be_visible()
     phone.locator(button).first.click()
-    expect(phone.locator("main [role=status]:not(:empty)")).to_be_visible()
+    expect(phone.locator("form [role=status]:not(:empty)")).to_be_visible()
     phone.unroute(address)
     return bool(sent)
 
@@ -111,6 +147,23 @@ def test_honest_motions_are_signed(browser, lane, ids, language):
 def test_a_motion_that_is_shown_falsely_is_not_signed(lane, ids, ben, motion, true, false):
     open_false_page(ben, f"{lane.path}/m/{ids[motion]}", true, false)
     assert not signs(ben)
+
+
+@pytest.mark.parametrize(
+    ("page", "act"),
+    [
+        ("", "agreeAgain"),
+        ("/us", "agree"),
+        ("/archive/{archive}/0", "archiveErase"),
+        ("/p/{text}?text={version}", "eraseVersion"),
+    ],
+)
+def test_rare_honest_forms_are_signed(lane, ids, ben, page, act):
+    ben.unroute_all()
+    ben.goto(lane.path + page.format(**ids))
+    for summary in ben.locator(f"details:not([open]):has([data-act={act}]) > summary").all():
+        summary.click()
+    assert signs(ben, f"[data-act={act}] button")
 
 
 def test_no_hidden_rule_is_proposed(lane, ben):
