@@ -57,35 +57,35 @@ const formatReaders = (value) => new Map([
 ]).get(value) ?? null;
 
 // Field -> [the format of its values, its sentence].
-export const FIELD_WORDS = new Map([
-  ["thresholds.adoption", [formatShare, (values) => gettext("Needed to approve a proposal: %(after)s. Before: %(before)s.", values)]],
-  ["thresholds.admission", [formatShare, (values) => gettext("Needed to let someone in: %(after)s. Before: %(before)s.", values)]],
-  ["thresholds.removal", [formatShare, (values) => gettext("Needed to ask someone to leave: %(after)s. Before: %(before)s.", values)]],
-  ["thresholds.charter", [formatShare, (values) => gettext("Needed to change these rules: %(after)s. Before: %(before)s.", values)]],
-  ["thresholds.rekey", [formatShare, (values) => gettext("Needed to give someone new keys: %(after)s. Before: %(before)s.", values)]],
-  ["thresholds.tellers", [formatShare, (values) => gettext("Needed to choose the counting computers: %(after)s. Before: %(before)s.", values)]],
-  ["thresholds.erasure", [formatShare, (values) => gettext("Needed to delete something a member wrote: %(after)s. Before: %(before)s.", values)]],
-  ["ballots.quorum", [formatShare, (values) => gettext("Turnout needed for a vote to count: %(after)s. Before: %(before)s.", values)]],
-  ["ballots.supporters", [formatPlain, (values) => gettext("People needed to ask for a vote: %(after)s. Before: %(before)s.", values)]],
-  ["ballots.openers", [formatPlain, (values) => gettext("Who can open votes: %(after)s. Before: %(before)s.", values)]],
-  ["durations.discussion", [formatDays, (values) => gettext("Discussion time before a vote on a proposal: %(after)s. Before: %(before)s.", values)]],
-  ["durations.notice", [formatDays, (values) => gettext("Votes stay open for at least %(after)s. Before: %(before)s.", values)]],
-  ["endorsement.threshold", [formatFraction, (values) => gettext("Communes that have to agree to a decision: %(after)s. Before: %(before)s.", values)]],
-  ["endorsement.notice", [formatDays, (values) => gettext("Time for the communes to answer: %(after)s. Before: %(before)s.", values)]],
-  ["size.min", [formatPlain, (values) => gettext("Members needed to decide anything: %(after)s. Before: %(before)s.", values)]],
-  ["size.max", [formatPlain, (values) => gettext("Maximum number of members: %(after)s. Before: %(before)s.", values)]],
-  ["size.reason", [formatReason, (values) => gettext("Why this many members: “%(after)s”. Before: “%(before)s”.", values)]],
-  ["limits.storage", [formatMegabytes, (values) => gettext("Space for each member’s files, in MB: %(after)s. Before: %(before)s.", values)]],
-  ["visibility", [formatReaders, (values) => gettext("Who can read what we write and decide: %(after)s. Before: %(before)s.", values)]],
-  ["name", [formatPlain, (values) => gettext("Our name: “%(after)s”. Before: “%(before)s”.", values)]],
-  ["purpose", [formatPlain, (values) => gettext("Our purpose: %(after)s Before: %(before)s", values)]],
-]);
+export const FIELD_WORDS = {
+  "thresholds.adoption": [formatShare, (values) => gettext("Needed to approve a proposal: %(after)s. Before: %(before)s.", values)],
+  "thresholds.admission": [formatShare, (values) => gettext("Needed to let someone in: %(after)s. Before: %(before)s.", values)],
+  "thresholds.removal": [formatShare, (values) => gettext("Needed to ask someone to leave: %(after)s. Before: %(before)s.", values)],
+  "thresholds.charter": [formatShare, (values) => gettext("Needed to change these rules: %(after)s. Before: %(before)s.", values)],
+  "thresholds.rekey": [formatShare, (values) => gettext("Needed to give someone new keys: %(after)s. Before: %(before)s.", values)],
+  "thresholds.tellers": [formatShare, (values) => gettext("Needed to choose the counting computers: %(after)s. Before: %(before)s.", values)],
+  "thresholds.erasure": [formatShare, (values) => gettext("Needed to delete something a member wrote: %(after)s. Before: %(before)s.", values)],
+  "ballots.quorum": [formatShare, (values) => gettext("Turnout needed for a vote to count: %(after)s. Before: %(before)s.", values)],
+  "ballots.supporters": [formatPlain, (values) => gettext("People needed to ask for a vote: %(after)s. Before: %(before)s.", values)],
+  "ballots.openers": [formatPlain, (values) => gettext("Who can open votes: %(after)s. Before: %(before)s.", values)],
+  "durations.discussion": [formatDays, (values) => gettext("Discussion time before a vote on a proposal: %(after)s. Before: %(before)s.", values)],
+  "durations.notice": [formatDays, (values) => gettext("Votes stay open for at least %(after)s. Before: %(before)s.", values)],
+  "endorsement.threshold": [formatFraction, (values) => gettext("Communes that have to agree to a decision: %(after)s. Before: %(before)s.", values)],
+  "endorsement.notice": [formatDays, (values) => gettext("Time for the communes to answer: %(after)s. Before: %(before)s.", values)],
+  "size.min": [formatPlain, (values) => gettext("Members needed to decide anything: %(after)s. Before: %(before)s.", values)],
+  "size.max": [formatPlain, (values) => gettext("Maximum number of members: %(after)s. Before: %(before)s.", values)],
+  "size.reason": [formatReason, (values) => gettext("Why this many members: “%(after)s”. Before: “%(before)s”.", values)],
+  "limits.storage": [formatMegabytes, (values) => gettext("Space for each member’s files, in MB: %(after)s. Before: %(before)s.", values)],
+  visibility: [formatReaders, (values) => gettext("Who can read what we write and decide: %(after)s. Before: %(before)s.", values)],
+  name: [formatPlain, (values) => gettext("Our name: “%(after)s”. Before: “%(before)s”.", values)],
+  purpose: [formatPlain, (values) => gettext("Our purpose: %(after)s Before: %(before)s", values)],
+};
 
 export const formatField = ({ field, after }) => `${field}: ${formatValue(after)}`;
 
 // Return the sentence for a change, or null if none says it exactly. number: as for `formatShare`.
 export function describeChange(change, number) {
-  if (!FIELD_WORDS.has(change.field)) return null;
-  const [format, say] = FIELD_WORDS.get(change.field), [before, after] = [format(change.before, number), format(change.after, number)];
+  if (!Object.hasOwn(FIELD_WORDS, change.field)) return null;
+  const [format, say] = FIELD_WORDS[change.field], [before, after] = [format(change.before, number), format(change.after, number)];
   return before && after && say({ before, after });
 }

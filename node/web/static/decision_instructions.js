@@ -71,7 +71,7 @@ async function showsConsequence({ button }, card, effect, names) {
   const lines = listBefore(button, card, ".decides"), { records } = names;
   if (!effect || effect.kind === "adopt") return !lines.length;
   let words = ANY_TEXT;  // the candidates of an election are compared as its answers
-  if (PHRASES.has(effect.kind)) words = await buildHeading(effect, new ShownWords(records));
+  if (Object.hasOwn(PHRASES, effect.kind)) words = await buildHeading(effect, new ShownWords(records));
   else if (FEDERATION_KINDS.includes(effect.kind) && !["instruct", "ask", "stay", "answer"].includes(effect.kind)) words = await names.phrase(effect);
   return lines.length === 1 && says(lines[0], gettext("If this vote passes, the decision is: %(words)s.", { words }));
 }

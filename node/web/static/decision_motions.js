@@ -61,7 +61,7 @@ async function checkMotion({ press, effect, texts }) {
   insistShown(press && texts.every(isTyped));
   insistShown((readAddress()[0] !== "m" && (await FORMS[effect.kind]?.(press, effect))) || (await showsAgreement(press, effect)));
 }
-export const MOTION_CHECKS = Object.fromEntries([...PHRASES.keys()].filter((kind) => kind !== "adopt").map((kind) => [kind, checkMotion]));
+export const MOTION_CHECKS = Object.fromEntries(Object.keys(PHRASES).filter((kind) => kind !== "adopt").map((kind) => [kind, checkMotion]));
 
 // Return whether the page warns of it, if a replacement undoes epochs that this phone has seen.
 async function warnsOfLoss({ council }, card, number) {

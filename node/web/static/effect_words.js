@@ -65,21 +65,21 @@ async function describeAdoption({ version, matter }, words) {
 
 // Kind -> [the fields that need no line of their own, its phrase]. `words` formats names, lists and titles.
 // A false `replaces` only makes an effect lapse.
-export const PHRASES = new Map([
-  ["admit", ["request", async ({ request }, words) => gettext("let %(name)s in", { name: await words.names([request]) })]],
-  ["remove", ["membership", async ({ membership }, words) => gettext("ask %(name)s to leave", { name: await words.names([membership]) })]],
-  ["rekey", ["membership person device grant possession replaces", async ({ membership }, words) => gettext("give %(name)s new keys", { name: await words.names([membership]) })]],
-  ["charter", ["charter replaces", () => gettext("change our rules")]],
-  ["tellers", ["profile tellers replaces", describeTellers]],
-  ["adopt", ["proposal version replaces matter", describeAdoption]],
-  ["erase", ["operation attachment", (_, words) => gettext("delete something %(name)s wrote", { name: words.unsigned(gettext("someone")) })]],
-  ["office", ["office members", describeOffice]],
-  ["shares", ["shares", describeShares]],
-  ["form", ["committee remit members", describeCommittee]],
-  ["reform", ["committee remit members", describeCommittee]],
-  ["dissolve", ["committee", describeCommittee]],
-  ["overrule", ["ballot", async ({ ballot }, words) => gettext("overturn what a committee decided in %(vote)s", { vote: await words.title(ballot) })]],
-]);
+export const PHRASES = {
+  admit: ["request", async ({ request }, words) => gettext("let %(name)s in", { name: await words.names([request]) })],
+  remove: ["membership", async ({ membership }, words) => gettext("ask %(name)s to leave", { name: await words.names([membership]) })],
+  rekey: ["membership person device grant possession replaces", async ({ membership }, words) => gettext("give %(name)s new keys", { name: await words.names([membership]) })],
+  charter: ["charter replaces", () => gettext("change our rules")],
+  tellers: ["profile tellers replaces", describeTellers],
+  adopt: ["proposal version replaces matter", describeAdoption],
+  erase: ["operation attachment", (_, words) => gettext("delete something %(name)s wrote", { name: words.unsigned(gettext("someone")) })],
+  office: ["office members", describeOffice],
+  shares: ["shares", describeShares],
+  form: ["committee remit members", describeCommittee],
+  reform: ["committee remit members", describeCommittee],
+  dissolve: ["committee", describeCommittee],
+  overrule: ["ballot", async ({ ballot }, words) => gettext("overturn what a committee decided in %(vote)s", { vote: await words.title(ballot) })],
+};
 export const CODED_KINDS = ["erase", "overrule", "rekey", "tellers"];
 
 // Kind -> a function like `describeEffect`, for the effects that other scripts describe.
@@ -95,7 +95,7 @@ async function describeCharter({ charter, replaces }, records) {
 export async function describeEffect(effect, records) {
   const { kind, ...fields } = effect;
   if (Object.hasOwn(EFFECT_WORDS, kind)) return EFFECT_WORDS[kind](effect, records);
-  const [covered, describe] = PHRASES.get(kind) ?? ["", () => `${kind}`];
+  const [covered, describe] = Object.hasOwn(PHRASES, kind) ? PHRASES[kind] : ["", () => `${kind}`];
   const words = { names: (members) => nameMembers(members, records), list: formatList, title: (id) => quoteTitle(id, records), unsigned: (text) => text };
   return [
     await describe(effect, words),

@@ -44,14 +44,13 @@ async function findProposal(press, id) {
   return kind === "proposal.suggest" ? findProposal(press, body.on) : kind === "proposal.amend" ? body.proposal : id;
 }
 
-// An erasure is of the archive's page or files at this address, or of a copy of the proposal at this address.
+// The first part of a page's address -> a feature's check for the erasures that are proposed there.
+export const ERASURE_FORMS = new Map();
+
+// Elsewhere, an erasure is of a copy of the proposal at this address.
 async function showsErasure(press, { operation, attachment }) {
-  const { kind, body } = await press.find(operation), [page, id, entry] = readAddress();
-  if (page === "archive" && kind === "archive.add" && operationText(body.on) === id) {
-    const place = body.pages[body.texts.indexOf(attachment)], shown = [Number(entry), Number(new URLSearchParams(location.search).get("page"))];
-    const deletesPage = isLabelled(press, gettext("Propose to delete this page"));
-    return place ? deletesPage && isSame(place.slice(0, 2), shown) : deletesPage || isLabelled(press, gettext("Propose to delete the original file"));
-  }
+  const { kind, body } = await press.find(operation), [page, id] = readAddress();
+  if (ERASURE_FORMS.has(page)) return ERASURE_FORMS.get(page)(press, { kind, body }, attachment);
   const asks = gettext("Ask the others to delete the copies");
   const isAsked = isLabelled(press, asks) || (isLabelled(press, gettext("Delete what I wrote")) && says(press.button.form.querySelector("input:checked")?.closest("label"), asks));
   return isAsked && page === "p" && kind === "proposal.suggest" && attachment === body.text && isSame(await findProposal(press, operation), await findProposal(press, parseOperation(id)));

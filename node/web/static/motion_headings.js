@@ -74,6 +74,6 @@ const QUESTIONS = {
 
 // Return the pattern for all headings that ask whether to agree to an effect. words: a `ShownWords`.
 export async function buildHeading(effect, words) {
-  const phrase = await PHRASES.get(effect.kind)[1](effect, words), names = await words.names(effect.members ?? [effect.request ?? effect.membership].filter(Boolean));
+  const phrase = await PHRASES[effect.kind][1](effect, words), names = await words.names(effect.members ?? [effect.request ?? effect.membership].filter(Boolean));
   return oneOf(phrase, gettext("%(name)s asks us to agree: %(words)s.", { name: ANY_TEXT, words: phrase }), ...(QUESTIONS[effect.kind]?.(effect, names) ?? []));
 }

@@ -28,7 +28,7 @@ export async function showsCharter({ button, council }, card, { charter, replace
   const lines = listBefore(button, card, "p, li").map((line) => readShown(line)), terms = listBefore(button, card, ".terms").map((line) => readShown(line));
   const old = await fetchCharter(council, replaces), changes = listChanges(old, charter), isShown = (pattern) => lines.some((line) => fits(line, pattern));
   const claimed = [
-    ...[...FIELD_WORDS].filter(([, [, say]]) => isShown(say({ before: ANY_TEXT, after: ANY_TEXT }))).map(([field]) => field),
+    ...Object.entries(FIELD_WORDS).filter(([, [, say]]) => isShown(say({ before: ANY_TEXT, after: ANY_TEXT }))).map(([field]) => field),
     ...terms.flatMap((line) => line.match(/^[a-z_.]+(?=: )/) ?? []),
   ];
   return Boolean(old) && changes.every((change) => isShown(describeChange(change, ANY_NUMBER) ?? formatField(change)))
