@@ -88,11 +88,11 @@ async function unfold(lines, fold = "") {
 async function listRefusedWords(copy, { id, heading, terms, charter, options }) {
   const records = { find: async (bytes) => (await copy.findOperations([toHex(bytes)]))[0] }, { body } = await records.find(fromHex(id)), { effect } = body;
   if (options) {
-    if (PHRASES.has(effect?.kind)) await describeEffect(effect, records);
+    if (Object.hasOwn(PHRASES, effect?.kind)) await describeEffect(effect, records);
     const names = await listOptionNames(body, records);
     return options.filter((label, option) => !names[option].some((name) => [name, `${name} (#${option + 1})`].some((one) => fitsOption(normalise(label), one))));
   }
-  if (effect.kind === "adopt" || !PHRASES.has(effect.kind)) return [];
+  if (effect.kind === "adopt" || !Object.hasOwn(PHRASES, effect.kind)) return [];
   const changes = charter ? listChanges(decode(fromHex(charter)), effect.charter).map((change) => describeChange(change, ANY_NUMBER) ?? formatField(change)) : [];
   const missing = [...changes, ...(CODED_KINDS.includes(effect.kind) ? [await formatCode(effect)] : [])].filter((pattern) => !terms.some((line) => fits(normalise(line), pattern)));
   return fits(normalise(heading), await buildHeading(effect, new ShownWords(records))) ? missing : [heading, ...missing];
