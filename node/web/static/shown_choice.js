@@ -123,7 +123,7 @@ const READERS = {
   },
   rankings(part, names, { question, effect }) {
     if (effect?.candidates?.at(-1) === null && !part.querySelector(".order")) return readElection(part, names);
-    const ranked = all(part, ".order > li"), places = identify([...ranked, ...all(part, ".rest > li")], "span:has(> b)", names), rest = places.splice(ranked.length).sort(ascending);
+    const ranked = all(part, ".order > li"), places = identify([...ranked, ...all(part, ".rest > li")], "span:not(.grip, .move)", names), rest = places.splice(ranked.length).sort(ascending);
     return [...places.map((place) => [place]), ...(question.rule.startsWith("schulze-") && rest.length ? [rest] : [])];
   },
   grades(part, names, { question, effect }) {

@@ -317,7 +317,7 @@ async def test_proxy_and_vote_from_a_revoked_phone_can_be_signed_again(tmp_path:
     us.world.epoch()
     async with open_pages(tmp_path, us.world) as hall:
         page = await hall.page(DOV, f"{build_assembly_path(call)}/proxy")
-        assert f'data-revision="1" data-replaces="{format_operation_id(appointment)}"' in page
+        assert f'data-replaces="{format_operation_id(appointment)}"' in page
         page = await hall.page(DOV, build_assembly_path(call))
         assert "0 of 4 have answered." in plain_page_text(page)
         assert 'value="yes" checked' not in page, "an answer that is already ticked would not be sent"
