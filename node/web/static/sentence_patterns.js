@@ -1,6 +1,7 @@
 // Compare a sentence of a page with the phone's own, which has gaps for what only the server knows, such as the day on
 // which one of two namesakes joined.
 import { formatList } from "./phone_words.js";
+import { limitStackedMarks } from "./text_marks.js";
 
 // A gap is a number between two lone surrogates, which no signed text can contain.
 const GAP = /\uD800(\d+)\uD801/;
@@ -11,7 +12,7 @@ function addGap(source) {
 }
 
 // Remove what pages may write differently: invisible characters, stacked accents, case, French elision.
-const fold = (text) => text.replace(/\[U\+[0-9A-F]{4,6}\]|\p{Cf}/gu, "").normalize("NFD").replace(/(\p{M})\p{M}+/gu, "$1")
+const fold = (text) => limitStackedMarks(text).replace(/\[U\+[0-9A-F]{4,6}\]|\p{Cf}/gu, "").normalize("NFD").replace(/(\p{M})\p{M}+/gu, "$1")
   .toLowerCase().replace(/i\u0307/g, "i").replace(/(d|qu)’/g, "$1e ").replace(/[\s\p{Cc}]+/gu, " ");
 const escapeText = (part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 const allowDigitGroups = (source) => source.replace(/\d(?=(\d{3})+(?!\d))/g, "$&[,. \u066c]?");

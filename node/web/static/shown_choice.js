@@ -6,6 +6,7 @@ import { nameMember, shortenKey } from "./effect_words.js";
 import { hex } from "./ids.js";
 import { gettext } from "./phone_words.js";
 import { insistShown, normalise, readShown } from "./shown_card.js";
+import { limitStackedMarks } from "./text_marks.js";
 
 export const isEqual = (a, b) => hex(encode(a ?? null)) === hex(encode(b ?? null));
 const all = (part, selector) => [...part.querySelectorAll(selector)];
@@ -20,7 +21,9 @@ export function readOne(part, selector) {
 
 // Stands for a part of a sentence that the phone cannot work out, such as a date in the hall's time zone.
 export const ANY = "\ud800";  // no signed text can have it
-export const fits = (shown, sentence) => new RegExp(`^${normalise(sentence).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\ud800/gu, ".{1,200}")}$`).test(shown);
+// Browsers drop some control characters, and in names the server takes others for spaces.
+const dropControls = (text) => normalise(text.replaceAll("\0", "").replace(/\p{Cc}/gu, " "));
+export const fits = (shown, sentence) => new RegExp(`^${dropControls(limitStackedMarks(sentence)).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\ud800/gu, ".{1,200}")}$`).test(dropControls(shown));
 
 // Return how the choices of a question are encoded, as `{sort, answers, options}`.
 export function getChoiceFormat({ rule, options = [] }) {
@@ -31,10 +34,11 @@ export function getChoiceFormat({ rule, options = [] }) {
   return { sort, answers: sort === "question" ? answers : [], options: options.length };
 }
 
-// Return the names under which pages show a member, as sentences for `fits`. Namesakes get a date or a key.
+// Return the names under which pages show a member, as sentences for `fits`. Namesakes get a date or their present
+// key. A key alone stands for a name that is erased or invisible.
 export async function listNames(membership, records) {
   const name = await nameMember(membership, records), { person } = (await records.find(membership)).body;
-  return [name, gettext("%(name)s (joined %(day)s)", { name, day: ANY }), `${name} (${person ? shortenKey(person) : ANY})`];
+  return [name, gettext("%(name)s (joined %(day)s)", { name, day: ANY }), ...(person ? [`${name} (z6Mk${ANY})`, shortenKey(person)] : [`${name} (${ANY})`])];
 }
 
 // Return the labels that each option may have (node/api/messages/shown_question.py).

@@ -1,4 +1,5 @@
 // Compare what was read from a page with signed texts. Nothing here needs a page.
+import { limitStackedMarks } from "./text_marks.js";
 import { listParagraphs } from "./text_places.js";
 
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]/gu;
@@ -12,7 +13,8 @@ function restoreInvisible(written, number) {
 // Return a text without what pages show differently: invisible characters, signs for white space, Word's bullets, and
 // stacked accents. Spaces remain only where they separate words or numbers.
 export const flatten = (text) =>
-  text
+  limitStackedMarks(text)
+    .normalize("NFC")
     .replace(/\[U\+([0-9A-F]{4,5})\]/g, restoreInvisible)
     .replace(/[\p{White_Space}¶·→]/gu, " ")
     .replace(INVISIBLE, "")

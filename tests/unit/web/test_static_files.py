@@ -219,3 +219,8 @@ def test_only_known_scripts_sign_operations_or_replacements_with_a_key():
     assert signers == {("operation.js", '"operation"'), *replacers}
     primitive = re.compile(r'subtle\.sign\((?!"HMAC")|signAsync')
     assert [script for script, path in OWN_SCRIPTS.items() if primitive.search(path.read_text())] == ["key.js"]
+
+
+def test_no_script_has_a_lookbehind():
+    """Safari before 16.4 would run nothing of such a script."""
+    assert [script for script, path in OWN_SCRIPTS.items() if re.search(r"\(\?<[=!]", path.read_text())] == []
