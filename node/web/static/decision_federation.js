@@ -44,7 +44,7 @@ async function showsJoining({ press, effect: { parent }, motion, texts }, names)
 }
 
 async function showsMandate(decision, names) {
-  const { press, effect, motion } = decision, ticked = press.form.querySelector("label:has(:checked)");
+  const { press, effect, motion } = decision, ticked = press.form.querySelector("label :checked")?.closest("label");
   if (motion) return false;
   if (!ticked) return showsProposed(decision, names);
   // The only delegate of this form is the one whose consent the phone has just signed.

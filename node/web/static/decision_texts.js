@@ -18,12 +18,12 @@ export const saysWithdraw = ({ label }) => says(label, gettext("Withdraw my agre
 
 // Return the part of the page that a form answers, and the title that it shows there.
 function readCard(form) {
-  const page = location.pathname.split("/")[3], main = document.querySelector("main");
+  const page = location.pathname.split("/")[3], main = document.querySelector("main"), item = form.closest("details, section");
   const read = (part, selector) => listVisible(part, selector).map((title) => readShown(title));
   const [card, titles] = form.matches(".editor") ? [form, "h2.named"]
     : page === "p" ? [main, read(main, "h1").length ? "h1" : null]
     : page === "m" ? [main, ".ask > h2"]
-    : !page || page === "paper" ? [form.closest("details, section"), ":scope > h2, :scope > summary > h2, :scope > summary:not(:has(h2))"]
+    : !page || page === "paper" ? [item, item.querySelector(":scope > summary h2") ? ":scope > h2, :scope > summary > h2" : ":scope > h2, :scope > summary"]
     : [main, read(main, ".text-title").length ? ".text-title" : "h1"];
   return { card, titles: titles ? read(card, titles) : read(document, ".bar > div > b") };
 }
@@ -97,7 +97,7 @@ export async function checkTextWithdrawal(decision) {
   const { card, titles } = readCard(form);
   if (saysWithdraw(press)) return insistShown(isNamed(titles, version) && showsNoOtherText(card, version.text));
   // A refusal can withdraw the agreement to an earlier text, which may have had another title.
-  const answers = listVisible(form, "label:has(> :checked)").map((label) => readShown(label));
+  const answers = listVisible(form, "label").filter((label) => label.querySelector(":scope > :checked")).map((label) => readShown(label));
   insistShown(says(press.label, gettext("Send")) && says(answers.join(), gettext("No, withdraw it")));
   const refused = await loadVersion(parseOperation(form.dataset.on), find);
   insistShown(refused.proposal === version.proposal && [version, refused].some((one) => isNamed(titles, one)));

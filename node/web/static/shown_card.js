@@ -26,7 +26,8 @@ export const normalise = (text) => revealOverrides(text).replace(/[\u00ad\u061c\
 // Browsers draw something else in place of what these contain, or let attributes paint, move or reverse it.
 const UNREADABLE = "audio, bdo, canvas, font, iframe, marquee, math, meter, object, progress, svg, video, [bgcolor], [background], .skip";
 // These can add words to a sentence. Icons are `svg` without text.
-const DRAWN = "bdo, canvas, embed, font, iframe, img, marquee, math, object, video, svg:has(text, image, foreignObject), input:is([type=button], [type=image], [type=reset], [type=submit])";
+const DRAWN = "bdo, canvas, embed, font, iframe, img, marquee, math, object, video, input:is([type=button], [type=image], [type=reset], [type=submit])";
+const isDrawn = (element) => element.matches(DRAWN) || (element.matches("svg") && Boolean(element.querySelector("text, image, foreignObject")));
 const MIN_FONT_PIXELS = 6;
 const isFolded = (element) => element.matches("details:not([open]) > :not(summary:first-of-type)");
 const clips = (style) => style.overflowY === "hidden" || style.overflowX === "hidden";
@@ -58,7 +59,7 @@ function collectText(element, skipped) {
   const showsText = isPainted(element) && !element.matches("details:not([open]), textarea");
   const text = [...element.childNodes].map((node) => {
     if (node.nodeType === Node.TEXT_NODE) return showsText && isLaidOut(node) ? readLetters(node) : "";
-    if (node.nodeType === Node.ELEMENT_NODE && node.matches(DRAWN) && isPainted(node)) return ILLEGIBLE;
+    if (node.nodeType === Node.ELEMENT_NODE && isDrawn(node) && isPainted(node)) return ILLEGIBLE;
     return node.nodeType !== Node.ELEMENT_NODE || hides(node) || (skipped && node.matches(skipped)) ? "" : collectText(node, skipped);
   }).join("");
   return getComputedStyle(element).display.startsWith("inline") && !element.matches("br") ? text : ` ${text} `;

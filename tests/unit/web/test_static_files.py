@@ -221,6 +221,6 @@ def test_only_known_scripts_sign_operations_or_replacements_with_a_key():
     assert [script for script, path in OWN_SCRIPTS.items() if primitive.search(path.read_text())] == ["key.js"]
 
 
-def test_no_script_has_a_lookbehind():
-    """Safari before 16.4 would run nothing of such a script."""
-    assert [script for script, path in OWN_SCRIPTS.items() if re.search(r"\(\?<[=!]", path.read_text())] == []
+def test_no_script_has_a_pattern_that_older_browsers_reject():
+    """Safari before 16.4 runs nothing of a script with a lookbehind, and Firefox before 121 throws at `:has`."""
+    assert [script for script, path in OWN_SCRIPTS.items() if re.search(r"\(\?<[=!]|:has\(", path.read_text())] == []
