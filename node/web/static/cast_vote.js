@@ -3,7 +3,8 @@
 import { forget, keep, kept, names } from "./browser_storage.js";
 import { hex, operationText } from "./ids.js";
 import { noteSent } from "./sent_operations.js";
-import { buildCast, findSealing } from "./signed_ballots.js";
+import { buildCast, findSealing, loadBallot } from "./signed_ballots.js";
+import { listFoundRecords, restoreRecords } from "./signed_records.js";
 import { Away, call, prepared } from "./submit_operation.js";
 import { confirmPlace, findCopied, findSent, noteFailed, noteLatest, placeNext } from "./vote_order.js";
 
@@ -45,13 +46,16 @@ export async function ready(device, council, ballot, voter = null) {
     const sequence = { name: `cast ${voteOf(device, ballot)}`, kind: "ballot.cast", subject: ballot };
     const { revision, replaces, ...position } = await placeNext(device, council, sequence, offered.replaces);
     const voteData = { council, ballot, draft: { secret: offered.secret, revision, replaces }, ...position };
-    if (!voter && !device.until) await keep(name, { ...voteData, since: Date.now() }).then(deleteExpired).catch(() => {});  // a phone may refuse to store anything
+    await loadBallot(council, ballot);
+    if (!voter && !device.until) await keep(name, { ...voteData, records: listFoundRecords(), since: Date.now() }).then(deleteExpired).catch(() => {});  // a phone may refuse to store anything
     return voteData;
   };
   const voteData = await fetchData().catch(async (error) => {
     const cached = error instanceof Away && (await kept(name).catch(() => null));
     if (!cached) throw error;
-    return cached;
+    const { records, ...stored } = cached;
+    restoreRecords(records);
+    return stored;
   });
   Object.assign(voteData.draft, await findSealing(device, council, ballot, voter, voteData.draft));
   const last = await unsent(device, ballot);
@@ -66,7 +70,7 @@ export async function isOutdated(device, { council, ballot, draft }) {
 
 // Store the data needed to vote before the ballot's page is opened, since people can also vote on the home page.
 export async function store(device, council, ballot) {
-  if (!(await kept(`asked ${voteOf(device, ballot)}`))) await ready(device, council, ballot).catch(() => {});  // the next visit tries again
+  if (!(await kept(`asked ${voteOf(device, ballot)}`))?.records) await ready(device, council, ballot).catch(() => {});  // the next visit tries again
 }
 
 // Stored data is deleted after this time. By then the ballot has closed, or the data can be fetched again.
@@ -94,7 +98,7 @@ export async function cast(device, voteData, choice, words = "", reason = "") {
   const [came, next] = [(await send())[signed.vote] ?? { state: "known" }, nextDraft(voteData, signed)];
   // A change without a connection has to follow this vote, and not the stored data from before it.
   const asked = `asked ${signed.vote}`;
-  if (came.state !== "refused" && (await kept(asked).catch(() => null))) await keep(asked, { ...next, since: Date.now() }).catch(() => {});
+  if (came.state !== "refused" && (await kept(asked).catch(() => null))) await keep(asked, { ...next, records: listFoundRecords(), since: Date.now() }).catch(() => {});
   return { came, id: operation.id, next, full: inMemory.has(name) };
 }
 

@@ -38,3 +38,9 @@ export async function findRecord(council, id) {
   if (hasTexts(record)) found.set(name, record);
   return record;
 }
+
+// What this page has verified can be stored for a later one that has no connection, since the copy may not have it yet.
+export const listFoundRecords = () => [...found].filter(([, { kind }]) => !kind.endsWith(".cast"));
+export function restoreRecords(records = []) {
+  for (const [name, record] of records) found.set(name, record);
+}
