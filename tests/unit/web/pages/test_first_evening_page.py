@@ -99,7 +99,7 @@ async def test_a_change_of_the_rules_on_the_first_day_keeps_safe_admission(path:
     async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN, path)
     assert "more than half of us have to agree to each newcomer" in page
-    assert ("files, in MB: 10. Before: 1." in page) == path.startswith("/rules")
+    assert "files, in MB: 10. Before: 1." in page
     if match := re.search(r'data-act="allow" data-effect="(\w+)"', page):
         effect = decode(bytes.fromhex(match[1]), 1 << 16)
     else:
