@@ -95,3 +95,27 @@ def test_keeping_a_changed_vote_does_not_bring_back_the_first(lane, ben):
     show(ben, address, "</main>", f"{card}</main>")
     assert_refuses(ben, "Keep my vote")
     ben.unroute_all(behavior="wait")
+
+
+@pytest.mark.parametrize("consents", [False, True])
+def test_keys_go_to_another_address_only_with_their_owners_consent(lane, ben, consents):
+    home, other, questions = ben.evaluate("location.origin"), "http://other.localhost", []
+    script = f'<script type="module" src="{ben.evaluate("STATIC")}/key_transfer.js"></script>'
+    # The window at the old address is kept open, and reports instead that it has finished.
+    take = """(home) => new Promise((resolve) => {
+      onmessage = ({ data }) => resolve(data.map(([name]) => name));
+      open(`${home}/along`);
+    })"""
+    body = f'<script>close = () => opener.postMessage([], "*")</script><p id="gives" data-to="{other}"></p>{script}'
+
+    def answer(dialog):
+        questions.append(dialog.message)
+        dialog.accept() if consents else dialog.dismiss()
+
+    ben.context.once("dialog", answer)
+    ben.context.route(f"{home}/along", lambda route: route.fulfill(content_type="text/html", body=body))
+    with ben.context.new_page() as thief:
+        thief.route(f"{other}/**", lambda route: route.fulfill(content_type="text/html", body=""))
+        thief.goto(other)
+        assert ("device" in thief.evaluate(take, home)) is consents
+    assert other in questions[0]

@@ -149,6 +149,7 @@ def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHa
     expect(ben.get_by_role("heading", name="The hall has a new address.")).to_be_visible()
     assert find_barriers(ben) == []
     ben.context.add_init_script("self.opener = null")
+    ben.context.on("dialog", lambda dialog: dialog.accept())
     ben.get_by_role("button", name="Move this phone over").click()
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     assert ben.url.startswith("https://lane.gate.test")

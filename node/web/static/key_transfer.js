@@ -2,6 +2,7 @@
 // there. Keys that scripts cannot read stay unreadable.
 import { keep, kept, names } from "./browser_storage.js";
 import { onSubmit } from "./form_submit.js";
+import { gettext } from "./phone_words.js";
 import { signIn } from "./submit_operation.js";
 import { go } from "./admission_pending.js";
 import "./page_loaded.js";
@@ -34,15 +35,20 @@ async function importEntries(form) {
 }
 
 const [form, sender] = ["along", "gives"].map((id) => document.getElementById(id));
+const asked = new AbortController();
 async function sendEntries(recipient) {
+  asked.abort();  // the other window keeps calling
+  // A false page could name any recipient, but cannot hide or reword the browser's dialog.
+  const address = new URL(sender.dataset.to).origin;
+  if (!confirm(gettext("Let %(address)s sign in your name? Only agree if you are moving this phone there.", { address }))) return close();
   const entries = [];
   for (const name of await names()) entries.push([name, await kept(name)]);
   // The hall sets the recipient, so an address in a link cannot obtain the keys.
-  recipient.postMessage(entries, sender.dataset.to);
+  recipient.postMessage(entries, address);
   close();
 }
 if (sender && opener) await sendEntries(opener);
-else if (sender) addEventListener("message", ({ origin, source }) => origin === sender.dataset.to && sendEntries(source));
+else if (sender) addEventListener("message", ({ origin, source }) => origin === sender.dataset.to && sendEntries(source), { signal: asked.signal });
 if (form) {
   onSubmit(form, () => importEntries(form));
   form.querySelector("button").disabled = false;
