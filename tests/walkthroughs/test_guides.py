@@ -45,36 +45,36 @@ HALLS = [
 ]
 """Three communes, each with one computer that holds the keys of its people."""
 SETUP = {
-    "three-computers.md": [],
+    "first-council.md": [],
     "members.md": list_founding_commands("ben", "cleo"),
     "keys.md": list_founding_commands("ben", "cleo"),
-    "book.md": list_founding_commands("ben", "cleo"),
+    "accounts.md": list_founding_commands("ben", "cleo"),
     "rota.md": list_founding_commands("ben", "cleo"),
-    "kitchen.md": list_founding_commands("ben", "cleo", rules=QUICK),
-    "keeping.md": list_founding_commands("ben", "cleo"),
+    "shared-work.md": list_founding_commands("ben", "cleo", rules=QUICK),
+    "backup.md": list_founding_commands("ben", "cleo"),
     "ballots.md": list_founding_commands("ben", "cleo", rules=QUICK),
     "delegates.md": list_founding_commands("ben", "cleo", rules=QUICK),
-    "giving.md": list_founding_commands("ben", "cleo", rules=QUICK),
-    "order.md": list_founding_commands("ben", "cleo"),
+    "raise-money.md": list_founding_commands("ben", "cleo", rules=QUICK),
+    "group-orders.md": list_founding_commands("ben", "cleo"),
     "federate.md": HALLS,
-    "without-a-line.md": [*list_founding_commands("ben"), *DISCONNECT],
+    "offline.md": [*list_founding_commands("ben"), *DISCONNECT],
 }
 """The setup commands of each guide, as pairs of a computer's name and a command."""
-OFFLINE_GUIDES = {"without-a-line.md"}
+OFFLINE_GUIDES = {"offline.md"}
 """Guides in which computers have no connection, and exchange operations only in files that someone carries."""
 COVERED_ELSEWHERE = {
     "ballots.md",
-    "book.md",
+    "accounts.md",
     "delegates.md",
     "federate.md",
-    "giving.md",
-    "keeping.md",
+    "raise-money.md",
+    "backup.md",
     "keys.md",
-    "kitchen.md",
+    "shared-work.md",
     "members.md",
-    "order.md",
+    "group-orders.md",
     "rota.md",
-    "without-a-line.md",
+    "offline.md",
 }
 """Guides whose commands are also covered by other tests."""
 
