@@ -159,7 +159,7 @@ def _choose_title(item: TurnAnswer, form: AnswerForm | None) -> str | None:
     """Return the title of what a card's buttons sign. An amendment keeps the old one, since its changes show the new."""
     if form is None:
         return item.title
-    is_other_text = form.what.get("has_buttons") and item.title != form.what["changed"].basis_title
+    is_other_text = form.what.get("has_buttons") and (not item.title or item.title != form.what["changed"].basis_title)
     return form.title if is_other_text or form.template == "answer_ballot.html" else item.title
 
 

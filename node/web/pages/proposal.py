@@ -189,7 +189,7 @@ def _describe_version(
     is_title_late = load_title(service, council, titled.id, titled.body.title) is None and not council.erased(titled.id)
     standing = answer.standing if view.wording is None else statuses.build_standing(proposal, view.wording)
     title = None if is_title_late else proposal_title(service, council, proposal, version)
-    if title is None and shown.text is not None and not is_title_late:
+    if not title and shown.text is not None and not is_title_late:
         title = get_reader(visit).language.gettext("A proposal")
     return {
         "role": view.role,

@@ -25,7 +25,7 @@ async function checkCandidates(form, { effect: { candidates }, question: { seats
 
 async function checkProposed(card, { version }, records) {
   const { title, text } = await loadVersion(version, records.find);
-  insistShown(isSameText(readOne(card, "#whose + h2"), title ?? gettext("A proposal")));
+  insistShown(isSameText(readOne(card, "#whose + h2"), title?.trim() || gettext("A proposal")));
   checkDescription(card, text === title ? null : text);
 }
 

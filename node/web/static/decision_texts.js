@@ -4,7 +4,7 @@ import { findMembers } from "./own_agreements.js";
 import { gettext, ngettext } from "./phone_words.js";
 import { ANY_NUMBER, ANY_TEXT, fits } from "./sentence_patterns.js";
 import { insistShown, isVisible, readShown } from "./shown_card.js";
-import { checkShownFiles, checkShownMatter, checkWords, listVisible, loadVersion, showsNoOtherText } from "./shown_text.js";
+import { checkShownFiles, checkShownMatter, checkWords, isSameTitle, listVisible, loadVersion, showsNoOtherText } from "./shown_text.js";
 import { isSameText } from "./text_comparison.js";
 
 const PLURAL_EXAMPLES = [0, 1, 2, 3, 11, 100];
@@ -29,7 +29,7 @@ function readCard(form) {
 }
 
 // The address is enough to name a text that has lost its title.
-const isNamed = (titles, { title }) => (title === null ? location.pathname.split("/")[3] === "p" : titles.length && titles.every((one) => isSameText(one, title)));
+const isNamed = (titles, { title }) => (title === null ? location.pathname.split("/")[3] === "p" : titles.length && titles.every((one) => isSameTitle(one, title)));
 
 // Twins show the same words, but the address says which one the member has opened.
 async function checkAddress({ proposal }, find) {
@@ -59,7 +59,7 @@ export async function checkCard(form, version, find, { replaces, matter } = {}) 
   const names = [version, ...shown.bases.filter(({ isRenamed }) => isRenamed)].map((one) => one.title);
   insistShown(card.contains(form));
   insistShown(titles.length || (isSameText(version.title, version.text) && listVisible(card, ".doc").length));
-  insistShown(titles.every((one) => names.some((name) => name !== null && isSameText(one, name))));
+  insistShown(titles.every((one) => names.some((name) => name !== null && isSameTitle(one, name))));
   if (isEditor) {
     checkChosenMatter(form, matter);
     insistShown(version.files.length === listVisible(form, ".named-files bdi").length);

@@ -4,7 +4,7 @@ import { gettext, ngettext } from "./phone_words.js";
 import { readText } from "./proof_signatures.js";
 import { insistShown, normalise, readShown } from "./shown_card.js";
 import { fits, readOne } from "./shown_choice.js";
-import { checkShownText, dropHosts, loadVersion } from "./shown_text.js";
+import { checkShownText, dropHosts, isSameTitle, loadVersion } from "./shown_text.js";
 import { isSameText } from "./text_comparison.js";
 
 const MAX_TITLE_LENGTH = 200;
@@ -53,7 +53,7 @@ async function checkTexts(card, { effect, pins = [], proposal }, records, isAgai
     if (isAgainst && [gettext("This was deleted."), gettext("This has not arrived yet.")].some((words) => readShown(parts[index]).startsWith(normalise(words)))) continue;
     if (isAgainst && readText(version, version.body.text)?.length > MAX_TEXT_LENGTH) continue;
     const { title, text } = await checkShownText(parts[index], unhex(version.id), records.find, { replaces: adopts ? effect.replaces : null });
-    insistShown(listVisible(parts[index].parentElement, ":scope > h2").every((heading) => isSameText(readShown(heading), title)));
+    insistShown(listVisible(parts[index].parentElement, ":scope > h2").every((heading) => isSameTitle(readShown(heading), title)));
     // A text that is its own title may be shown only as that.
     insistShown(title !== text || listVisible(parts[index], ".doc, .diff").length || listVisible(card, "h1, h2, b").some((heading) => isSameText(readShown(heading), title)));
   }

@@ -10,6 +10,10 @@ import { areAllChanges, flatten, isSameText, readSides } from "./text_comparison
 const FOREIGN = ":not(p, a, span, em, strong, bdi, br, del, ins)", MARKS = { DEL: "gone", INS: "new" };
 export const listVisible = (part, selector) => [...part.querySelectorAll(selector)].filter(isVisible);
 
+// Programs can sign an empty title, for which pages have their own words.
+export const isSameTitle = (shown, title) =>
+  [title, ...(title.trim() ? [] : [gettext("A proposal"), gettext("an untitled proposal")])].some((words) => isSameText(shown, words));
+
 // Return a version as {id, council, proposal, title, text, files}. A title or text that is missing is null. Ids are in
 // hexadecimal, and each file is {size}.
 export async function loadVersion(id, find) {
@@ -116,7 +120,7 @@ function askToRead(list, text) {
 export async function checkWords(part, version, find, replaces) {
   const { title, text } = version, lists = listVisible(part, ".diff:not(.offered > *, aside *, .history *)");
   insistShown(title !== null && text !== null && showsNoOtherText(part, text));
-  const isWhole = listVisible(part, ".doc").length || isSameText(title, text), bases = await Promise.all(lists.map((list) => checkChanges(list, version, find)));
+  const isWhole = listVisible(part, ".doc").length || [title, ""].some((words) => isSameText(words, text)), bases = await Promise.all(lists.map((list) => checkChanges(list, version, find)));
   // An amendment under another title must not pass for a new proposal.
   const replaced = replaces && (await loadVersion(replaces, find));
   insistShown(!replaced || [version, ...bases].some((one) => (replaced.title === null ? one.id === replaced.id : isSameText(one.title ?? "", replaced.title))));
