@@ -116,7 +116,7 @@ def test_every_vote_and_agreement_is_signed(browser, lane, addresses, language, 
     assert refused == []
 
 
-def test_home_page_signs_a_proposal_without_a_text_or_a_title(browser, tmp_path):
+def test_home_page_signs_empty_texts_and_titles_unless_it_is_translated(browser, tmp_path):
     with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones:
         ids = [hall.proposes(CLEO, *words).rpartition("/")[2] for words in (("No text", ""), ("", "No title"))]
         phone = phones.of(BEN, fresh=True)
@@ -124,3 +124,5 @@ def test_home_page_signs_a_proposal_without_a_text_or_a_title(browser, tmp_path)
         for form in (f"form[data-what={id}]" for id in ids):
             expect(phone.locator(f"{form} button")).to_be_enabled()
             assert phone.evaluate(ANSWER, [form, 0]) == "Signed."
+        phone.evaluate("addEventListener('click', ({ target }) => (target.textContent = 'Zgadzam się'), true)")
+        assert "show the original" in phone.evaluate(ANSWER, [form, 0])

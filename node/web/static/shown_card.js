@@ -4,7 +4,10 @@ import { gettext } from "./phone_words.js";
 // The page differs from what the phone was about to sign.
 export class NotShown extends Error {
   constructor(message, options) {
-    super(message ?? gettext("This phone did not sign, because the page does not show what it was asked to sign. Load the page again. If this happens again, tell the others."), options);
+    const refusal = gettext("This phone did not sign, because the page does not show what it was asked to sign. Load the page again. If this happens again, tell the others.");
+    // Not every browser lets a script see that it translates.
+    const advice = gettext("If your browser translates this page, show the original first.");
+    super(message ?? `${refusal} ${advice}`, options);
   }
 }
 
