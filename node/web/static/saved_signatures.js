@@ -8,6 +8,7 @@ import { Report } from "./proof_report.js";
 import { readPart, readText } from "./proof_signatures.js";
 import { describeChoice, findTitle, withShownOptions } from "./result_words.js";
 import { orNull } from "./saved_history.js";
+import "./federation_words.js";
 
 const MAX_QUOTE_LENGTH = 300;
 const formatFields = (value) => JSON.stringify(value, (_, item) => (item instanceof Uint8Array ? `${hex(item.subarray(0, 4))}…` : typeof item === "bigint" ? `${item}` : item));

@@ -62,6 +62,13 @@ def test_honest_copy_shows_the_seal_the_texts_and_the_results(phone, world):
         read_copy(phone, pack_copy(world.said), "0" * 20)
 
 
+def test_instruction_is_listed_in_words(phone, world):
+    effect = {"kind": "instruct", "parent": bytes(32), "ballot": bytes(32), "split": [[1, 1, "no"]]}
+    motion = world.draft(CLEO.device_seed(), "motion.move", {"effect": effect})
+    lines = read_copy(phone, pack_copy([*world.said, motion]))["Cleo"]
+    assert any(line.startswith("Proposed and agreed: answer") and line.endswith("No") for line in lines), lines
+
+
 @pytest.mark.parametrize("is_enrolled", [False, True])
 def test_member_sees_what_all_her_devices_signed_and_nothing_by_strangers(phone, world, is_enrolled):
     enrol_device(world, CLEO)
