@@ -99,6 +99,8 @@ class Language:
     """Whether a speaker of the language has reviewed its texts."""
     is_precise: bool = False
     """Whether sentences also name details that pages show elsewhere, such as keys and each rule that changes."""
+    has_numeric_times: bool = False
+    """Whether `until`, `day`, `date` and `hour` write times as a terminal's tables do: `2027-03-01 20:00`."""
 
     def __init__(self, zone: tzinfo | None = None) -> None:
         self.zone = zone
@@ -220,6 +222,8 @@ class Language:
         at: the deadline.
         now: the current time.
         """
+        if self.has_numeric_times:
+            return self.gettext("until %(time)s", time=f"{self._get_local_time(at):%Y-%m-%d %H:%M %Z}")
         end, midnight = self._get_deadline(at)
         today = self._get_local_time(now)
         days = (end.date() - today.date()).days
@@ -276,6 +280,8 @@ class Language:
         at: the time of the event.
         now: the current time. Both are in ms since 1970.
         """
+        if self.has_numeric_times:
+            return self.gettext("on %(date)s", date=self.date(at, now))
         then, today = self._get_local_time(at), self._get_local_time(now)
         days = (today.date() - then.date()).days
         if days == 0:
@@ -291,7 +297,8 @@ class Language:
 
         at: that time, in ms since 1970.
         """
-        return self._format_hour(self._get_local_time(at))
+        local = self._get_local_time(at)
+        return f"{local:%H:%M}" if self.has_numeric_times else self._format_hour(local)
 
     def get_utc_offset(self, at: int) -> int:
         """Return the time zone's offset from UTC at a certain time, in minutes."""
@@ -303,7 +310,8 @@ class Language:
         at: a time on that date.
         now: the current time. Both are in ms since 1970.
         """
-        return self._format_date(self._get_local_time(at), self._get_local_time(now))
+        local = self._get_local_time(at)
+        return f"{local:%Y-%m-%d}" if self.has_numeric_times else self._format_date(local, self._get_local_time(now))
 
     def format_calendar_day(self, day: str, now: int) -> str:
         """Format a calendar day such as `2027-03-01` as `1 March`, with the year unless it is the current one.

@@ -17,6 +17,7 @@ from node.cli.terminal.formatting import (
     pluralize,
     print_lines,
     short_id,
+    start_group,
 )
 from node.client import Client
 from node.errors import Refused
@@ -130,9 +131,9 @@ def show_seats(name: str, answer: SeatsAnswer) -> None:
     """
 
     if answer.seats:
-        print_lines(f"Member councils of {clean_text(name)}:")
+        prefix = start_group(f"Member councils of {clean_text(name)}:")
         for seat in answer.seats:
-            _show_seat(seat)
+            _show_seat(seat, prefix)
     for application in answer.applications:
         _show_application(application)
     for arrived in answer.arrived:
@@ -145,9 +146,9 @@ def show_seats(name: str, answer: SeatsAnswer) -> None:
         _show_founders(answer)
 
 
-def _show_seat(seat: SeatAnswer) -> None:
+def _show_seat(seat: SeatAnswer, prefix: str = "  ") -> None:
 
-    print_lines(f"  {clean_text(seat.name)}  {short_id(seat.council)}")
+    print_lines(f"{prefix}{clean_text(seat.name)}  {short_id(seat.council)}")
     people = (
         "number of people unknown"
         if seat.people is None

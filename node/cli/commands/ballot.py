@@ -30,15 +30,7 @@ from node.cli.commands._ballot_votes import votes
 from node.cli.commands.remind import command as remind
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
-from node.cli.terminal.formatting import (
-    clean_text,
-    now_ms,
-    one_line,
-    print_json,
-    print_lines,
-    separate_groups,
-    short_id,
-)
+from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_json, print_lines, short_id
 from node.cli.terminal.selection import (
     BALLOT_KINDS,
     PROPOSAL_KINDS,
@@ -93,15 +85,14 @@ def list_(caller: CommandContext, everything: bool) -> None:
     ]
     if caller.as_json:
         return print_json({"ballots": ballots, "above": parent_votes})
-    if not ballots:
-        print_lines(
-            "There have been no votes yet." if everything else f"No votes are open{' here' if parent_votes else ''}."
-        )
+    if not ballots and not parent_votes:
+        print_lines("There have been no votes yet." if everything else "No votes are open.")
     has_uncounted = any(ballot.state == "closed" for ballot in ballots)
-    show_ballots(ballots, off=has_uncounted and is_counting_stopped(client, f"/v1/councils/{line.council}"))
-    for group in separate_groups(parent_votes, lambda vote: vote.parent):
-        print_lines(f"In the common council {clean_text(group[0].parent_name)}:")
-        show_ballots([vote.ballot for vote in group])
+    show_ballots(
+        ballots,
+        off=has_uncounted and is_counting_stopped(client, f"/v1/councils/{line.council}"),
+        parents=[(vote.ballot, vote.parent_name) for vote in parent_votes],
+    )
 
 
 @command.command("show", short_help="Show a vote, with its answers and its result.")

@@ -47,7 +47,7 @@ from node.cli.terminal.formatting import (
     short_id,
 )
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
-from node.cli.terminal.reader_language import terminal_reader
+from node.cli.terminal.reader_language import table_reader
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, command_argument, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
@@ -247,7 +247,7 @@ def _list_proposals(client: Client, council: str | None, as_json: bool) -> None:
                 one_line(proposal.title or "(title missing)", 50),
                 clean_text(proposal.author.name),
                 format_time(proposal.time),
-                clean_text(str(status.describe_proposal_status(proposal, terminal_reader()))),
+                clean_text(str(status.describe_proposal_status(proposal, table_reader()))),
             ]
             for proposal in proposals
         ]

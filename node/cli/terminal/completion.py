@@ -168,6 +168,8 @@ class _NodeValue(click.types.StringParamType):
 def _add_sources(command: click.Command, top_name: str) -> None:
     for param in command.params:
         name = "as" if "--as" in param.opts else str(param.name)
+        if name == "as" and isinstance(param, click.Option):
+            param.hidden = False  # Only the help pages leave it out.
         sources = _SOURCES.get(f"{top_name} {name}", _SOURCES.get(name))
         if sources is not None and param.type is click.STRING:
             param.type = _NodeValue(sources)

@@ -145,14 +145,25 @@ def print_tree(
 
 
 def separate_groups(items: Sequence[_T], key: Callable[[_T], object]) -> Iterator[list[_T]]:
-    """Group items by a key, yield each group, and print an empty line between the groups.
+    """Group items by a key, yield each group, and print an empty line between the groups at a terminal.
 
     key: returns an item's key, such as its council.
     """
     for index, group in enumerate(dict.fromkeys(map(key, items))):
-        if index:
+        if index and sys.stdout.isatty():
             click.echo()
         yield [item for item in items if key(item) == group]
+
+
+def start_group(heading: str) -> str:
+    """Print a heading within a list if stdout is a terminal, and return the text with which each of its rows begins.
+
+    In a pipe, each row begins with the heading instead, so that `grep` and `sort` lose nothing.
+    """
+    if not sys.stdout.isatty():
+        return f"{heading}  "
+    print_lines(heading)
+    return "  "
 
 
 def reveal_text(text: str) -> str:

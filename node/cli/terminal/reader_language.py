@@ -1,6 +1,7 @@
 """Choose the language of terminal output, and build the `Reader` that words messages for the terminal's user."""
 
 import os
+from copy import copy
 from typing import Final
 
 from node.api.messages.reader_context import Reader
@@ -23,3 +24,10 @@ def terminal_reader(me: str | None = None) -> Reader:
     me: the id of the membership that texts address as "you", if any.
     """
     return Reader(now_ms(), me, terminal_language())
+
+
+def table_reader() -> Reader:
+    """Return the `Reader` for a sentence in a table, whose times have the same form as those in the other columns."""
+    language = copy(terminal_language())
+    language.has_numeric_times = True
+    return Reader(now_ms(), None, language)

@@ -119,9 +119,7 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
         assert "Mill: " in shown
         assert "voted no, which has no effect." in shown
     checked = valley.look("mandate", "check")
-    assert (
-        "Mill in The valley:\n  Buy the bus?, over\n    instructed to vote yes, which counts as its vote\n" in checked
-    )
+    assert "Mill in The valley:  Buy the bus?, over\n    instructed to vote yes, which counts as its vote\n" in checked
     assert "The valley has ended, so it is too late" in valley.no("ana", "mandate", "instruct", "Buy", "no")
 
 
@@ -143,7 +141,9 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
         "The valley. “Which colour?”: You have taken over from ben, so their vote no longer counts. You can vote until "
         in told
     )
-    assert "In the common council The valley:\n" in valley.look("ballot", "list", "-c", "mill")
+    rows = valley.look("ballot", "list", "-c", "mill").splitlines()
+    assert all(row.startswith("bafyrei") for row in rows)
+    assert any("Which colour?" in row and row.endswith("  in the common council The valley") for row in rows)
     valley.sign("cleo", "ballot", "cast", "Which", "Green", "-c", "valley")
     assert "You have taken over" not in valley.mill.moot().out
     answer = valley.final("Which")
@@ -266,7 +266,7 @@ def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: TwoCompute
     valley.sign("ana", "ballot", "cast", "A railway", "yes", "-c", "region")
     wait_until(valley.mill, lambda: any(one["ballot"]["title"] == "A railway?" for one in valley.checked()))
     shown = valley.look("mandate", "check", "-c", "mill")
-    assert "The valley in The region:\n  A railway?, until " in shown
+    assert "The valley in The region:  A railway?, until " in shown
     assert "    ana was free to choose, and voted yes\n" in shown
     # When the Mill recalls her, her mandate in the region ends too.
     valley.decide("mandate", "recall", "ana", "-c", "mill")

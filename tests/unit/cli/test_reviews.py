@@ -141,7 +141,7 @@ def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: ReviewS
         assert "Civic asked: Who pays for it?\n" in shown
         assert "The valley has not answered yet\n" in shown
     # The list of open tasks shows the review, and how to answer.
-    due = "Civic reviews what The valley adopts:\n  'A bus': endorsed"
+    due = "Civic reviews what The valley adopts:  'A bus': endorsed"
     assert due in valley.look("remind", at=valley.above)
     (waits,) = [
         finding for finding in valley.above.moot("doctor", "--json").json["findings"] if finding["check"] == "questions"

@@ -3,6 +3,7 @@
 import json
 import os
 import pty
+import re
 import shutil
 import subprocess
 import sys
@@ -49,6 +50,21 @@ def test_council_before_a_command_that_would_ignore_it_is_refused(home: Home, co
     assert (refused.code, refused.out) == (2, "")
     assert "does not take -c" in refused.err
     assert home.moot("-c", "Mill", *command.split(), "--help").code == 0
+
+
+def test_a_piped_row_is_complete_and_has_one_form_of_time(tmp_path: Path) -> None:
+    with run_in_thread(tmp_path) as running:
+        home = running.home
+        home.person("ana")
+        home.person("ben")
+        home.moot("council", "create", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
+        home.sign("--as", "ana", "ballot", "create", "Ferry?", "--in", "1d", "--wait", "--seconds", str(PATIENCE))
+        assert re.fullmatch(
+            r"\w+  Ferry\?  (\d{4}-.+)  Until \1\. 0 of 2 have voted\.\n", home.moot("ballot", "ls").out
+        )
+        assert re.match(r"[-\d]+ [:\d]+  the council was founded\n", home.moot("council", "log").out)
+        assert re.match(r"ben, membership \w+  device did:", home.moot("device", "ls", "ben").out)
+        assert "Did you mean moot council roll?" in home.moot("show", "members").err
 
 
 def test_errors_are_json_only_on_request(home: Home, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -115,6 +131,8 @@ def test_titles_councils_and_people_are_completed(home: Home, tmp_path: Path) ->
     assert complete(home, "moot -c 'Old barn' comment ") == complete(home, "moot assent -c Old ") == ["Roof"]
     assert complete(home, "moot show --council=o") == ["--council=Old barn"]
     assert complete(home, "moot --as ") == complete(home, "moot remove a") == ["ana"]
+    assert complete(home, "moot ballot vote Tea --as a") == ["ana"]
+    assert complete(home, "moot ballot cast Tea --a") == ["--as"]
     assert complete(Home(tmp_path), "moot show ") == []
 
 

@@ -1,0 +1,75 @@
+"""The unlisted aliases of subcommands: the verbs that users of other programs type, such as `create` and `view`."""
+
+from typing import Final
+
+import click
+
+ALIASES: Final = {
+    "list ls": "* list, node peers ., council tellers .",
+    "show view info inspect describe": "* show, node status, node peers ., council tellers ., year report",
+    "get": "key show, council show, ballot show, motion show, meeting show, order show, survey show, seat show",
+    "status": "council show, ballot show, motion show, mandate show, endorse show, month show, order show, survey show, seat list, federation show, review list, till list, money list, hours list, rota list, council tellers .",
+    "create new": "* create, * new, council found, ballot open, committee form, meeting call, order open, survey ask, bundle write, invite .",
+    "init": "council found, key new",
+    "generate gen": "key new, invite .",
+    "start": "ballot open, order open, meeting begin",
+    "schedule": "meeting call",
+    "edit update modify": "* edit, committee change",
+    "cancel abort": "* cancel, ballot withdraw, invite withdraw, meeting off, order back",
+    "delete remove rm": "* delete, invite withdraw, device revoke, node peers forget, seat remove",
+    "delete disband": "committee dissolve",
+    "revoke": "invite withdraw, mandate recall",
+    "close finish": "survey end, ideas end, meeting end",
+    "undo revert": "* undo",
+    "import load": "* import, hours bring, money bring, seat bring, bundle read",
+    "export save download": "hours export, money export, bundle write, ballot votes, certificate get",
+    "confirm approve accept": "hours yes, money yes, till yes, seat grant",
+    "reject decline deny": "hours no, money no, till no",
+    "verify check validate": "* verify",
+    "log logs history": "node logs, council epochs",
+    "history": "hours list, money list, till list",
+    "vote": "ballot cast",
+    "result results outcome": "ballot show, survey show, ideas show",
+    "balance": "hours list, money list, till list",
+    "members": "council roll, committee show",
+    "rules": "council charter",
+    "archive hide": "council put-away",
+    "restore recover": "key import",
+    "passwd password": "key passphrase",
+    "enroll": "* enrol",
+    "up": "node start",
+    "down shutdown": "node stop",
+    "uninstall": "service remove",
+    "connect": "node peers add, gate use",
+    "block ban": "node peers away",
+    "unblock unban": "node peers near, gate reopen",
+    "reply": "review answer",
+    "agenda": "meeting show",
+    "unbundle": "bundle read",
+    "unlink unpair": "device revoke",
+    "rsvp": "meeting answer",
+    "extend": "order longer",
+    "reimburse": "till back",
+    "deposit": "till put",
+    "appoint": "mandate give",
+}
+"""Words with one meaning -> the commands that do exactly that. Each word is accepted in place of the last name.
+
+`*` is any group, such as that of a new feature, and `.` is the group without a subcommand. Most commands are named in
+full, because one name can mean different things: `order back` cancels, but `till back` reimburses.
+"""
+
+
+def find_subcommand(group: click.Group, path: str, word: str) -> list[str] | None:
+    """Return the words that replace `word` after a group: one name, or none for the group itself. None if unknown.
+
+    path: the group's words after `moot`, such as `node peers`.
+    """
+    if word in group.commands:
+        return [word]
+    for words, commands in ALIASES.items():
+        for command in commands.split(", ") if word in words.split() else ():
+            parent, _, name = command.rpartition(" ")
+            if parent in (path, "*") and name in (".", *group.commands):
+                return [] if name == "." else [name]
+    return None
