@@ -60,6 +60,8 @@ SETUP = {
     "offline.md": [*list_founding_commands("ben"), *DISCONNECT],
 }
 """The setup commands of each guide, as pairs of a computer's name and a command."""
+CONTINUED_IN = {"backup.md": ["troubleshooting.md", "counting-computers.md"]}
+"""Guides that are followed after another one, in the same council."""
 OFFLINE_GUIDES = {"offline.md"}
 """Guides in which computers have no connection, and exchange operations only in files that someone carries."""
 COVERED_ELSEWHERE = {
@@ -137,7 +139,8 @@ def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_m
     for who, command in SETUP[page]:
         village[who].run(Step(command))
     previous = None
-    for step in parse_steps(ROOT / "docs" / "guides" / page):
+    pages = [page, *CONTINUED_IN.get(page, [])]
+    for step in (step for name in pages for step in parse_steps(ROOT / "docs" / "guides" / name)):
         if previous is not None and page not in OFFLINE_GUIDES:
             wait_for_sync(village[step.who], previous, warm_moot.clock)
         previous = village[step.who]
