@@ -25,7 +25,8 @@ from bench.__main__ import merge_runs
 from node.home.config import Settings
 from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import PART_DESCRIPTIONS
-from scripts import docs
+from scripts import links
+from scripts.command_reference import COMMANDS, command_reference
 from scripts.command_tree import walk_commands
 
 # These tests share one worker, so that each file is parsed only once.
@@ -447,18 +448,21 @@ def test_every_folder_of_tests_is_a_package() -> None:
 
 
 def test_the_command_reference_is_up_to_date() -> None:
-    assert docs.REFERENCE.read_text() == docs.command_reference(), "run: make docs"
+    assert COMMANDS.read_text() == command_reference(), "run: make docs"
 
 
 def test_the_reference_has_every_command_and_option() -> None:
-    text = docs.REFERENCE.read_text()
+    text = COMMANDS.read_text()
+    text = text.replace("signing options.", re.findall(r"\*\*signing options\*\* are (.*)", text)[0])
     for context in walk_commands():
         path, command = context.command_path, context.command
         assert re.search(rf"(?m)^#+ {path}$", text), path
         section = re.split(rf"(?m)^#+ {path}$", text)[1].split("\n#")[0]
         for parameter in command.params:
             if isinstance(parameter, click.Option) and not parameter.hidden:
-                assert parameter.opts[0] in section, f"{path} {parameter.opts[0]}"
+                assert any(name in section for name in parameter.opts if name.startswith("--")), (
+                    f"{path} {parameter.opts[0]}"
+                )
                 assert parameter.help, f"{path} {parameter.opts[0]} has no help"
 
 
@@ -488,33 +492,23 @@ def test_every_setting_is_documented_with_its_default() -> None:
 
 
 def test_docs_have_no_broken_links() -> None:
-    assert docs.find_broken_links(docs.list_sources()) == []
+    assert links.find_broken_links(links.list_sources()) == []
 
 
 def test_every_page_can_be_reached_from_the_first() -> None:
     reached = {ROOT / "docs" / "index.md"}
-    while new := {page for at in reached for page in docs.list_linked_files(at)} - reached:
+    while new := {page for at in reached for page in links.list_linked_files(at) if page.suffix == ".md"} - reached:
         reached |= new
-    assert set(docs.list_sources()) <= reached, "link it from docs/index.md"
+    assert set(links.list_sources()) <= reached, "link it from docs/index.md"
 
 
 def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(docs, "ROOT", tmp_path)
+    monkeypatch.setattr(links, "ROOT", tmp_path)
     page = tmp_path / "page.md"
     page.write_text(
         "# A page's `title`\n\n[a](page.md) [b](#a-pages-title) [c](#none) [d](no.md) [e](https://example.org/x)\n"
     )
-    assert docs.find_broken_links([page]) == ["page.md: #none", "page.md: no.md"]
-
-
-def test_built_docs_index_links_to_existing_pages(tmp_path: Path) -> None:
-    docs.build(tmp_path)
-    index = (tmp_path / "docs" / "index.html").read_text()
-    assert "<h1" in index
-    targets = [target for target in re.findall(r'href="([^"]+)"', index) if ":" not in target]
-    assert targets
-    for target in targets:
-        assert (tmp_path / "docs" / target.split("#")[0]).resolve().is_file(), target
+    assert links.find_broken_links([page]) == ["page.md: #none", "page.md: no.md"]
 
 
 def test_the_map_names_every_package() -> None:
@@ -575,13 +569,13 @@ def test_a_copy_of_the_checkout_is_installed_again(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_a_scripts_help_has_no_side_effects() -> None:
-    before = docs.REFERENCE.stat().st_mtime_ns
+    before = COMMANDS.stat().st_mtime_ns
     for name in ("docs", "pictures", "texts"):
         done = subprocess.run(
             [sys.executable, "-m", f"scripts.{name}", "--help"], cwd=ROOT, capture_output=True, text=True, check=False
         )
         assert (done.returncode, f"scripts.{name}" in done.stdout or f"make {name}" in done.stdout) == (0, True)
-    assert docs.REFERENCE.stat().st_mtime_ns == before
+    assert COMMANDS.stat().st_mtime_ns == before
 
 
 def test_both_distributions_have_one_version() -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from scripts.docs import walk_commands
+from scripts.command_tree import walk_commands
 from tests.homes import PATIENCE, Home, run_in_thread
 
 pytestmark = pytest.mark.xdist_group("dry-run")

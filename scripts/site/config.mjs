@@ -1,0 +1,43 @@
+// The settings of VitePress. `scripts/site/__init__.py` copies this file next to the pages, and writes sidebar.json.
+import sidebar from "./sidebar.json" with { type: "json" };
+import { miniSearch } from "./search.mjs";
+
+/** Make VitePress read the pages as a code forge does, instead of as templates of Vue. */
+function readAsPlainMarkdown(markdown) {
+  const { rules } = markdown.renderer;
+  rules.html_block = rules.html_inline = (tokens, index) => {
+    const html = tokens[index].content;
+    return html.startsWith("<img ") ? html.replaceAll('src="', 'src="./') : markdown.utils.escapeHtml(html);
+  };
+  for (const name of ["text", "code_inline"]) {
+    const render = rules[name];
+    rules[name] = (...args) => render(...args).replaceAll("{{", "&#123;&#123;");
+  }
+  const renderLink = rules.link_open;
+  rules.link_open = (tokens, index, ...rest) => {
+    // VitePress would look for a page behind a link to a file such as board.blt.
+    if (!/^(\w+:|#)|\.md(#|$)/.test(tokens[index].attrGet("href"))) tokens[index].attrSet("download", "");
+    return renderLink(tokens, index, ...rest);
+  };
+}
+
+export default {
+  title: "Folkmoot",
+  description: "Discuss and decide together, without a central server.",
+  lang: "en",
+  base: process.env.SITE_BASE ?? "/",
+  head: [["link", { rel: "icon", href: "data:," }]],
+  srcExclude: ["public/**"],
+  markdown: {
+    anchor: { slugify: (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-") },
+    attrs: { disable: true },
+    config: readAsPlainMarkdown,
+  },
+  // The index of the search is one file, which is only loaded when someone searches.
+  vite: { build: { chunkSizeWarningLimit: 3000 } },
+  themeConfig: {
+    sidebar,
+    logoLink: `${process.env.SITE_BASE ?? "/"}docs/`,
+    search: { provider: "local", options: { detailedView: true, miniSearch } },
+  },
+};

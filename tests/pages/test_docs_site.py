@@ -1,0 +1,58 @@
+"""Tests: the site that `make docs` builds has working links and a search, and needs no other host."""
+
+import re
+import threading
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import unquote, urljoin, urlsplit
+
+import pytest
+from playwright.sync_api import expect
+
+from scripts import docs
+
+pytestmark = [pytest.mark.long, pytest.mark.slow]
+
+
+def find_broken_links(folder):
+    pages = {f"/{path.relative_to(folder)}": path.read_text() for path in folder.rglob("*.html")}
+    anchors = {name: {"", *re.findall(r' id="([^"]+)"', html)} for name, html in pages.items()}
+    for name, html in pages.items():
+        for target in set(re.findall(r'<\w[^<>]* (?:href|src)="([^":]+)"', html)):
+            url = urlsplit(unquote(urljoin(name, target)))
+            file = re.sub("/$", "/index.html", url.path)
+            if not (folder / file[1:]).is_file() or url.fragment not in anchors.get(file, {""}):
+                yield name, target
+
+
+@pytest.fixture
+def address(tmp_path):
+    with ThreadingHTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
+        thread = threading.Thread(target=server.serve_forever)
+        thread.start()
+        yield f"http://127.0.0.1:{server.server_port}/"
+        server.shutdown()
+        thread.join()
+
+
+def test_the_site_has_working_links_and_a_search(tmp_path, address, browser) -> None:
+    docs.build(tmp_path)
+    assert list(find_broken_links(tmp_path)) == []
+
+    with browser.new_context() as context:
+        page, foreign = context.new_page(), []
+        page.route(
+            lambda url: not url.startswith(address), lambda route: (foreign.append(route.request.url), route.abort())
+        )
+        page.goto(f"{address}docs/")
+        # The button does nothing until Vue has taken over the page.
+        page.wait_for_function("() => Boolean(document.querySelector('#app').__vue_app__)")
+        page.get_by_role("button", name="Search").click()
+        for question, first in [
+            ("How do I restore a backup?", "/docs/guides/"),
+            ("ticket-expired", "/errors.html#ticket-expired"),
+            ("MemberAnswer", "/json.html#memberanswer"),
+        ]:
+            page.locator("#localsearch-input").fill(question)
+            expect(page.locator("a.result").first).to_have_attribute("href", re.compile(first))
+    assert foreign == []
