@@ -100,7 +100,7 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         "search grep": "To find an item by a part of its title: moot show WORDS",
         "pull push fetch sync": _SYNC,
         "switch checkout use context": _CHOOSE,
-        "upgrade update": "To upgrade Folkmoot, see docs/guides/install.md.",
+        "upgrade update": "To upgrade Folkmoot, see docs/guides/upgrade.md.",
     },
     "account": {".": "key, year", _CREATE: "key new"},
     "api": {"*": _API},
