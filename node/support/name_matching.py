@@ -134,6 +134,29 @@ def find_by_name(
     )
 
 
+def find_by_title(
+    items: Sequence[_T],
+    query: str,
+    titles: Callable[[_T], Iterable[str | None]],
+    ids: Callable[[_T], Iterable[str]] = lambda _: (),
+) -> list[_T]:
+    """Do what `find_by_name` does, except that the first words of a title count no more than its other words."""
+    best = find_by_name(items, query, titles, ids)
+    if is_copied_id(query) or all(any(is_whole_title(title, query) for title in titles(item)) for item in best):
+        return best
+    found = set(map(id, best))
+    return [
+        item
+        for item in items
+        if id(item) in found or any(_is_spelled_alike(title or "", query) for title in titles(item))
+    ]
+
+
+def is_whole_title(title: str | None, query: str) -> bool:
+    """Return whether `query` has all the words of `title`, whatever their case and punctuation."""
+    return split_words(normalized_name(title or "")) == split_words(normalized_name(query))
+
+
 def _is_spelled_alike(name: str, query: str) -> bool:
     """Return whether `name`, or a word in it, begins with `query` when accents and punctuation are disregarded.
 

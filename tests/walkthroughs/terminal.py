@@ -5,7 +5,7 @@ text, including whole lines. If a guide involves several computers, the name bef
 
 An invitation code, id, offer or address that a guide shortens to its beginning and `...` stands for the last one that
 was shown. A prompt for the 24 recovery words is answered with those that were shown last, and a prompt for a vote with
-what follows `Your vote:` in the guide.
+what follows `Your vote:` in the guide. Unless the guide shows it, "Sign this?" is answered with y, but only once.
 """
 
 import os
@@ -41,7 +41,9 @@ _IDLE_POLLS = 10
 """The number of consecutive polls without output after which the clock runs faster."""
 _SIMPLE_COMMAND = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
 """Matches a `moot` command that needs no shell, except to split it into words."""
+_SIGN_PROMPT = "Sign this? [y/N]: "
 _SUMMARY = re.compile(r"(?m)^Council: .*\nYou are: .*\n(?:(?:Question|Counted|Effect|Answer|Agree to): .*\n)*")
+_CONFIRMED_SUMMARY = re.compile(rf"(?m)^(?:(?:[A-Z][a-z]+|You are|Agree to): .*\n)*{re.escape(_SIGN_PROMPT)}y\n")
 """What a command shows before it signs. Most guides leave it out."""
 
 
@@ -126,6 +128,9 @@ class Terminal:
             output += chunk
             if confirmations and output.endswith(confirmations[0][0].encode()):
                 os.write(terminal, f"{confirmations.pop(0)[1]}\n".encode())
+            elif output.endswith(b" [y/N]: "):
+                is_expected = output.endswith(_SIGN_PROMPT.encode()) and output.count(b" [y/N]: ") == 1
+                os.write(terminal, b"y\n" if is_expected else b"n\n")
             if _SECRET_PROMPT.search(output, answered):
                 answered = len(output)
                 os.write(terminal, f"{self._answer_prompt(_render_screen(output))}\n".encode())
@@ -139,6 +144,8 @@ class Terminal:
             self._copied[copied[1] or copied[2]] = copied[0]
         if len(words := _WORDS.findall(text)) == 24:
             self._copied["words"] = " ".join(words)
+        if not any(line.startswith(_SIGN_PROMPT) for line in step.shown):
+            text = _CONFIRMED_SUMMARY.sub("", text)
         if not any(line.startswith("Council:") for line in step.shown):
             text = _SUMMARY.sub("", text)
         # The guides show neither the prompts nor the waiting message, whose time varies.

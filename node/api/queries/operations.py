@@ -17,7 +17,7 @@ from node.councils.cursors import Place, format_cursor, list_arrivals
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.plugins.own_kinds import is_own_kind
-from node.support.name_matching import LATEST_WORDS, find_by_name, is_copied_id, normalized_name
+from node.support.name_matching import LATEST_WORDS, find_by_title, is_copied_id, normalized_name
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
@@ -165,7 +165,7 @@ def resolve_operation(
     """Return the operations that match `query`, an id or a title that a user typed.
 
     A copied id is looked up as an id. Any other text is compared with the titles of proposals and ballots, first as in
-    `find_by_name`, then as a substring. Items that were not withdrawn take precedence, and "last" means the latest
+    `find_by_title`, then as a substring. Items that were not withdrawn take precedence, and "last" means the latest
     operation. The titles of talks come after these, so that a talk never takes a name from a proposal or a ballot. If
     no title matches, the text is read as an id without the prefix that all ids share.
 
@@ -258,7 +258,7 @@ def _match_titles(titles: list[tuple[bytes, str]], query: str) -> set[bytes]:
     # If a word in a title starts with the query, only titles that contain it are searched. Otherwise all titles are,
     # to allow for other spellings.
     is_prefix = any(f" {wanted}" in f" {normalized_name(title)}" for _, title in containing)
-    matches = {id for id, _ in find_by_name(containing if is_prefix else titles, query, lambda pair: [pair[1]])}
+    matches = {id for id, _ in find_by_title(containing if is_prefix else titles, query, lambda pair: [pair[1]])}
     if not matches and len(wanted) >= _MIN_TITLE_PART:
         matches = {id for id, _ in containing}
     return matches

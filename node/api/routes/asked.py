@@ -8,7 +8,7 @@ from node.api.queries.foreign_debates import list_received_arguments
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments
 from node.errors import Refused
-from node.support.name_matching import find_by_name
+from node.support.name_matching import find_by_title
 from protocol.ids import parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"
@@ -23,7 +23,7 @@ async def items_above(
     what: part of a title, or the first characters of an id.
     """
     lines = await fetch_asked_lines(local.service, local.ask_teller, local.get_council(council))
-    return lines if what is None else find_by_name(lines, what, lambda line: [line.title], lambda line: [line.id])
+    return lines if what is None else find_by_title(lines, what, lambda line: [line.title], lambda line: [line.id])
 
 
 @get(f"{_BASE}/asked/{{operation:str}}")

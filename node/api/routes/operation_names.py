@@ -62,6 +62,7 @@ _NAMES: Final = {
     "post ~/book/bank": "compareBankStatement",
     "post ~/branch": "chooseBranch",
     "post ~/consequences": "predictConsequences",
+    "post ~/effect-words": "describeEffect",
     "post ~/draft": "draftOperation",
     "post ~/operations": "submitOperations",
     "post ~/receipts/{entry}": "storeReceipts",

@@ -146,3 +146,17 @@ class OwnAnswer(Answer, frozen=True):
     membership: str
     devices: list[DeviceAnswer]
     """The member's devices with their operations: active devices first, then the newest first."""
+
+
+class EffectAsked(Answer, frozen=True):
+    """A request to describe a change that no one has proposed yet."""
+
+    effect: bytes
+    """The change as a motion or ballot would contain it: canonical CBOR, in base64."""
+
+
+class EffectWords(Answer, frozen=True):
+    """The description of a change."""
+
+    words: str
+    """What it would do, such as `let Ana in`."""

@@ -27,6 +27,8 @@ class PlannedOperation(Answer, frozen=True):
     kind: str
     fields: dict[str, Any]
     """The operation's fields, for people to read: with texts in place of attachments, and titles beside ids."""
+    values: dict[str, Any]
+    """The same fields for scripts, with full ids and keys. `(step 1)` stands for the id of the first operation."""
 
 
 class DryRunAnswer(Answer, frozen=True):
@@ -38,3 +40,7 @@ class DryRunAnswer(Answer, frozen=True):
     """What would be signed, in order, up to the first step that needs the node to have accepted an earlier one."""
     also: list[str]
     """What else the command would do, such as create a key."""
+    counts: bool | None = None
+    """For `moot ballot cast`, false if the vote would contradict an instruction, and otherwise true. Else null."""
+    instructed: str | None = None
+    """For a delegate's vote, the council's instruction in words. Null if this computer knows of none."""

@@ -7,6 +7,7 @@ from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, Forei
 from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.comment_output import show_comment
 from node.cli.terminal.formatting import format_time, indent, one_line, print_lines, short_id
+from node.cli.terminal.titles import check_one_title
 from node.client import Client
 from node.errors import Refused
 
@@ -15,6 +16,7 @@ def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
     """Return the item above a council that `query` names, or None. Raise `Refused` if the choice is unclear."""
     path = f"/v1/councils/{council}/asked"
     lines = client.get(path, list[AskedLine], what=query)
+    check_one_title(query, {line.id: line.title for line in lines})
     lines = [line for line in lines if line.open] or lines
     if len(lines) > 1:
         choices = "; ".join(f"{short_id(line.id)} ('{one_line(line.title or '', 40)}')" for line in lines[:5])

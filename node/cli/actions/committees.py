@@ -36,8 +36,11 @@ def pick_committee(committees: Sequence[CommitteeAnswer], query: str) -> Committ
 
     Raise `Refused` if none matches, or several do.
     """
-    matches = name_matching.find_by_name(committees, query, lambda committee: [committee.committee])
-    if len(matches) != 1:
+    matches = name_matching.find_by_title(committees, query, lambda committee: [committee.committee])
+    if len(matches) > 1:
+        listed = ", ".join(f"'{committee.committee}'" for committee in matches)
+        raise Refused("committee-unknown", f"{query!r} matches several committees: {listed}. Enter more of the name.")
+    if not matches:
         listed = ", ".join(f"'{committee.committee}'" for committee in committees)
         hint = f"There are: {listed}" if committees else "There are no committees"
         raise Refused("committee-unknown", f"No committee is called {query!r}. {hint}.")

@@ -3,17 +3,17 @@
 import http.client
 import re
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
-from node.api.schemas import MemberAnswer, MotionAnswer, Resolved
+from node.api.schemas import MemberAnswer
 from node.api.schemas.terminal import PlannedOperation
+from node.cli.actions.operation_fields import FieldReader
 from node.cli.terminal.dry_run import DryRunEnd, Plan, get_plan
-from node.cli.terminal.formatting import format_size, short_id
 from node.client import Client
 from node.home.keystore import Person, Secrets
-from protocol.ids import format_did_key, format_operation_id, parse_did_key
+from protocol.ids import format_operation_id, parse_did_key
 
 if TYPE_CHECKING:
     from protocol.council.operations.base import Body
@@ -80,53 +80,12 @@ def plan_operation(
     council: the council's id, or None for a new one.
     roll: its members, or nothing if it is not on this node.
     """
-    from protocol.council.operations.kinds import CONTENT_FIELDS
-
-    plan, indexes = _require_plan(), CONTENT_FIELDS[type(body)]
-    names = {id: f"(step {number})" for number, id in enumerate(plan.operations, start=1)}
-    names |= {id: member.name for member in roll for id in (member.membership, member.person)}
-
-    def describe(value: Any) -> Any:
-        if isinstance(value, Mapping):
-            return {str(key): describe(item) for key, item in value.items()}
-        if isinstance(value, list | tuple):
-            return [describe(item) for item in value]
-        if not isinstance(value, bytes):
-            return value
-        if len(value) != 32:
-            return "(a signature)" if len(value) == 64 else f"({format_size(len(value))} of data)"
-        id = format_operation_id(value)
-        name = names.get(id) or names.get(format_did_key(value))
-        return name or (council and roll and _describe_id(client, council, id)) or value.hex()
-
-    def describe_content(index: Any) -> Any:
-        return [describe_content(one) for one in index] if isinstance(index, list) else _read_content(contents[index])
-
-    fields = {
-        name: describe_content(value) if name in indexes else describe(value)
-        for name, value in body.data().items()
-        if value is not None
-    }
+    plan = _require_plan()
+    reader = FieldReader(client, council, roll, list(plan.operations))
+    fields, values = reader.describe(body, contents), reader.list_values(body, contents)
     id = format_operation_id(secrets.token_bytes(32))
-    plan.operations[id] = PlannedOperation(council, council_name, role, kind, fields)
+    plan.operations[id] = PlannedOperation(council, council_name, role, kind, fields, values)
     return id
-
-
-def _describe_id(client: Client, council: str, id: str) -> str | None:
-    """Return the short id of an operation, with its title or what it proposes. None if it is not in the log."""
-    for match in client.get("/v1/resolve", list[Resolved], what=id, council=council):
-        if match.kind == "motion.move":
-            return f"{short_id(id)} (to {client.get(f'/v1/councils/{council}/motions/{id}', MotionAnswer).words})"
-        return f"{short_id(id)} ({match.title or f'{match.kind} by {match.author}'})"
-    return None
-
-
-def _read_content(content: "Content") -> str:
-    size = format_size(len(content.data))
-    if not content.salt:
-        return f"({size} of data)"
-    text = content.data.decode(errors="replace")
-    return f"(a file, {size})" if "\0" in text or text.encode() != content.data else text
 
 
 def _require_plan() -> Plan:

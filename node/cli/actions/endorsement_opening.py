@@ -178,6 +178,13 @@ def _sign_ballot(
             endorsement.deadline,
         )
     deadline = _compute_deadline(options, notice, parent_deadline, endorsement.council_name)
+    if signer.asks:
+        signer.show_summary(
+            {"Action": "ask the member councils", "Question": title, "Deadline": format_deadline(deadline)}
+        )
+        signer.confirm()
+        # The time that the answer took must not shorten the vote.
+        deadline = _compute_deadline(options, notice, parent_deadline, endorsement.council_name)
     pins = [] if endorsement.proposal is None or parent_question is not None else [endorsement.subject]
     attached = AttachmentList.empty()
     heading, body_text = attached.add(title), attached.add_optional(text)

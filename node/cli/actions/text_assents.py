@@ -23,7 +23,8 @@ from node.cli.actions.version_output import (
     format_for_signing,
     format_version_changes,
 )
-from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
+from node.cli.terminal.confirmation import is_at_terminal, yes_option
+from node.cli.terminal.consent import get_consent
 from node.cli.terminal.formatting import clean_text, one_line, print_notes, short_id
 from node.cli.terminal.selection import command_argument
 from node.errors import Refused
@@ -36,7 +37,7 @@ _MAX_RIVALS = 3
 class ChosenVersion(NamedTuple):
     """The version that a command signs.
 
-    asks: whether the member has to confirm it.
+    asks: whether the member named only the proposal, and so is asked about its text and not an exact version.
     shows: whether it is printed first.
     """
 
@@ -50,7 +51,7 @@ def version_options(function: _F) -> _F:
     return click.option(
         "--version",
         metavar="ID",
-        help="Agree to exactly this version of the proposal, without being asked. `moot show` prints the id beside each version.",
+        help="Agree to exactly this version of the proposal. `moot show` prints the id beside each version.",
     )(yes_option("Do not ask. Agree to the latest version by anyone, as a script does.")(function))
 
 
@@ -126,10 +127,8 @@ def _check_seen(signer: Signer, proposal: ProposalAnswer, latest: VersionAnswer)
     )
 
 
-def present_version(
-    signer: Signer, proposal: ProposalAnswer, chosen: ChosenVersion, *, signs: bool, yes: bool = False
-) -> None:
-    """Print the chosen version on stderr, and ask if necessary. Raise `Refused` if the answer is no.
+def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVersion, *, signs: bool) -> None:
+    """Print the chosen version on stderr, and choose the question that is asked before signing.
 
     signs: whether the member has anything left to sign for it.
     """
@@ -145,24 +144,27 @@ def present_version(
             lines += format_version_changes(proposal, text, version)
     lines += format_for_signing(proposal, version)
     lines += warnings
+    signer.show_summary({})
     if not (chosen.asks and signs):
         print_notes(lines)
-        return confirm_missing(signer, lines, yes=yes or not signs)
+        return confirm_missing(signer, lines)
     if NOT_ARRIVED in lines:
         lines.append(lines.pop(lines.index(NOT_ARRIVED)))  # A long text would push it off the screen.
     if proposal.suggestions:
         lines.append("You agree to the text above, without the suggestions.")
     if agreed:
         lines.append("This replaces your agreement to the earlier text.")
+    print_notes(lines)
     if (no_say := explain_missing_say(signer)) is not None:
-        return confirm([*lines, no_say], "Agree anyway?")
+        print_notes([no_say])
+        return get_consent().set_question("Agree anyway?")
     standing = proposal.standing
     decides = (
         standing is not None
         and not (standing.forming or standing.lacking_classes)
         and len({*version.agree, me}) >= standing.needed
     )
-    return confirm(lines, "Your agreement decides this. Agree?" if decides else "Agree?")
+    return get_consent().set_question("Your agreement decides this. Agree?" if decides else "Agree?")
 
 
 def _list_warnings(proposal: ProposalAnswer, version: str) -> Iterator[str]:

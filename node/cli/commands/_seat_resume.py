@@ -9,10 +9,10 @@ from node.api.schemas.seats import RepairAnswer
 from node.cli.actions.motions import sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import moves_in_council
-from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
+from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
-from node.cli.terminal.formatting import clean_text, short_id
+from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.errors import Refused
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Effect
@@ -26,9 +26,8 @@ from protocol.log.operation import MAX_PARTS
     metavar="DIGEST",
     help="If your seat has ended: the text that `moot seat bring` printed in the common council.",
 )
-@yes_option("Do not ask before signing.")
 @moves_in_council
-def resume(caller: CommandContext, /, after: str | None, yes: bool, wait: bool, seconds: float | None) -> None:
+def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: float | None) -> None:
     """Make your decisions count in a common council again, after some of them were lost.
 
     If your council has restored a backup, a common council may have decisions that your council no longer has. It then
@@ -52,6 +51,8 @@ def resume(caller: CommandContext, /, after: str | None, yes: bool, wait: bool, 
             else ""
         )
         raise Refused("seat-split", " ".join([*repair.splits, repair.obstacle]) + advice)
+    if after is not None:
+        signer.show_summary({"Agree to": f"resume after the epoch {after}"})
     if any(step.to_sign for step in repair.steps) and not caller.as_json:
         lines = [*repair.splits, *(f"Lost: {line}." for line in repair.lost)]
         if repair.lost:
@@ -59,7 +60,9 @@ def resume(caller: CommandContext, /, after: str | None, yes: bool, wait: bool, 
                 "Only your counting computers vouch for this list. If you never decided one of these, decide that question first. It is then not repeated."
             )
         lines += [f"You agree to this: {step.words}." for step in repair.steps if step.to_sign]
-        confirm(lines, "Do you agree?" if is_at_terminal(caller, yes=yes) else None)
+        signer.show_summary({})
+        print_notes(lines)
+        get_consent().set_question("Do you agree?")
     motion = None
     for step in repair.steps:
         if step.to_sign and step.motion is None:

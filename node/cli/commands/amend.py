@@ -27,6 +27,7 @@ from node.cli.actions.version_output import (
 )
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
+from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.editor import can_open_editor, edit_text
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_json, print_notes, reveal_text, short_id
@@ -317,8 +318,8 @@ def _withdraw(signer: Signer, proposal: ProposalAnswer, yes: bool) -> None:
         confirm_consequences(signer, "take-back", proposal.proposal, "Withdraw it anyway?", unless="--yes")
     if proposal.alternatives:
         listed = ", ".join(describe_author(proposal.get_version(one.version)) for one in proposal.alternatives[:10])
-        question = "Withdraw it anyway?" if is_at_terminal(signer.caller, yes=yes) else None
-        confirm([f"This also stops the alternatives: {listed}."], question)
+        print_notes([f"This also stops the alternatives: {listed}."])
+        get_consent().set_question("Withdraw it anyway?")
     operation = signer.sign("proposal.withdraw", proposal=proposal.proposal)
     signer.caller.print_answer(
         {"proposal": proposal.proposal, "operation": operation}, f"You have withdrawn '{title}'."

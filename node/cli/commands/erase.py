@@ -9,9 +9,10 @@ from node.cli.actions.ballots import quoted_title
 from node.cli.actions.consequences import confirm_consequences
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
-from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
+from node.cli.terminal.confirmation import yes_option
+from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import pluralize, print_json, print_lines, short_id
+from node.cli.terminal.formatting import pluralize, print_json, print_lines, print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.errors import Refused
 from protocol.ids import parse_operation_id
@@ -74,7 +75,8 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
             copies = [one for one in proposal.suggestions if one.on == picked.id]
         elif not proposal.get_version(picked.id).erased:
             warning = "If you delete any part of a version, even its note or a file, it can no longer be adopted."
-            confirm([warning], "Delete it anyway?" if is_at_terminal(caller, yes=yes) else None)
+            print_notes([warning])
+            get_consent().set_question("Delete it anyway?")
     if picked.kind == "ballot.open":
         _check_ballot_erasable(signer, picked.id)
     for edit in (

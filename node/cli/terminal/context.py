@@ -31,7 +31,7 @@ class CommandContext:
 
     name: the NAME in `--as NAME`, or None.
     seat: the COUNCIL in `--as NAME@COUNCIL`, for which the person acts as a delegate, or None.
-    council, passphrase_fd, as_json: the options `--council`, `--passphrase-fd` and `--json`.
+    council, passphrase_fd, as_json, yes: the options `--council`, `--passphrase-fd`, `--json` and `--yes`.
     """
 
     name: str | None = None
@@ -39,6 +39,7 @@ class CommandContext:
     council: str | None = None
     passphrase_fd: int | None = None
     as_json: bool = False
+    yes: bool = False
 
     @classmethod
     def from_as_option(cls, value: str | None) -> "CommandContext":
@@ -113,7 +114,7 @@ def _store_offline_file(ctx: click.Context, _: click.Parameter, file: str | None
 
 
 def signing_options(function: _F) -> _F:
-    """Add `--passphrase-fd`, `--offline` and `--dry-run` to a command that signs something in a council."""
+    """Add `--yes`, `--passphrase-fd`, `--offline` and `--dry-run` to a command that signs something in a council."""
     offline = click.option(
         "--offline",
         metavar="FILE",
@@ -122,7 +123,10 @@ def signing_options(function: _F) -> _F:
         callback=_store_offline_file,
         help="Use this option if this computer has no connection. The node does not have to run. The command then also saves a record of your action in FILE. Take the file to another member's computer, and type `moot submit FILE` there. To save the record as a QR code, choose a file name that ends in .svg or .png. To save it as text, choose .txt.",
     )
-    return passphrase_option(offline(dry_run_option(function)))
+    yes = click.option(
+        "--yes", is_flag=True, expose_value=False, callback=store_in_context, help="Do not ask before signing."
+    )
+    return yes(passphrase_option(offline(dry_run_option(function))))
 
 
 def print_json(answer: Mapping[str, object]) -> None:

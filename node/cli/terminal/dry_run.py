@@ -30,10 +30,13 @@ class Plan:
 
     operations: what it would sign, by the stand-in id that the command was given for each.
     also: its other actions, as phrases such as `create a key for ana`.
+    counts, instructed: as in `DryRunAnswer`.
     """
 
     operations: "dict[str, PlannedOperation]" = field(default_factory=dict)
     also: list[str] = field(default_factory=list)
+    counts: bool | None = None
+    instructed: str | None = None
 
 
 def get_plan() -> Plan | None:
@@ -93,15 +96,16 @@ def dry_run_option(function: _F) -> _F:
 
 def _print_plan(plan: Plan, *, as_json: bool, is_complete: bool) -> None:
     from node.api.schemas.terminal import DryRunAnswer
+    from node.cli.terminal.field_values import format_field
     from node.cli.terminal.formatting import clean_text, indent, print_json, print_lines
 
     if as_json:
-        return print_json(DryRunAnswer(True, list(plan.operations.values()), plan.also))
+        return print_json(DryRunAnswer(True, list(plan.operations.values()), plan.also, plan.counts, plan.instructed))
     for number, operation in enumerate(plan.operations.values(), start=1):
         where = f"in {clean_text(operation.council_name)} as {clean_text(operation.role)}"
         print_lines(f"{number}. Would sign {operation.kind} {where}")
         for name, value in operation.fields.items():
-            text = _format_value(value)
+            text = format_field(name, value)
             print_lines([f"   {name}:", indent(text, 7)] if "\n" in text else f"   {name}: {clean_text(text)}")
     print_lines(f"Would {clean_text(action)}." for action in plan.also)
     if plan.operations and not is_complete:
@@ -109,9 +113,3 @@ def _print_plan(plan: Plan, *, as_json: bool, is_complete: bool) -> None:
     if not plan.operations and not plan.also:
         print_lines("This command would sign nothing.")
     return print_lines("This was a dry run. Nothing was signed or changed.")
-
-
-def _format_value(value: Any) -> str:
-    import json
-
-    return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)

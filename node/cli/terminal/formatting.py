@@ -118,7 +118,7 @@ def print_columns(rows: Sequence[Sequence[str]], headings: Sequence[str] = ()) -
 
 def print_note_fields(fields: Mapping[str, str]) -> None:
     """Print labelled values to stderr, one on each line, with the values aligned."""
-    width = max(map(len, fields)) + 1
+    width = max(map(len, fields), default=0) + 1
     for label, value in fields.items():
         click.echo(f"{label + ':':<{width}} {style_text(clean_text(value), sys.stderr, bold=True)}", err=True)
 

@@ -38,7 +38,7 @@ _TERMS: Final = {
 """Words that a newcomer does not know -> their definitions. Each page defines the words that it uses."""
 
 _COMMON_OPTIONS: Final = frozenset(
-    {"--council", "--alone", "--passphrase-fd", "--offline", "--dry-run", "--json", "--help"}
+    {"--council", "--alone", "--yes", "--passphrase-fd", "--offline", "--dry-run", "--json", "--help"}
 )
 """Options that mean the same in many commands. A page lists them after the command's own options."""
 
@@ -114,7 +114,8 @@ def _list_options(ctx: click.Context) -> tuple[_Rows, _Rows]:
     own, common = _Rows(), _Rows()
     for option in ctx.command.get_params(ctx):
         if isinstance(option, click.Option) and (row := option.get_help_record(ctx)) is not None:
-            (own if _COMMON_OPTIONS.isdisjoint(option.opts) else common).append((row[0], _reword_range(row[1])))
+            is_own = _COMMON_OPTIONS.isdisjoint(option.opts) or (option.name == "yes" and option.expose_value)
+            (own if is_own else common).append((row[0], _reword_range(row[1])))
     return own, common
 
 

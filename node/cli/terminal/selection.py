@@ -12,9 +12,10 @@ from node.api.schemas import CouncilLine, JoinAnswer, MemberAnswer, MotionAnswer
 from node.cli.terminal.advice import remember_council
 from node.cli.terminal.context import DEFAULT_COUNCIL, CommandContext, store_in_context
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
+from node.cli.terminal.titles import join_candidates
 from node.client import Client
 from node.errors import Refused
-from node.support.name_matching import LATEST_WORDS, find_by_name, normalized_name
+from node.support.name_matching import LATEST_WORDS, find_by_name, is_copied_id, is_whole_title, normalized_name
 
 PROPOSAL_KINDS = ("proposal.open", "proposal.amend")
 """The kinds of operations that are a proposal or a version of one."""
@@ -24,6 +25,9 @@ _TYPEABLE_TITLE = re.compile(r"\w[\w ,.?-]{2,48}")
 
 _LIST_COMMANDS = {"ballot": "moot ballot list --all", "proposal": "moot show"}
 """The commands that list everything with a title, by type."""
+
+_SUBJECT_KEY: Final = "folkmoot.subject"
+"""The key in click's context for the title or id that the command is about, if this node has several councils."""
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _T = TypeVar("_T")
@@ -126,6 +130,8 @@ def pick_council(client: Client, query: str | None, about: str | None = None, pe
     line = _choose_council(client, councils, about, person) if query is None else _find_council(councils, query)
     if len(councils) > 1:
         remember_council(line.council)
+        if about is not None and (ctx := click.get_current_context(silent=True)) is not None:
+            ctx.meta[_SUBJECT_KEY] = about
     return line
 
 
@@ -157,10 +163,11 @@ def _choose_council(
     visible = [line for line in councils if not line.put_away] or councils
     candidates = [line for line in visible if line.current and line.members and not line.reads] or visible
     # If the command names an item that exists in only one council, even a parent council, choose that council.
-    is_unknown = False
+    is_unknown, matches = False, list[Resolved]()
     searched = [] if about is None else candidates if normalized_name(about) in LATEST_WORDS else visible
     if len(searched) > 1:
-        containing = {match.council for match in client.get("/v1/resolve", list[Resolved], what=about)}
+        matches = client.get("/v1/resolve", list[Resolved], what=about)
+        containing = {match.council for match in matches}
         candidates = [line for line in searched if containing == {line.council}] or candidates
         is_unknown = not containing
     if len(candidates) > 1 and person is not None:
@@ -168,14 +175,10 @@ def _choose_council(
     if len(candidates) > 1 and is_unknown:
         message = f"Nothing found for {about!r} in any council here. Enter part of the title, or the first characters of the id. Or name the council with -c NAME."
         raise Refused("id-unknown", message)
-    if (
-        len(candidates) > 1
-        and (
-            chosen := _ask_choice(
-                candidates, lambda line: f"{line.name} ({short_id(line.council)})", "You are in several councils:"
-            )
-        )
-        is not None
+    fitting = f"{_describe_matches(about, matches, councils)} " if about and len(matches) > 1 else ""
+    heading = f"{fitting}You are in several councils:"
+    if len(candidates) > 1 and (
+        chosen := _ask_choice(candidates, lambda line: f"{line.name} ({short_id(line.council)})", heading)
     ):
         return chosen
     if len(candidates) > 1:
@@ -186,8 +189,46 @@ def _choose_council(
             sorted(f"{line.name} {short_id(line.council)}" if has_duplicates else line.name for line in listed)
         )
         hint = "-c and the first characters of its id, since two have the same name" if has_duplicates else "-c NAME"
-        raise Refused("council-several", f"You are in several councils: {names}. Name the one you mean with {hint}.")
+        raise Refused("council-several", f"{heading} {names}. Name the one you mean with {hint}.")
     return candidates[0]
+
+
+def _describe_matches(query: str, matches: Sequence[Resolved], councils: Sequence[CouncilLine]) -> str:
+    names = {line.council: one_line(line.name) for line in councils}
+    listed = [
+        f"{_describe_operation(match, True)} in {names.get(match.council, 'another council')}" for match in matches
+    ]
+    return f"{query!r} matches several: {join_candidates(listed)}."
+
+
+def _check_councils_above(client: Client, query: str, own: Sequence[Resolved], category: str | None) -> None:
+    """Raise `Refused` if the command's subject is a partial title that also fits an open item of a council above.
+
+    A council's lists include those items, so `-c` does not tell them apart.
+
+    own: the matches in the chosen council.
+    category: `proposal` or `ballot`, if the command takes only one of them.
+    """
+    ctx = click.get_current_context(silent=True)
+    if ctx is None or ctx.meta.get(_SUBJECT_KEY) != query or is_copied_id(query):
+        return
+    if normalized_name(query) in LATEST_WORDS or any(is_whole_title(match.title, query) for match in own):
+        return
+    from node.api.schemas.seats import SeatsAnswer
+
+    councils = client.get("/v1/councils", list[CouncilLine])
+    unvisited, pending = {line.council for line in councils} - {own[0].council}, [own[0].council]
+    rivals: list[Resolved] = []
+    while pending and unvisited:
+        for parent in client.get(f"/v1/councils/{pending.pop()}/seats", SeatsAnswer).parents:
+            if parent.council in unvisited:
+                unvisited.remove(parent.council)
+                pending.append(parent.council)
+                matches = client.get("/v1/resolve", list[Resolved], what=query, council=parent.council, kind=category)
+                rivals += [match for match in matches if match.open]
+    if rivals:
+        advice = "Enter more of the title, or the id, and name its council with -c NAME."
+        raise Refused("ambiguous", f"{_describe_matches(query, [*own, *rivals], councils)} {advice}")
 
 
 def _is_member(client: Client, line: CouncilLine, person: str) -> bool:
@@ -281,6 +322,8 @@ def pick_operation(
     if matches and not accepted:
         expected = " or ".join(dict.fromkeys(map(_describe_kind, kinds)))
         raise Refused("id-kind", f"{query!r} is {_describe_kind(matches[0].kind)}, but this command needs {expected}.")
+    if accepted and council is not None:
+        _check_councils_above(client, query, accepted, category)
     running = [match for match in accepted if match.open]
     if prefer_open and len(running) == 1 and len({normalized_name(match.title or match.id) for match in accepted}) == 1:
         return running[0]
@@ -318,7 +361,7 @@ def command_argument(client: Client, council: str, id_text: str, title: str | No
 def _describe_operation(operation: Resolved, is_id_shortened: bool) -> str:
     """Return an operation's id, title (or else kind), author and time in one line, for a list to choose from."""
 
-    label = operation.kind if operation.title is None else f"'{one_line(operation.title, 40)}'"
+    label = operation.kind if operation.title is None else f"'{one_line(operation.title, 80)}'"
     return f"{short_id(operation.id) if is_id_shortened else operation.id} ({label} by {one_line(operation.author, 30)}, {format_time(operation.time)})"
 
 
@@ -346,7 +389,7 @@ def _get_single(matches: Sequence[_T], not_found: Refused, describe: Callable[[_
     if len(matches) > 1 and (chosen := _ask_choice(matches, describe, f"{query!r} matches several:")) is not None:
         return chosen
     if len(matches) > 1:
-        choices = "; ".join(describe(match) for match in matches[:5])
+        choices = join_candidates([describe(match) for match in matches])
         raise Refused(
             "ambiguous",
             f"{query!r} matches several: {choices}. Enter more of the name, or the first characters of the id.",

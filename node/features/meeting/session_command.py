@@ -5,7 +5,7 @@ import click
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import now_ms
+from node.cli.terminal.formatting import format_deadline, now_ms
 from node.errors import Refused
 from node.features.meeting.schemas import MeetingAnswer
 from node.features.meeting.selection_command import format_meeting, pick_meeting
@@ -134,6 +134,7 @@ def confirm(caller: CommandContext, meeting: str) -> None:
     details = _get_meeting(signer, meeting)
     if details.minutes is None or details.minutes.held is None:
         raise Refused("meeting-held", "This meeting has not been ended yet. To end it: moot meeting end --room 12")
+    signer.show_summary({"Confirm": f"the minutes of the meeting of {format_deadline(details.line.at)}"})
     operation = signer.sign(
         "meet.attest", on=details.line.meeting, held=details.minutes.held.held, saw=bytes.fromhex(details.minutes.saw)
     )

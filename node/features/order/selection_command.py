@@ -7,6 +7,7 @@ from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_lines
 from node.cli.terminal.reader_language import terminal_reader
+from node.cli.terminal.titles import pick_titled
 from node.client import Client
 from node.errors import Refused
 from node.features.order import messages
@@ -16,20 +17,17 @@ from node.features.order.schemas import ArticleAnswer, OrderAnswer
 def pick_order(client: Client, path: str, query: str) -> OrderAnswer:
     """Return the group order whose title contains `query`, or whose id starts with it.
 
-    If several match and only one has not been placed yet, return that one. Otherwise raise `Refused`, as when none
-    matches.
+    Of several with the same title, return the only one that is not placed. Raise `Refused` if the choice is unclear.
 
     path: the council's path in the API.
     """
-    needle = query.strip().casefold()
-    orders = client.get(f"{path}/orders", list[OrderAnswer])
-    matches = [order for order in orders if order.order.startswith(needle) or needle in (order.title or "").casefold()]
-    running = [order for order in matches if not order.sent]
-    if len(matches) == 1 or len(running) == 1:
-        return (running or matches)[0]
-    problem = "matches several orders" if matches else "matches no order"
-    raise Refused(
-        "order-unknown", f"{query!r} {problem}. Type more of the title, or the id. To see all orders: moot order list"
+    return pick_titled(
+        client.get(f"{path}/orders", list[OrderAnswer]),
+        query,
+        lambda one: (one.order, one.title),
+        lambda problem: Refused("order-unknown", f"{problem} To see all orders: moot order list"),
+        "order",
+        lambda one: not one.sent,
     )
 
 

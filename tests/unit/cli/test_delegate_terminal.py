@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.api.schemas.votes import SecrecyAnswer
+from node.home.ssh_agent import format_fingerprint, list_identities
 from protocol.ids import parse_did_key
 from tests.homes import PASSPHRASE, run_in_thread
 from tests.ssh_agents import needs_agent, run_agent
@@ -42,6 +43,17 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
     )
     assert "passphrase" not in terminal.screen
     assert "does not count: Mill has instructed" in valley.mill.moot("--as", "ben", *cast, "yes", "--dry-run").out
+    for choice, counts in (("yes", False), ("no", True)):
+        planned = valley.mill.moot("--as", "ben", *cast, choice, "--dry-run", "--json").json
+        assert (planned["counts"], planned["instructed"]) == (counts, "no")
+        assert planned["operations"][0]["values"]["ballot"] == free["ballot"]
+    terminal.run(Step("moot --as ben mandate instruct 'A ferry' yes", ["Sign this? [y/N]: n"]), 1)
+
+    valley.sign("ana", "ballot", "open", "Sell to the ferry company?", "--in", "30d", "-c", "mill", *WAIT)
+    for council in ((), ("-c", "mill")):
+        refusal = valley.no("ben", "ballot", "cast", "ferry", "yes", *council)
+        assert all(part in refusal for part in ("'A ferry?'", "in The valley", "ferry company?'", "in Mill"))
+    valley.sign("ben", "ballot", "cast", "ferry company", "yes")
 
     against = valley.sign("ben", *cast, "yes", "--json")
     assert (against.json["revision"], against.json["instructed"], against.json["counts"]) == (1, "no", False)
@@ -60,9 +72,10 @@ def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkey
 
     with run_agent(monkeypatch) as agent:
         file = agent.create_key("token")
-        assert run_as_ben("device", "agent", file, "-c", "mill", "--dry-run") == "signed"
+        plan = valley.mill.moot("--as", "ben", "device", "agent", file, "-c", "mill", "--dry-run").out
         assert not list(valley.mill.config.keys_dir.glob("*.agent"))
         device = valley.sign("ben", "device", "agent", file, "-c", "mill", *WAIT, "--json").json["device"]
+        assert f"device: {device} ({format_fingerprint(list_identities()[0].blob)})" in plan
         assert f"{device} (ssh-agent)" in valley.look("device", "list", "ben", "-c", "mill")
         assert "already used in Mill" in valley.no("ana", "device", "agent", file, "-c", "mill")
         propose = ("propose", "Soup", "--text", "Hot.", "-c", "mill")
@@ -78,7 +91,8 @@ def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkey
         valley.decide("mandate", "give", offer, "--for", "30d")
         valley.heard()
         valley.asks("A ferry?", runs="1h")
-        assert run_as_ben("ballot", "cast", "A ferry", "yes", "-c", "valley") == "signed"
+        cast = Step("moot --as ben ballot cast 'A ferry' yes -c valley", ["Sign this? [y/N]: y"])
+        assert "Sign this? [y/N]: y\nYou voted" in Terminal(valley.mill.path, {}).run(cast)
         wait_until(
             valley.above,
             lambda: "voted yes" in valley.look("ballot", "show", "A ferry", "-c", "valley", at=valley.above),

@@ -49,6 +49,7 @@ def take_snapshot(home: Home) -> object:
         ("propose Tea --text Green. --move --offline tea.slip", "proposal.open motion.move", "Green."),
         ("assent Soup --wait", "motion.move", "(Soup)"),
         ("ballot open Tea? --in 30d", "ballot.open", "Tea?"),
+        ("meeting call 2099-01-01T19:00", "meet.call", "at: 2099-01-01 19:00"),
         ("invite --qr code.svg", "council.invite", "uses"),
         ("device program Bot --may comment", "program.enrol", "Would save the program's key in Bot.key"),
         ("absent --until 2099-01-01", "member.absent", "Would sign your return in advance"),

@@ -1,0 +1,53 @@
+"""Say in labelled rows what signing a deciding operation means."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
+
+from node.api.schemas import MotionAnswer, OperationAnswer
+from node.api.schemas.news import EffectAsked, EffectWords
+from node.cli.actions.operation_fields import FieldReader
+from node.cli.terminal.field_values import format_field
+from node.client.signer import MemberSigner
+from protocol.codec import encode
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.base import Body
+from protocol.council.operations.kinds import Assent, Move
+from protocol.ids import format_operation_id
+from protocol.log.operation import Content
+
+_ACTIONS: Final = {
+    "ballot.open": "start a vote",
+    "ballot.support": "ask for a vote on a proposal",
+    "ballot.withdraw": "cancel a vote",
+    "member.absent": "be listed as away",
+    "proposal.withdraw": "withdraw a proposal",
+}
+
+
+def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Sequence[Content]) -> dict[str, str]:
+    """Return the rows for one operation. A kind without words of its own is shown with all its fields."""
+    if isinstance(body, Move):
+        return {"Agree to": fetch_effect_words(signer, body.effect.data())}
+    if isinstance(body, Assent):
+        return {"Agree to": _fetch_motion_words(signer, format_operation_id(body.motion))}
+    if kind == "motion.withdraw":
+        id = format_operation_id(body.data()["assent"])
+        assent = signer.client.get(f"{signer.path}/operations/{id}", OperationAnswer)
+        return {"Withdraw": f"your agreement to {_fetch_motion_words(signer, assent.fields.get('motion', id))}"}
+    fields = FieldReader(signer.client, signer.council.council, signer.roll).describe(body, contents)
+    if isinstance(body, OpenBallot):
+        del fields["epoch"]
+        fields = {"title": fields["title"], **fields.pop("question"), **fields}
+        fields |= {"secret": "yes"} if body.secret else {}
+        fields |= {"effect": fetch_effect_words(signer, body.effect)} if body.effect else {}
+    rows = {name.capitalize(): format_field(name, value) for name, value in fields.items()}
+    return {"Action": _ACTIONS.get(kind, kind), **rows}
+
+
+def fetch_effect_words(signer: MemberSigner, effect: Mapping[str, Any]) -> str:
+    """Return what an effect would do, as a phrase such as `let Ana in`."""
+    return signer.client.post(f"{signer.path}/effect-words", EffectAsked(effect=encode(effect)), EffectWords).words
+
+
+def _fetch_motion_words(signer: MemberSigner, motion: str) -> str:
+    return signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer).words

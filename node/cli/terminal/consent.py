@@ -1,0 +1,57 @@
+"""The question that a person at a terminal answers before a command votes or agrees. `Signer.confirm` asks it."""
+
+from dataclasses import dataclass, field
+from typing import Final
+
+import click
+
+from node.cli.terminal.confirmation import confirm
+
+_CONSENT_KEY: Final = "folkmoot.consent"
+_QUESTION: Final = "Sign this?"
+_DECIDING_GROUPS: Final = frozenset({"assembly", "ballot", "motion", "proxy", "replacement"})
+_DECIDING_KINDS: Final = frozenset({"member.absent", "member.leave", "proposal.withdraw"})
+
+
+def is_deciding(kind: str) -> bool:
+    """Return whether operations of this kind take part in a decision."""
+    return kind.rpartition(".")[0] in _DECIDING_GROUPS or kind in _DECIDING_KINDS
+
+
+@dataclass(slots=True)
+class Consent:
+    """What the running command has shown and asked.
+
+    shown: the summaries that it has printed.
+    is_complete: whether they cover all that it signs, so that single operations need no summary.
+    question: what to ask before the next signature, or None.
+    answered: the questions to which the person has said yes.
+    """
+
+    shown: list[dict[str, str]] = field(default_factory=list)
+    is_complete: bool = False
+    question: str | None = None
+    answered: set[str] = field(default_factory=set)
+
+    def note_shown(self, summary: dict[str, str]) -> None:
+        """Record a printed summary, which the person has to confirm before the next signature."""
+        self.shown.append(summary)
+        self.question = self.question or _QUESTION
+
+    def set_question(self, question: str) -> None:
+        """Ask this, such as `Vote anyway?`, in place of the usual question, unless it has been answered."""
+        if question not in self.answered:
+            self.question = question
+
+    def ask(self) -> None:
+        """Ask the pending question, if any. Raise `Refused` if the answer is no."""
+        if self.question is not None:
+            confirm([], self.question, refusal="This was not signed." if self.answered else "Nothing was done.")
+            self.answered.add(self.question)
+            self.question = None
+
+
+def get_consent() -> Consent:
+    """Return the running command's `Consent`."""
+    consent: Consent = click.get_current_context().meta.setdefault(_CONSENT_KEY, Consent())
+    return consent

@@ -1,0 +1,152 @@
+"""Tests that commands ask at a terminal before they vote or agree, and never guess which item is meant."""
+
+import ast
+import shlex
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+import node
+from node.api.schemas.news import EffectAsked, EffectWords
+from node.cli.terminal.consent import is_deciding
+from node.errors import Refused
+from protocol.codec import encode
+from scripts.docs import walk_commands
+from tests.homes import PASSPHRASE, Home, run_in_thread
+from tests.two_computers import SPANS, WAIT
+from tests.walkthroughs.terminal import Step, Terminal
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = pytest.mark.xdist_group("consent")
+
+PEOPLE = ("ana", "ben", "cleo")
+AGREEING_KINDS = {"book.sign", "meet.attest", "quick.say", "topic.mark"}
+"""The kinds with which features vote or agree."""
+
+
+def list_calls() -> Iterator[tuple[str, str, ast.Call]]:
+    """Yield the file, the called name and the syntax of each call in the code of the commands."""
+    root = Path(node.__file__).parent
+    for path in (*root.glob("cli/**/*.py"), *root.glob("features/*/*command.py")):
+        if "sign" in (source := path.read_text()).lower():
+            for call in ast.walk(ast.parse(source)):
+                if isinstance(call, ast.Call):
+                    name = getattr(call.func, "attr", None) or getattr(call.func, "id", "")
+                    yield f"{path.parent.name}/{path.stem}", name, call
+
+
+def test_no_command_signs_a_decision_around_the_question() -> None:
+    calls = list(list_calls())
+    direct = {file for file, name, _ in calls if name in ("Draft", "MemberSigner", "_build_signed", "sign_draft")}
+    # These found or join a council, add a device, sign a return, and put an agreed replacement in place.
+    assert direct == {
+        "actions/founding",
+        "actions/joining",
+        "actions/device_passes",
+        "commands/absent",
+        "commands/_council_tellers",
+    }
+    drafted = [
+        word.value
+        for _, name, call in calls
+        if name == "Draft"
+        for word in ast.walk(call)
+        if isinstance(word, ast.Constant)
+    ]
+    assert not [kind for kind in drafted if is_deciding(str(kind)) or kind in AGREEING_KINDS]
+    agreeing = {
+        file
+        for file, name, call in calls
+        if name.startswith("sign") and call.args and getattr(call.args[0], "value", None) in AGREEING_KINDS
+    }
+    assert agreeing
+    assert agreeing <= {file for file, name, _ in calls if name == "show_summary"}
+
+
+def test_every_command_that_signs_in_a_council_takes_yes() -> None:
+    for ctx in walk_commands():
+        options = [name for option in ctx.command.params for name in option.opts]
+        assert "--offline" not in options or options.count("--yes") == 1, ctx.command_path
+
+
+@pytest.fixture(scope="module")
+def mill(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
+    with run_in_thread(tmp_path_factory.mktemp("mill")) as running:
+        home = running.home
+        for name in PEOPLE:
+            home.person(name)
+        home.sign("--as", "ana", "council", "found", "--name", "Mill", "--people", "3", *SPANS)
+        for name in PEOPLE[1:]:
+            home.sign("--as", name, "join", home.sign("--as", "ana", "invite", "--json").json["ticket"])
+        home.sign("--as", "ana", "admit", "--all", *WAIT)
+        for title in ("Ferry tickets?", "A new ferry?"):
+            home.sign("--as", "ana", "ballot", "open", title, "--in", "30d", *WAIT)
+            home.sign("--as", "ana", "propose", title, "--text", "Soon.", "--move")
+            home.sign("--as", "ana", "ideas", "ask", title)
+        home.sign("--as", "ana", "ideas", "add", "tickets", "Paper")
+        home.sign("--as", "ben", "hours", "gave", "ana", "2h", "Digging")
+        yield home
+
+
+def get_path(home: Home) -> str:
+    return f"/v1/councils/{home.moot('council', 'show', '--json').json['council']}"
+
+
+def count_signed(home: Home) -> int:
+    log = home.client().get(f"{get_path(home)}/operations", list[dict[str, object]])
+    return sum(not str(one["kind"]).startswith(("teller.", "council.epoch", "merge")) for one in log)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("command", "shown"),
+    [
+        ("ballot cast tickets yes --offline vote.slip", "Answer: yes"),
+        ("ballot open Tea? --in 30d", "Title: Tea?"),
+        ("ballot withdraw 'new ferry'", "(A new ferry?)"),
+        ("motion office treasurer ben", "Agree to: make ben"),
+        ("assent tickets --withdraw", "Withdraw: your agreement to approve 'Ferry tickets?'"),
+        ("propose Soup --text Hot. --move", "Agree to: approve 'Soup' Hot."),
+        ("council tellers replace --same", "Agree to: replace the counting computers"),
+        ("ideas mark tickets Paper=no", "Answer: Paper: no"),
+        ("hours yes --of ben", "ana -120 minutes"),
+    ],
+)
+def test_a_command_asks_once_and_signs_only_after_yes(
+    mill: Home, warm_moot: PreloadedMoot, tmp_path: Path, command: str, shown: str
+) -> None:
+    terminal, before = Terminal(mill.path, {"ana": PASSPHRASE}, tmp_path, warm=warm_moot), count_signed(mill)
+    terminal.run(Step(f"moot --as ana {command}", ["Sign this? [y/N]: n"]), 1)
+    assert shown in " ".join(terminal.screen.split())
+    assert "passphrase" not in terminal.screen
+    assert count_signed(mill) == before
+    assert not list(tmp_path.iterdir())
+    terminal.run(Step(f"moot --as ana {command}"))
+    print(terminal.screen)
+    assert terminal.screen.count("[y/N]") == 1
+    assert count_signed(mill) > before
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("option", ["--yes", "--json", "--dry-run"])
+def test_some_options_skip_the_question(mill: Home, warm_moot: PreloadedMoot, option: str) -> None:
+    terminal, before = Terminal(mill.path, {"ben": PASSPHRASE}, warm=warm_moot), count_signed(mill)
+    terminal.run(Step(f"moot --as ben ballot cast tickets no {option}"))
+    assert "[y/N]" not in terminal.screen
+    assert count_signed(mill) == before + (option != "--dry-run")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("command", ["ballot cast ferry yes", "assent ferry", "ideas add ferry Oars"])
+def test_a_word_of_two_titles_is_refused_even_if_one_begins_with_it(mill: Home, command: str) -> None:
+    done = mill.moot("--as", "ben", *shlex.split(command), passphrase=PASSPHRASE)
+    assert done.code == 1
+    assert all(part in done.err for part in ("matches several", "'Ferry tickets?'", "'A new ferry?'"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("effect", [b"\xff", encode({"kind": "admit"})])
+def test_a_malformed_effect_is_not_described(mill: Home, effect: bytes) -> None:
+    with pytest.raises(Refused, match=r"CBOR|must have a kind"):
+        mill.client().post(f"{get_path(mill)}/effect-words", EffectAsked(effect), EffectWords)
