@@ -85,7 +85,7 @@ def mill(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
             home.sign("--as", "ana", "propose", title, "--text", "Soon.", "--move")
             home.sign("--as", "ana", "ideas", "ask", title)
         home.sign("--as", "ana", "ideas", "add", "tickets", "Paper")
-        home.sign("--as", "ben", "hours", "gave", "ana", "2h", "Digging")
+        home.sign("--as", "ben", "hours", "gave", "2h", "ana")
         yield home
 
 
@@ -106,8 +106,8 @@ def count_signed(home: Home) -> int:
         ("ballot open Tea? --in 30d", "Title: Tea?"),
         ("ballot withdraw 'new ferry'", "(A new ferry?)"),
         ("motion office treasurer ben", "Agree to: make ben"),
-        ("assent tickets --withdraw", "Withdraw: your agreement to approve 'Ferry tickets?'"),
-        ("propose Soup --text Hot. --move", "Agree to: approve 'Soup' Hot."),
+        ("assent tickets --withdraw", "Withdraw: your agreement to adopt 'Ferry tickets?'"),
+        ("propose Soup --text Hot. --move", "Agree to: adopt 'Soup' Hot."),
         ("council tellers replace --same", "Agree to: replace the counting computers"),
         ("ideas mark tickets Paper=no", "Answer: Paper: no"),
         ("hours yes --of ben", "ana -120 minutes"),
@@ -123,7 +123,6 @@ def test_a_command_asks_once_and_signs_only_after_yes(
     assert count_signed(mill) == before
     assert not list(tmp_path.iterdir())
     terminal.run(Step(f"moot --as ana {command}"))
-    print(terminal.screen)
     assert terminal.screen.count("[y/N]") == 1
     assert count_signed(mill) > before
 
