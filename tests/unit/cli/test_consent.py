@@ -12,7 +12,7 @@ from node.api.schemas.news import EffectAsked, EffectWords
 from node.cli.terminal.consent import is_deciding
 from node.errors import Refused
 from protocol.codec import encode
-from scripts.docs import walk_commands
+from scripts.command_tree import walk_commands
 from tests.homes import PASSPHRASE, Home, run_in_thread
 from tests.two_computers import SPANS, WAIT
 from tests.walkthroughs.terminal import Step, Terminal
