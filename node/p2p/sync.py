@@ -26,7 +26,7 @@ from node.p2p.retry_interval import RetryIntervals
 from node.p2p.sync_initiator import AttachmentKey, SyncInitiator
 from node.p2p.sync_messages import RefusalFrame, encode_frame
 from node.p2p.sync_responder import SyncResponder
-from node.p2p.sync_session import SYNC_PROTOCOL, SyncReport, describe_version_mismatch
+from node.p2p.sync_session import SYNC_PROTOCOL, SyncReport, describe_missing_protocol
 from node.storage.metadata import PendingJoin
 from node.support.clock_limits import MAX_OFFSET_MS, RECENT_MS
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
@@ -68,7 +68,7 @@ class SyncObserver(Protocol):
         """Called when a peer has violated the sync protocol."""
 
     def handle_version_mismatch(self, peer: bytes, reason: str) -> None:
-        """Called when a peer turns out to run an incompatible version.
+        """Called when a peer turns out to run an incompatible program.
 
         reason: an explanation for the user.
         """
@@ -450,7 +450,7 @@ class Syncer:
                 await stream.finish()
         except ProtocolUnsupported:
             peer_state.unsupported = True
-            self._observer.handle_version_mismatch(peer, describe_version_mismatch(peer, SYNC_PROTOCOL))
+            self._observer.handle_version_mismatch(peer, describe_missing_protocol(peer, SYNC_PROTOCOL))
             return None
         except Malformed as error:
             self._observer.handle_violation(peer, error)

@@ -318,9 +318,9 @@ async def test_peer_without_our_protocols_is_logged_once_and_stays_connected(
     async with run_scripted_peer(tmp_path) as on:
         for _ in range(2):
             assert await on.ada.syncer.sync_now(on.ben.peer, on.id) is None
-        (message,) = [record.getMessage() for record in caplog.records if "another version" in record.getMessage()]
-        assert "does not support /folkmoot/sync/1" in message
-        assert "Update the older of the two" in message
+        (message,) = [record.getMessage() for record in caplog.records if "does not answer" in record.getMessage()]
+        assert "does not answer /folkmoot/sync/1" in message
+        assert "version" not in message
         operation = await write_operation(on.ada, ADA, on.id, "merge", {})
         assert operation in council_at(on.ada, on.id)
         assert not on.ada.host.is_blocked(on.ben.peer)
