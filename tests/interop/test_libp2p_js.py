@@ -1,5 +1,5 @@
-"""Tests in which a node talks to js-libp2p in both directions: handshake, ping, streams and gossip. js-libp2p also
-follows a council.
+"""Tests in which a node talks to js-libp2p in both directions: handshake, ping, streams and gossip. The example peer
+also joins a council.
 
 The first use fetches js-libp2p with npm; the tests are skipped without npm or a network.
 """
@@ -7,15 +7,31 @@ The first use fetches js-libp2p with npm; the tests are skipped without npm or a
 import json
 import shutil
 import subprocess
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from functools import cache
 from pathlib import Path
 
 import pytest
 import trio
 
+from node.p2p.sync_initiator import SyncInitiator
+from node.p2p.sync_session import SYNC_PROTOCOL
+from node.run import Node
+from node.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
 from node.testing import address
 from node.transport import Connected, Host
-from tests.network.councils import all_envelopes, make_people, run_node_of, submit
+from protocol.ids import format_operation_id
+from tests.network.councils import (
+    GUARD,
+    HALL,
+    all_envelopes,
+    council_at,
+    make_people,
+    run_node_of,
+    submit,
+    write_operation,
+)
 from tests.network.libp2p_hosts import ECHO, echo, host_settings, request_echo, run_hosts, wait_for_peer_event
 from tests.small_councils import World, small_charter
 
@@ -48,7 +64,7 @@ class Script:
 
     def __init__(self, process: trio.Process) -> None:
         self.process = process
-        self.said: dict[str, dict[str, object]] = {}
+        self.said: list[dict[str, object]] = []
         self._changed = trio.Event()
 
     async def listen(self) -> None:
@@ -57,15 +73,31 @@ class Script:
         async for data in self.process.stdout:
             *lines, rest = (rest + data).split(b"\n")
             for line in lines:
-                event = json.loads(line)
-                self.said[event.pop("what")] = event
+                self.said.append(json.loads(line))
                 self._changed.set()
                 self._changed = trio.Event()
 
-    async def hears(self, what: str) -> dict[str, object]:
-        while what not in self.said:
+    async def hears(self, what: str, **details: object) -> dict[str, object]:
+        """Wait for an event with these details, and return it."""
+        while not (found := [event for event in self.said if event.items() >= {"what": what, **details}.items()]):
             await self._changed.wait()
-        return self.said[what]
+        return found[0]
+
+
+@asynccontextmanager
+async def run_script(name: str, *arguments: str, folder: Path = PEER) -> AsyncIterator[Script]:
+    command = [find_node_with_libp2p(), str(PEER / name), *arguments]
+    process = await trio.lowlevel.open_process(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=folder)
+    script = Script(process)
+    async with process.stdin, process.stdout, trio.open_nursery() as nursery:
+        nursery.start_soon(script.listen)
+        try:
+            yield script
+        finally:
+            print(*script.said, sep="\n")  # noqa: T201  # shown if the test fails
+            process.kill()
+            with trio.CancelScope(shield=True):
+                await process.wait()
 
 
 async def run_exchanges(host: Host, script: Script) -> None:
@@ -83,7 +115,7 @@ async def run_exchanges(host: Host, script: Script) -> None:
     assert await request_echo(host, peer, bytes(100_000)) == bytes(100_000), "and the other way round"
     await host.wait_for_subscriber(TOPIC, peer)
     await host.publish(TOPIC, b"from Python")
-    assert (await script.hears("heard"))["text"] == "from Python"
+    assert await script.hears("heard") == {"what": "heard", "text": "from Python", "type": "signed"}
     assert await anext(messages) == (peer, b"from JavaScript")
     await host.disconnect(peer)
     assert await host.dial(address) == peer, "and it can be dialled"
@@ -96,24 +128,17 @@ async def accept_all(publisher: bytes, data: bytes) -> bool:
 
 @pytest.mark.trio
 async def test_ping_streams_and_gossip_work_with_js_libp2p() -> None:
-    node = find_node_with_libp2p()
-    async with run_hosts(host_settings(1, gossip=True), limit=LIMIT) as (host,), trio.open_nursery() as nursery:
-        command = [node, str(PEER / "peer.mjs"), host.addresses[0]]
-        process = await trio.lowlevel.open_process(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        script = Script(process)
-        nursery.start_soon(script.listen)
-        try:
-            await run_exchanges(host, script)
-        finally:
-            process.kill()
-            with trio.CancelScope(shield=True):
-                await process.wait()
-        nursery.cancel_scope.cancel()
+    find_node_with_libp2p()
+    async with (
+        run_hosts(host_settings(1, gossip=True), limit=LIMIT) as (host,),
+        run_script("echo.mjs", host.addresses[0]) as script,
+    ):
+        await run_exchanges(host, script)
 
 
 @pytest.mark.trio
 async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
-    """The script, which was written from the protocol's documentation alone, computes the same state from the log.
+    """The example peer computes the same state from the log.
 
     The log arrives in several frames.
     """
@@ -128,8 +153,60 @@ async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
     council = world.council
     async with run_node_of(tmp_path, ada) as server:
         await submit(server, all_envelopes(world))
-        command = [node, str(PEER / "sync.mjs"), address(server), council.id.hex()]
+        command = [node, str(PEER / "peer.mjs"), "fetch", address(server), format_operation_id(council.id)]
         done = await trio.run_process(command, capture_stdout=True, capture_stderr=True, check=False)
     assert done.returncode == 0, done.stderr.decode()
-    count = len(council)
-    assert json.loads(done.stdout) == {"operations": count, "promised": count, "digest": council.digest().hex()}
+    assert json.loads(done.stdout) == {"what": "verified", "operations": len(council), "digest": council.digest().hex()}
+
+
+@pytest.mark.trio
+async def test_example_peer_takes_part_in_a_private_council(tmp_path: Path) -> None:
+    find_node_with_libp2p()
+    world = World(charter=small_charter(visibility="members"))
+    ada, id = world.founder, world.council.id
+    invitation = world.invite(ada)
+    with trio.fail_after(GUARD):
+        async with run_node_of(tmp_path, HALL) as hall:
+            await submit(hall, all_envelopes(world))
+            nodes = (TicketNode(HALL.node, (address(hall).partition("/p2p/")[0],)),)
+            ticket = format_ticket(Ticket(id, "Mill Lane", invitation.id, invitation.seed, invitation.depth, 0, nodes))
+            async with run_script("peer.mjs", "join", ticket, "Jo", folder=tmp_path) as peer:
+                await peer.hears("waiting")
+                assert peer.said[0] == {"what": "waiting"}
+                (request,) = hall.service.get_heads(id, ()).deps
+                admission = {"effect": {"kind": "admit", "request": request}}
+                await write_operation(hall, ada, id, "motion.move", admission, (request,))
+                assert (await peer.hears("verified"))["digest"] == council_at(hall, id).digest().hex()
+
+                await peer.process.stdin.send_all(b"Who has a ladder?\n")
+                await peer.hears("stored")
+                talk = find_talk(hall, id, b"Who has a ladder?")
+
+                # A comment changes the state digest, so only its push can report this one.
+                await write_operation(
+                    hall, ada, id, "comment.write", {"on": talk, "text": 0}, (talk,), texts=("I do.",)
+                )
+                await peer.hears("push", digest=council_at(hall, id).digest().hex())
+                await peer.hears("operation", kind="comment.write", text="I do.")
+
+                # Copies that lack some of the log, or all of it, get it through the hall's connection to the peer.
+                (key,) = hall.host.list_connected_peers()
+                log = hall.service.load_envelopes(id, council_at(hall, id).dag.ids)
+                for count in (len(log) - 2, 0):
+                    async with run_node_of(tmp_path / str(count), ada) as copy:
+                        await copy.service.fetch_council(id, [(key, ())])
+                        await submit(copy, log[:count])
+                        async with await hall.host.open(key, SYNC_PROTOCOL) as stream:
+                            assert (await SyncInitiator(copy.service, stream).run(id)).complete
+                            await stream.finish()
+                        assert council_at(copy, id).digest() == council_at(hall, id).digest()
+
+                await peer.process.stdin.aclose()
+                assert await peer.process.wait() == 0
+
+
+def find_talk(node: Node, council: bytes, title: bytes) -> bytes:
+    """Return the id of the only operation whose first attachment is this title."""
+    contents = {id: node.service.find_attachment(council, id, 0) for id in council_at(node, council).dag.ids}
+    (talk,) = [id for id, content in contents.items() if content is not None and content.data == title]
+    return talk

@@ -1,7 +1,7 @@
 """Check another program against the test vectors: `python -m tests.vectors.conform COMMAND...`
 
 The program gets one question on each line of its input, in JSON, and answers each with one line of JSON. For a question
-that it does not support, it answers `null`. Chapter 14 of `docs/protocol.md` lists the questions.
+that it does not support, it answers `null`. `tests/vectors/README.md` lists the questions.
 The program has to flush its output after each answer.
 
 Exit status: 0 if no answer is wrong, 1 if one is or there was none, 2 if the command cannot be run or stops answering.
@@ -22,8 +22,8 @@ __all__ = ["main"]
 
 _CHAPTER_TITLES = {
     1: "Canonical CBOR", 2: "Keys and names", 3: "Operations", 4: "The log", 5: "Bodies", 6: "The charter", 7: "Epochs",
-    10: "Ballots", 12: "Tickets, files, certificates", 15: "Councils of councils", 16: "Committees", 17: "Secret ballots",
-    18: "Assemblies",
+    10: "Ballots", 11: "Frames", 12: "Tickets, files, certificates", 15: "Councils of councils", 16: "Committees",
+    17: "Secret ballots", 18: "Assemblies",
 }  # fmt: skip
 _LIST_FIELDS = ("outcomes", "effects", "epochs", "fits", "accepted")
 """The fields of answers that are compared item by item."""

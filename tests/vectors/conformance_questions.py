@@ -1,7 +1,7 @@
 """Questions that check another program against the test vectors, and the correct answers.
 
 A question is data that the program can read without knowing the vectors; an answer has only what other nodes rely on.
-`docs/protocol.md`, chapter 14, describes both. This module uses nothing but the standard library.
+`tests/vectors/README.md` describes both. This module uses nothing but the standard library.
 """
 
 import json
@@ -61,6 +61,7 @@ def list_questions() -> list[Question]:
         *_ask_about_councils(),
         *_ask_about_counts("counting", "count"),
         *_ask_about_counts("counting-lots", "count with too many lots"),
+        *_ask_about_files("frame", 11, _load_vector("frames"), "frames", "data"),
         *_ask_about_texts(_load_vector("tickets"), _load_vector("papers")),
         *_ask_about_files("certificate", 12, _load_vector("certificates"), "certificates", "file"),
         *_ask_about_files("certificate", 18, _load_vector("certificates-assembly"), "certificates", "file"),

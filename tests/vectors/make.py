@@ -63,6 +63,7 @@ from tests.vectors.endorsements import endorsements_history
 from tests.vectors.envelopes import envelopes_vector
 from tests.vectors.epoch_rules import epoch_rules_vector, group_rules_vector, order_rules_vector
 from tests.vectors.foundings import foundings_vector
+from tests.vectors.frames import frames_vector
 from tests.vectors.idea_questions import ideas_history, surveys_history
 from tests.vectors.kind_fields import add_new_kinds
 from tests.vectors.lists import lists_history
@@ -497,7 +498,7 @@ def build_files() -> dict[str, str]:
     builders = {
         "codec": codec_vector, "ids": ids_vector, "keys": signatures_vector, "operations": envelopes_vector, "charter": charters_vector,
         "council": council_vector, "tickets": tickets_vector, "tickets-door": door_tickets_vector, "seats": light_clients_vector, "federation": federation_vector, "federation-ballot": instructions_vector, "federation-endorsement": endorsement_vector, "federation-check": reviews_vector, "counting": counting_vector, "counting-lots": long_lots_vector, "bundles": bundles_vector,
-        "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector,
+        "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector, "frames": frames_vector,
         "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
         "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
     }  # fmt: skip
@@ -514,6 +515,7 @@ def _to_json(vector: dict[str, Any]) -> str:
 @default_rules("folkmoot/1")
 def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
     builders = {
+        "frames": frames_vector,
         "shapes": bodies_vector,
         "shapes-draft": draft_bodies_vector,
         "shapes-resume": resume_bodies_vector,

@@ -10,6 +10,7 @@ import { charterDigest, readCharter } from "./charter.mjs";
 import { Council } from "./council.mjs";
 import { stateDigest } from "./digest.mjs";
 import { fraction } from "./fraction.mjs";
+import { readFrame } from "./frames.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { readEnvelope } from "./operation.mjs";
 import { readPaper } from "./papers.mjs";
@@ -75,6 +76,7 @@ const ANSWERS = {
   charter: ({ data }) => validate(() => ({ digest: hex(charterDigest(readCharter(decode(unhex(data))))) })),
   council,
   count,
+  frame: ({ data }) => validate(() => void readFrame(unhex(data))),
   ticket: ({ text }) => validate(() => ({ data: hex(parseTicket(text)) })),
   text: ({ text }) => validate(() => void readPaper(text)),
   certificate,

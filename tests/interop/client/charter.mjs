@@ -61,7 +61,7 @@ export const isLasting = (charter) => charter.rules.includes("folkmoot/5") || is
 export const isSixth = (charter) => charter.rules.includes("folkmoot/6") || hasDoor(charter);
 /** Whether every decision is checked against today's members (chapter 7.2), and delegates only propose (chapter 15.6). */
 export const hasDoor = ({ rules }) => rules.includes("folkmoot/7");
-const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
+export const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
 const FIELDS = ["version", "template", "name", "purpose", "visibility", "size", "thresholds", "tellers", "ballots", "durations", "limits", "rules"];
 const YEAR_SECONDS = 31_536_000;
 

@@ -11,13 +11,14 @@ import { join } from "node:path";
 import { checkBundles } from "./bundles.mjs";
 import { checkCertificates } from "./certificate.mjs";
 import { checkComparisons } from "./comparisons.mjs";
+import { checkFrames } from "./frames.mjs";
 import { checkCouncil, checkFoundings, checkLog } from "./logs.mjs";
 import { checkSecret } from "./secret.mjs";
 import { checkSeats } from "./seats.mjs";
 import { checkTraces } from "./traces.mjs";
 import { CHECKS, readJson } from "./vectors.mjs";
 
-const VECTORS = { ...CHECKS, bundles: checkBundles, certificates: checkCertificates, council: checkCouncil, federation: checkCouncil, limits: checkCouncil, rules: checkCouncil, foundings: checkFoundings, negentropy: checkComparisons, seats: checkSeats, secret: checkSecret, traces: checkTraces };
+const VECTORS = { ...CHECKS, bundles: checkBundles, certificates: checkCertificates, council: checkCouncil, federation: checkCouncil, limits: checkCouncil, rules: checkCouncil, foundings: checkFoundings, frames: checkFrames, negentropy: checkComparisons, seats: checkSeats, secret: checkSecret, traces: checkTraces };
 
 const formatCounts = (totals) => Object.entries(totals).map(([name, count]) => `${name} ${count}`).join(", ");
 

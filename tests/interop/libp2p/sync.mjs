@@ -1,66 +1,94 @@
-// Syncs a public council as docs/protocol.md 11.1 describes, and computes its state: node sync.mjs ADDRESS COUNCIL
-import { decode, encode } from '../client/cbor.mjs'
-import { Council } from '../client/council.mjs'
-import { stateDigest } from '../client/digest.mjs'
-import { readEnvelope } from '../client/operation.mjs'
+// Both sides of a sync (docs/protocol.md, 11.1), and the receiving side of a push (11.2).
 
-// js-libp2p 3 needs Promise.withResolvers, which Node 20 lacks.
-Promise.withResolvers ??= function () {
-  let resolve, reject
-  const promise = new Promise((a, b) => { resolve = a; reject = b })
-  return { promise, resolve, reject }
-}
+import { Refused, hex, require, unhex } from "../client/bytes.mjs";
+import { RULES } from "../client/charter.mjs";
+import { splitIds } from "../client/frames.mjs";
+import { Side } from "../client/negentropy.mjs";
 
-const { createLibp2p } = await import('libp2p')
-const { tcp } = await import('@libp2p/tcp')
-const { noise } = await import('@chainsafe/libp2p-noise')
-const { yamux } = await import('@chainsafe/libp2p-yamux')
-const { identify } = await import('@libp2p/identify')
-const { multiaddr } = await import('@multiformats/multiaddr')
+const CLOSED = ["no", "closed", "This peer does not exchange data about that council with you."];
+const MAX_COMPARISON = 256 * 1024;
 
-const [, , address, council] = process.argv
-const node = await createLibp2p({
-  transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()], services: { identify: identify() }
-})
-const stream = await node.dialProtocol(multiaddr(address), '/folkmoot/sync/1')
+const greet = (channel, replica) => {
+  const epochs = replica.council?.epochs.slice(-64) ?? [];
+  return channel.send("hello", {
+    version: 1,
+    council: unhex(replica.id),
+    operations: replica.list().length,
+    first: epochs[0]?.number ?? 0,
+    epochs: epochs.map(({ digest }) => digest),
+    rules: [...RULES],
+  });
+};
 
-const send = (message) => {
-  const [head, body] = [Buffer.alloc(4), encode(message)]
-  head.writeUInt32BE(body.length)
-  stream.send(Buffer.concat([head, body]))
-}
+/** Fetch the whole log, unless the other side refuses. Return the rule of its refusal, or null. */
+export const fetchLog = async (channel, replica) => {
+  await greet(channel, replica);
+  const [answer, rule] = await channel.receive("hello", "no");
+  if (answer === "no") return rule;
+  await channel.send("all", 0, new Uint8Array());
+  for (;;) {
+    const [type, envelopes] = await channel.receive("operations", "end");
+    if (type === "end") return null;
+    for (const envelope of envelopes) replica.insert(envelope);
+  }
+};
 
-async function * readFrames () {
-  let rest = Buffer.alloc(0)
-  for await (const data of stream) {
-    rest = Buffer.concat([rest, Buffer.from(data.subarray())])
-    while (rest.length >= 4 && rest.length >= 4 + rest.readUInt32BE()) {
-      const end = 4 + rest.readUInt32BE()
-      yield decode(rest.subarray(4, end), 655_360)
-      rest = rest.subarray(end)
+/** Send one operation, and wait until the other side has it on disk. A push is faster, but gets no answer. */
+export const sendOperation = async (channel, replica, envelope) => {
+  await greet(channel, replica);
+  await channel.receive("hello");
+  await channel.send("operations", [envelope]);
+  await channel.receive("taken");
+};
+
+/** Return the frames that answer one question of a sync. */
+const answerQuestion = (replica, [type, ...fields]) => {
+  const select = (isWanted) => [...replica.list().filter(isWanted).map(({ id }) => ["operations", [replica.envelopes.get(id)]]), ["end"]];
+  switch (type) {
+    case "compare": {
+      const items = replica.list().map(({ depth, id }) => ({ timestamp: BigInt(depth), id: unhex(id) }));
+      return [["compare", new Side(items, false, MAX_COMPARISON).answer(fields[0]).reply]];
+    }
+    case "want": {
+      const wanted = new Set(splitIds(fields[0]));
+      return select(({ id }) => wanted.has(id));
+    }
+    case "all":
+      return select(({ depth, id }) => depth > fields[0] || (depth === fields[0] && id >= hex(fields[1])));
+    case "operations":
+      for (const envelope of fields[0]) replica.insert(envelope);
+      return [["taken", fields[0].length]];
+    case "content":
+      return [["no", "no-content", "This peer stores no attachments apart from envelopes."]];
+    default:
+      throw new Refused("sync-question", type === "no" ? fields[1] : `${type} is not a question`);
+  }
+};
+
+/** Answer a sync that `node` has opened, until it closes the stream. */
+export const answerSync = async (channel, replica, node) => {
+  const [, { version, council }] = await channel.receive("hello");
+  if (version !== 1) return channel.send("no", "version", "This peer only knows version 1.");
+  if (hex(council) !== replica.id || !replica.mayRead(node)) return channel.send(...CLOSED);
+  await greet(channel, replica);
+  for await (const question of channel.frames) {
+    for (const frame of answerQuestion(replica, question)) {
+      if (!replica.mayRead(node)) return channel.send(...CLOSED);
+      await channel.send(...frame);
+    }
+  }
+};
+
+/** Insert the operations that `node` pushes, and ask for those that it only names. Yield the outcomes of each frame. */
+export async function* receivePushes(channel, replica, node) {
+  for await (const [type, council, items] of channel.frames) {
+    require(["news", "spread", "have"].includes(type), "push-frame", `${type} is not a push`);
+    if (hex(council) !== replica.id || !replica.mayRead(node)) continue;
+    if (type === "have") {
+      const missing = splitIds(items).filter((id) => !replica.envelopes.has(id));
+      if (missing.length > 0) await channel.send("lack", council, unhex(missing.join("")));
+    } else {
+      yield items.map((envelope) => replica.insert(envelope));
     }
   }
 }
-
-const frames = readFrames()
-const receive = async (...expected) => {
-  const { value = ['the end of the stream'] } = await frames.next()
-  if (!expected.includes(value[0])) throw new Error(`${value} came in place of ${expected}`)
-  return value
-}
-
-send(['hello', { version: 1, council: Buffer.from(council, 'hex'), operations: 0, first: 0, epochs: [] }])
-const [, hello] = await receive('hello')
-send(['all', 0, new Uint8Array()])
-let replica = null
-let operations = 0
-for (let [kind, envelopes] = await receive('operations'); kind !== 'end'; [kind, envelopes] = await receive('operations', 'end')) {
-  for (const operation of envelopes.map(readEnvelope)) {
-    operations += 1
-    if (replica === null) replica = new Council(operation)
-    else if (replica.insert(operation).outcome !== 'inserted') throw new Error(operation.id)
-  }
-}
-console.log(JSON.stringify({ operations, promised: Number(hello.operations), digest: Buffer.from(stateDigest(replica)).toString('hex') }))
-await node.stop()
-process.exit(0)
