@@ -56,4 +56,4 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")
-    expect(ada.get_by_text("bank: SEK 67.00")).to_be_visible()
+    expect(ada.get_by_text("bank: SEK 67.00", exact=True)).to_be_visible()

@@ -5,10 +5,10 @@ import { nameMember, shortenKey } from "./effect_words.js";
 import { hex } from "./ids.js";
 import { formatList, gettext } from "./phone_words.js";
 import { checkSeals, computeSeal, formatEpochCode } from "./proof_seal.js";
-import { digestOf, readText } from "./proof_signatures.js";
+import { digestOf } from "./proof_signatures.js";
 import { describeResult, withShownOptions } from "./result_words.js";
 import { orNull } from "./saved_history.js";
-import { describeSignatures, formatEffect, formatTime, readTitle } from "./saved_signatures.js";
+import { describeSignatures, foldText, formatEffect, formatTime, readTitle } from "./saved_signatures.js";
 
 const WARNINGS = {
   incomplete: gettext("Records are missing from this copy, so the lists below may be incomplete. Check another member’s copy."),
@@ -90,10 +90,9 @@ class CopyReport {
   }
 
   async *describeText(decision) {
-    const version = this.copy.find(decision.effect.version), text = await orNull(() => readText(version, version.body.text));
     yield ["entry", await readTitle(this.copy, decision.effect.version)];
     yield* this.describeBacking(decision);
-    yield text === null ? ["plain", gettext("The text is not in this copy.")] : ["fold", gettext("Read the text"), () => [["text", text]].values()];
+    yield await foldText(this.copy, decision.effect.version);
   }
 
   *describeWarnings() {

@@ -17,9 +17,13 @@ export const formatTime = ({ time }) => new Report({ language: language === "en"
 export const readTitle = async (copy, id) => (await orNull(() => findTitle(copy, hex(id)))) ?? gettext("(the title is missing)");
 export const formatEffect = async (copy, effect) => (await orNull(() => describeEffect(effect, copy)))?.join(" · ") ?? formatFields(effect);
 
-function formatMotion(copy, id) {
-  const { body } = copy.find(id);
-  return formatEffect(copy, body.effect ?? copy.find(body.motion).body.effect);
+const findEffect = (copy, { body }) => body.effect ?? copy.find(body.motion ?? body.ballot).body.effect;
+const formatMotion = (copy, id) => formatEffect(copy, findEffect(copy, copy.find(id)));
+
+// Return the line that unfolds the words of a version.
+export async function foldText(copy, id) {
+  const version = copy.find(id), text = await orNull(() => readText(version, version.body.text));
+  return text === null ? ["plain", gettext("The text is not in this copy.")] : ["fold", gettext("Read the text"), () => [["text", text]].values()];
 }
 
 async function describeCast(copy, { id, body }, results) {
@@ -70,6 +74,9 @@ async function* describeOperations(copy, operations) {
   for (const operation of operations) {
     yield ["entry", (await orNull(() => DECIDING.get(operation.kind)?.(copy, operation, results))) ?? describeOther(operation)];
     yield ["note", `${formatTime(operation)} · ${shortenKey(operation.key)}`];
+    // The versions of a text usually share their title.
+    const effect = DECIDING.has(operation.kind) && (await orNull(() => findEffect(copy, operation)));
+    if (effect?.kind === "adopt") yield await foldText(copy, effect.version);
   }
 }
 

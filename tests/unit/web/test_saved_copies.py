@@ -58,6 +58,7 @@ def test_honest_copy_shows_the_seal_the_texts_and_the_results(phone, world):
         report["Results of votes"]
     )
     assert "Voted on “A pump?”: No. This vote was counted." in report["Ada"]
+    assert "Buy a stove." in report["Ben"]
     with pytest.raises(PhoneFailure, match="foreign"):
         read_copy(phone, pack_copy(world.said), "0" * 20)
 
