@@ -15,9 +15,10 @@ from node.cli.terminal.formatting import clean_text, indent, print_notes, short_
 from node.cli.terminal.photo_metadata import read_attachment
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
+from node.cli.terminal.titles import check_one_title
 from node.client.signer import build_body
 from node.errors import Refused
-from node.support.name_matching import LATEST_WORDS, is_copied_id, normalized_name
+from node.support.name_matching import LATEST_WORDS, is_copied_id, is_whole_title, normalized_name
 from node.texts.quotes import QuotedText
 from protocol.ids import format_operation_id
 
@@ -124,11 +125,14 @@ def _pick_here_or_above(signer: Signer, query: str) -> Resolved | AskedItem:
 
 
 def _pick_subject(signer: Signer, query: str) -> Resolved:
-    """Return what `query` names. A title means a proposal if there is one, else a ballot, else a talk."""
+    """Return what `query` names. A whole title means a proposal if there is one, else a ballot, else a talk."""
     client, council = signer.client, signer.council.council
     if is_copied_id(query.strip()):
         return pick_operation(client, query, council)
     is_latest = normalized_name(query) in LATEST_WORDS
+    matches = client.get("/v1/resolve", list[Resolved], what=query, council=council)
+    if len({match.kind for match in matches}) > 1 and not any(is_whole_title(match.title, query) for match in matches):
+        check_one_title(query, {match.id: match.title for match in matches})
     is_found = is_latest or client.get("/v1/resolve", list[Resolved], what=query, council=council, kind="proposal")
     return pick_operation(client, query, council, _TITLED_KINDS if is_found else (), prefer_open=True)
 

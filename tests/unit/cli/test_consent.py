@@ -145,6 +145,14 @@ def test_a_word_of_two_titles_is_refused_even_if_one_begins_with_it(mill: Home, 
 
 
 @pytest.mark.long
+def test_a_comment_is_refused_if_a_word_fits_a_proposal_and_a_vote(mill: Home) -> None:
+    mill.sign("--as", "ana", "propose", "Paint the barn", "--text", "Red.")
+    mill.sign("--as", "ana", "ballot", "open", "Sell the barn?", "--in", "30d")
+    done = mill.moot("--as", "ben", "comment", "barn", "--text", "No.", passphrase=PASSPHRASE)
+    assert all(part in done.err for part in ("matches several", "'Paint the barn'", "'Sell the barn?'"))
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("effect", [b"\xff", encode({"kind": "admit"})])
 def test_a_malformed_effect_is_not_described(mill: Home, effect: bytes) -> None:
     with pytest.raises(Refused, match=r"CBOR|must have a kind"):
