@@ -1,11 +1,14 @@
 """Tests of what an installation gets besides the code: its commit, man pages, and stand-ins for unused libraries."""
 
 import os
+import re
 import subprocess
 import sys
-from importlib.metadata import requires
+import zipfile
+from importlib.metadata import distributions, requires
 from pathlib import Path
 
+import pytest
 from packaging.requirements import Requirement
 from packaging.utils import parse_wheel_filename
 
@@ -15,6 +18,9 @@ from node.transport.libp2p_import import UNUSED_LIBRARIES
 from scripts.man_pages import build_man_pages
 from scripts.stand_ins import STAND_INS, write_stand_ins
 from tests.package.repositories import git
+
+ROOT = Path(__file__).parents[2]
+UV = Path(sys.executable).with_name("uv")
 
 
 def test_commit_is_read_from_every_kind_of_checkout(tmp_path: Path) -> None:
@@ -55,6 +61,38 @@ def test_stand_ins_satisfy_libp2p(tmp_path: Path) -> None:
     )
     assert done.stdout == "False\n", done.stderr
     assert "ImportError: coincurve is only a stand-in here." in done.stderr
+
+
+def write_empty_wheels(folder: Path) -> None:
+    """Write a wheel with only the metadata of each installed library, except `fastecdsa`, which has none for Linux."""
+    for library in distributions():
+        name = re.sub(r"\W", "_", library.name) + f"-{library.version}"
+        if not name.startswith("fastecdsa-"):
+            with zipfile.ZipFile(folder / f"{name}-py3-none-any.whl", "w") as wheel:
+                wheel.writestr(f"{name}.dist-info/RECORD", "")
+                for file in ("METADATA", "WHEEL", "entry_points.txt"):
+                    wheel.writestr(f"{name}.dist-info/{file}", library.read_text(file) or "")
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not UV.exists(), reason="needs uv")
+def test_the_documented_lines_install_without_fastecdsa(tmp_path: Path) -> None:
+    text = "\n".join(page.read_text() for page in [ROOT / "README.md", *ROOT.glob("docs/guides/*.md")])
+    library, command = sorted(set(re.findall(r"^.* install .*git\+ADDRESS$", text, re.MULTILINE)))
+    write_empty_wheels(tmp_path)
+    (wheel,) = tmp_path.glob("folkmoot-*.whl")
+    env = {"PATH": f"{UV.parent}:{os.defpath}", "HOME": str(tmp_path), "UV_OFFLINE": "1", "UV_NO_CONFIG": "1"}
+
+    def run(line: str) -> str:
+        line = line.replace("3.13", sys.executable).replace("git+ADDRESS", f"--no-index --find-links . {wheel.name}")
+        return subprocess.run(
+            ["sh", "-c", line], cwd=tmp_path, env=env, capture_output=True, text=True, check=False
+        ).stderr
+
+    assert "no version of fastecdsa" in " ".join(run("uv tool install --python 3.13 git+ADDRESS").split())
+    for line, folder in ((command, ".local"), (f"uv venv --python 3.13 && {library}", ".venv")):
+        assert "+ libp2p==" in run(line)
+        assert (tmp_path / folder / "bin" / "moot").exists()
 
 
 def test_every_command_has_a_man_page() -> None:
