@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from node.home import ssh_agent
+
 needs_agent = pytest.mark.skipif(shutil.which("ssh-agent") is None, reason="ssh-agent is not installed")
 
 
@@ -38,6 +40,15 @@ class Agent:
         askpass.chmod(0o700)
         environment["SSH_ASKPASS"] = str(askpass)
         return subprocess.run(["ssh-add", *args], env=environment, check=True, capture_output=True, text=True).stdout
+
+
+@contextmanager
+def imitate_card(max_bytes: int) -> Iterator[None]:
+    """Answer this process's longer requests to the agent with SSH_AGENT_FAILURE, as the agent of a small card does."""
+    ask = ssh_agent._ask_agent
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(ssh_agent, "_ask_agent", lambda data, wait: ask(data, wait) if len(data) <= max_bytes else b"\5")
+        yield
 
 
 @contextmanager

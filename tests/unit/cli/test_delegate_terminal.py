@@ -9,7 +9,7 @@ from node.api.schemas.votes import SecrecyAnswer
 from node.home.ssh_agent import format_fingerprint, list_identities
 from protocol.ids import parse_did_key
 from tests.homes import PASSPHRASE, run_in_thread
-from tests.ssh_agents import needs_agent, run_agent
+from tests.ssh_agents import imitate_card, needs_agent, run_agent
 from tests.two_computers import WAIT, TwoComputers, start_two_computers, wait_until
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -72,6 +72,9 @@ def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkey
 
     with run_agent(monkeypatch) as agent:
         file = agent.create_key("token")
+        with imitate_card(max_bytes=476):
+            for words in (("device", "agent", file, "-c", "mill"), ("mandate", "stand", "--ssh-key", file)):
+                assert "cannot sign long messages" in valley.no("ben", *words)
         plan = valley.mill.moot("--as", "ben", "device", "agent", file, "-c", "mill", "--dry-run").out
         assert not list(valley.mill.config.keys_dir.glob("*.agent"))
         device = valley.sign("ben", "device", "agent", file, "-c", "mill", *WAIT, "--json").json["device"]

@@ -44,8 +44,10 @@ def test_a_key_is_found_by_file_comment_or_fingerprint_and_signs_the_largest_hea
 def test_each_problem_of_the_agent_has_its_own_message(agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
     file = agent.create_key("careful", "-c")
     key = pick_agent_key(file)
-    with pytest.raises(Refused, match="refused to sign"):
+    with pytest.raises(Refused, match=r"refused to sign.*ssh-askpass.*servers\.$"):
         key.sign(keys.OPERATION_DOMAIN, b"")
+    with pytest.raises(Refused, match="321 bytes may be too long"):
+        key.sign(keys.OPERATION_DOMAIN, bytes(300))
     with pytest.raises(Refused, match="ecdsa-sha2-nistp256 cannot work"):
         pick_agent_key(agent.create_key("curve", kind="ecdsa"))
     agent.run_ssh_add("-x")
