@@ -98,6 +98,11 @@ class PortMapper:
         lease = self._lease
         return f"/ip4/{lease.ip}/tcp/{lease.port}" if lease is not None and lease.state == "open" else None
 
+    @property
+    def only_permanent(self) -> bool:
+        """Whether the router has refused because it opens no port for a limited time."""
+        return self._lease is not None and self._lease.only_permanent
+
     async def run(self) -> None:
         """Keep the port open until cancelled, and then close it."""
         try:
@@ -126,7 +131,7 @@ class PortMapper:
             if network is None:
                 raise Refused(
                     "no-router",
-                    "There is no router to ask: this computer is not in a home network, or the node does not listen there.",
+                    "There is no router to ask: this computer is not in a home network, or uses a VPN, or the node does not listen there.",
                 )
             if before is None or not before.covers(network):
                 await self._release(before)
@@ -159,7 +164,9 @@ class PortMapper:
         if self.address is not None and not self._is_within(self._renewed_at, LEASE_SECONDS):
             self._set_lease(None)  # The computer has slept. This also ends the proof that the port can be reached.
         may_keep = self.address is not None and self._failures < _KEPT_FAILURES
-        ports = [port for port in (consent.port, consent.spare_port) if port in OUTSIDE_PORTS]
+        ports = [
+            port for port in (consent.port, consent.spare_port) if port in OUTSIDE_PORTS or port == router.target[1]
+        ]
         others = [] if may_keep else random.sample(OUTSIDE_PORTS, _OTHER_PORTS)
         lease = PortLease("refused")
         with trio.move_on_after(_ANSWER_SECONDS):
@@ -168,7 +175,7 @@ class PortMapper:
         if lease.state == "open":
             self._renewed_at, self._failures, self._abandoned_at = started, 0, None
             if lease.port not in ports:
-                is_first = consent.port not in OUTSIDE_PORTS
+                is_first = consent.port not in ports
                 consent = replace(consent, port=lease.port) if is_first else replace(consent, spare_port=lease.port)
         else:
             self._failures += 1

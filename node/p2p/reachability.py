@@ -53,6 +53,7 @@ class Reach(NamedTuple):
     seen_at: str | None
     router: RouterState
     witnesses: int = 0
+    only_permanent: bool = False
 
 
 class Caller(NamedTuple):
@@ -98,6 +99,9 @@ class Reachability:
 
     def report(self) -> Reach:
         """Return what is known now."""
+        return self._find_reach()._replace(only_permanent=self._mapper is not None and self._mapper.only_permanent)
+
+    def _find_reach(self) -> Reach:
         self._forget_if_moved()
         router: RouterState = "unavailable" if self._mapper is None else self._mapper.state
         way: Way = "router" if router == "open" else "address"

@@ -11,6 +11,8 @@ import ifaddr
 
 _TABLES: Final = Path("/proc/net")
 _NO_HARDWARE: Final = "00:00:00:00:00:00"
+_TUNNELS: Final = ("tun", "tap", "wg", "ppp")
+"""How the names of the interfaces of VPNs usually begin on Linux."""
 
 
 class HomeNetwork(NamedTuple):
@@ -30,12 +32,15 @@ class HomeNetwork(NamedTuple):
 
 
 def find_home_network() -> HomeNetwork | None:
-    """Return the network of the default route, or None if there is none or this computer's address there is public."""
+    """Return the network of the default route, or None if there is none, or if it is public or a VPN's.
+
+    On macOS, return the first private network on a cable or Wi-Fi.
+    """
     try:
         route = find_default_route((_TABLES / "route").read_text())
-    except OSError:  # Only Linux has the tables.
-        return next((HomeNetwork(ip, "") for _, ip in _list_private_ips()), None)
-    if route is None:
+    except OSError:  # Only Linux has the tables. macOS calls its real adapters en0, en1 and so on.
+        return next((HomeNetwork(ip, "") for name, ip in _list_private_ips() if name.startswith("en")), None)
+    if route is None or route[0].startswith(_TUNNELS):
         return None
     interface, gateway = route
     router = ""

@@ -49,6 +49,16 @@ def check_hosting_support() -> None:
         raise Refused("system", "Only a server with Linux can host councils. Remove 'rooms' from settings.toml.")
 
 
+def may_lose_local_network(process: int) -> bool:
+    """Return whether the system may keep the process with this id from connecting to the local network.
+
+    macOS 15 and later allow that to what runs in a terminal (Apple's TN3179), but not reliably to a detached process.
+    """
+    with suppress(ProcessLookupError, PermissionError):
+        return sys.platform == "darwin" and os.getsid(process) == process
+    return False
+
+
 def read_steady_clock() -> int:
     """Return how long this computer has been running, in ms, including sleep.
 

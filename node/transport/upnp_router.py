@@ -20,6 +20,9 @@ LEASE_SECONDS: Final = 3600
 """How long the router keeps the port open if this node does not renew it, for example after a power cut."""
 _SEARCH_MS: Final = 2000
 _LOCK_SECONDS: Final = 10.0
+# The texts that miniupnpc raises for UPnP's errors 724 and 725.
+_SAME_PORT: Final = "SamePortValuesRequired"
+_ONLY_PERMANENT: Final = "OnlyPermanentLeasesSupported"
 
 
 class PortLease(NamedTuple):
@@ -27,11 +30,13 @@ class PortLease(NamedTuple):
 
     state: `open`; `refused` if no router answered, or it opened no port; `nested` if it has no public address.
     ip, port: the address at which it accepts connections, if the port is open.
+    only_permanent: whether it refused because it opens no port for a limited time.
     """
 
     state: Literal["open", "refused", "nested"]
     ip: str = ""
     port: int = 0
+    only_permanent: bool = False
 
 
 class UpnpRouter:
@@ -46,12 +51,14 @@ class UpnpRouter:
         self._name = f"Folkmoot {hashlib.sha256(owner).hexdigest()[:8]}"
         self._device: Any = None
         self._opened: set[int] = set()
+        self._errors: set[str] = set()  # Why ports were refused in the latest request.
         self._lock = threading.Lock()  # A call that took too long may still be running.
 
     def renew(self, ports: Sequence[int], others: Sequence[int]) -> PortLease:
         """Open or renew all outside `ports` that the router does not forward to someone else, and return the first.
 
-        others: the ports to try, until one opens, if none of `ports` does.
+        others: the ports to try, until one opens, if none of `ports` does. A router that demands the same port on both
+            sides is then asked for the node's own.
         """
         if not self._lock.acquire(timeout=_LOCK_SECONDS):
             return PortLease("refused")
@@ -97,9 +104,14 @@ class UpnpRouter:
             return PortLease("refused")
         if not is_outside_ip(ip):
             return PortLease("nested")
+        self._errors.clear()
         opened = [port for port in ports if self._open(port)]
         port = opened[0] if opened else next(filter(self._open, others), None)
-        return PortLease("refused") if port is None else PortLease("open", ip, port)
+        if port is None and _SAME_PORT in self._errors and self._open(self.target[1]):
+            port = self.target[1]
+        if port is None:
+            return PortLease("refused", only_permanent=_ONLY_PERMANENT in self._errors)
+        return PortLease("open", ip, port)
 
     def _open(self, port: int) -> bool:
         try:
@@ -113,6 +125,7 @@ class UpnpRouter:
             self._device.addportmapping(port, "TCP", *self.target, self._name, "", LEASE_SECONDS)
         except Exception as error:  # noqa: BLE001  # miniupnpc raises only this class
             log.info("The router did not open port %d: %r", port, error)
+            self._errors.add(str(error))
             return False
         self._opened.add(port)
         return True

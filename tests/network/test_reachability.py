@@ -188,6 +188,27 @@ def test_two_homes_connect_after_one_has_agreed_to_open_a_port(lab: Lab, upnp: U
     assert (upnp.list_ports(), get_reach(mill)["state"]) == ({}, "local")
 
 
+def test_a_router_that_demands_equal_ports_opens_one_and_one_without_leases_is_named(upnp: UpnpService) -> None:
+    mill, state = upnp.home, upnp.home.lab.folder / "limited-router"
+    state.mkdir()
+    program = Path(__file__).with_name("limited_router.py")
+    inside = f"{mill.local_ip.rpartition('.')[0]}.1"
+    command = ["ip", "netns", "exec", upnp.router.name, sys.executable, "-P", program, inside, mill.lab.allocate_ip()]
+    with subprocess.Popen(command, cwd=state, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as router:
+        assert router.stdout.readline() == b"ready\n"
+        mill.do("node", "start")
+        (state / "only-permanent").touch()
+        done = mill.moot("node", "port", "open")
+        assert (done.code, "only opens ports permanently" in done.err) == (1, True), done.err
+        (state / "only-permanent").unlink()
+        assert os.listdir(state) == []
+        for action in ("open", "check"):
+            mill.do("node", "port", action)
+            assert (get_reach(mill)["router"], os.listdir(state)) == ("open", [str(NODE_PORT)])
+        mill.do("node", "port", "close")
+        assert os.listdir(state) == []
+
+
 @needs_miniupnpd
 def test_each_kind_of_router_gets_its_message(lab: Lab, upnp: UpnpService) -> None:
     mill, quay = upnp.home, lab.add_server("quay")

@@ -7,9 +7,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+import trio
 
 from node.client import process_of
 from node.errors import Refused
+from node.gateway.byte_relay import enable_keepalive
 from node.support import system
 from tests.homes import PASSPHRASE, PATIENCE, Home
 from tests.local_browser import Browser
@@ -37,6 +39,7 @@ def test_a_node_starts_signs_and_stops_on_macos(tmp_path: Path) -> None:
             "assent", "A bench", "--yes", "--as", "ben", "--wait", "--seconds", PATIENCE, signs=True
         )
         assert Browser.at(home.config).ask("GET", "/keeper").status == 200, "its own user administers it"
+        assert "then 'moot node run' in the app Terminal" in " ".join(run_moot(mac, "doctor").stdout.split())
         moot("export", log)
         assert moot("node", "stop").startswith("Node stopped.")
     finally:
@@ -70,6 +73,15 @@ def test_open_files_and_connections_are_found(platform: str, tmp_path: Path, mon
     with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()) as client:
         assert system.find_connection_user(client.getsockname(), server.getsockname()) == os.geteuid()
         assert system.find_connection_user(("127.0.0.2", client.getsockname()[1]), server.getsockname()) is None
+
+
+def test_keepalive_uses_the_name_that_macos_has_for_the_idle_time(monkeypatch: pytest.MonkeyPatch) -> None:
+    option = socket.TCP_KEEPIDLE
+    monkeypatch.delattr(socket, "TCP_KEEPIDLE")
+    monkeypatch.setattr(socket, "TCP_KEEPALIVE", option, raising=False)
+    with socket.socket() as connection:
+        enable_keepalive(trio.SocketStream(trio.socket.from_stdlib_socket(connection)), 20)
+        assert connection.getsockopt(socket.IPPROTO_TCP, option) == 20
 
 
 def test_only_linux_hosts_councils(monkeypatch: pytest.MonkeyPatch) -> None:

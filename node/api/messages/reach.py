@@ -36,6 +36,9 @@ _ROUTER_PROBLEMS: Final = {
         "A port may only be opened in the network where you allowed it. This computer is not there now."
     ),
 }
+_ONLY_PERMANENT: Final = gettext_noop(
+    "The router only opens ports permanently. Folkmoot does not ask for that, because the port could stay open when Folkmoot is off. You can forward a port in the router’s settings."
+)
 
 
 def format_check_time(reach: ReachAnswer) -> str:
@@ -53,6 +56,7 @@ def describe_reach(reach: ReachAnswer, checked_text: str, language: Language = T
 
     checked_text: `reach.checked` as the reader writes a time.
     """
+    problem = _ONLY_PERMANENT if reach.only_permanent else _ROUTER_PROBLEMS.get(reach.router)
     if reach.state == "reachable" and reach.way == "gate":
         text = language.gettext(
             "Other computers can connect to this one through a gate (checked at %(time)s).", time=checked_text
@@ -80,15 +84,14 @@ def describe_reach(reach: ReachAnswer, checked_text: str, language: Language = T
         )
     elif reach.state == "gate-lost":
         text = language.gettext("The gate that passes connections on to this computer cannot be reached.")
-    elif reach.router in _ROUTER_PROBLEMS:
-        return language.gettext(_ROUTER_PROBLEMS[reach.router])
+    elif problem is not None:
+        return language.gettext(problem)
     else:
         return language.gettext("This computer has no address at which computers outside its network can reach it.")
     if has_failed_check(reach) and reach.witnesses == 1:
         text += " " + language.gettext("Only one computer reports this, and the fault may be on its side.")
     is_settled = reach.state == "reachable" and reach.way != "ipv6" and reach.router != "closing"
-    problem = None if is_settled else _ROUTER_PROBLEMS.get(reach.router)
-    return text if problem is None else " ".join([text, language.gettext(problem)])
+    return text if is_settled or problem is None else " ".join([text, language.gettext(problem)])
 
 
 def advise_on_reach(reach: ReachAnswer) -> str | None:

@@ -130,6 +130,8 @@ class ReachAnswer(Answer, frozen=True):
     """
     witnesses: int = 0
     """The number of computers that were asked to connect, and on whose attempts `state` rests."""
+    only_permanent: bool = False
+    """Whether the router has refused because it opens ports only permanently, which the node never asks for."""
 
 
 class PortAsked(Answer, frozen=True):

@@ -1,6 +1,7 @@
 """`moot node port`: let the router open a port, and check whether other computers can connect."""
 
 import click
+from msgspec.structs import replace
 
 from node.api.schemas.nodes import PortAsked, ReachAnswer
 from node.cli.actions.invitation_reach import ask_router, describe_reach_with_advice, show_reach
@@ -42,7 +43,7 @@ def open_(caller: CommandContext) -> None:
         click.echo(SIMILAR_NETWORKS, err=True)
     reach = ask_router(connect_to_node(caller))
     if reach.router != "open":
-        failure = ReachAnswer(state="local", way=None, checked=None, seen_at=None, router=reach.router)
+        failure = replace(reach, state="local", way=None)
         raise Refused("port-closed", " ".join(describe_reach_with_advice(failure)))
     if caller.as_json:
         return print_json(reach)

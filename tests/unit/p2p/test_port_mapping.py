@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+import ifaddr
 import pytest
 import trio
 import trio.testing
@@ -37,6 +38,18 @@ def test_the_router_is_that_of_the_preferred_default_route() -> None:
         10.1.1.10 0x1 0x0 00:00:00:00:00:00 * wlan0
         10.1.1.10 0x1 0x2 {ROUTER} * eth0"""
     assert [find_hardware_address(neighbours, name, "10.1.1.10") for name in ("eth0", "wlan0")] == [ROUTER, ""]
+
+
+def test_a_vpn_is_not_the_home_network(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    ips = {"utun3": "10.8.0.2", "tun0": "10.9.0.2", "bridge100": "192.168.64.1", "en0": "192.168.1.7"}
+    adapters = [ifaddr.Adapter(name, name, [ifaddr.IP(ip, 24, name)]) for name, ip in ips.items()]
+    monkeypatch.setattr(ifaddr, "get_adapters", lambda: adapters)
+    monkeypatch.setattr(home_network, "_TABLES", tmp_path)
+    home = HomeNetwork("192.168.1.7", "")
+    assert home_network.find_home_network() == home, "without Linux's tables"
+    for interface, expected in (("en0", home), ("tun0", None)):
+        (tmp_path / "route").write_text(f"Iface\n{interface} 00000000 0A00000A 0003 0 0 50 00000000")
+        assert home_network.find_home_network() == expected
 
 
 @pytest.mark.parametrize(
