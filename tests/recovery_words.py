@@ -1,5 +1,6 @@
 """The 24 recovery words in the forms in which people type them, for tests of the pages and the terminal."""
 
+import base64
 import unicodedata
 from typing import Final
 
@@ -12,6 +13,14 @@ WORDS: Final = seed_to_words(SEED).split()
 def to_plain_capitals(text: str) -> str:
     """Return recovery words in capitals without accents, as many people write on paper."""
     return "".join(char for char in unicodedata.normalize("NFD", text.upper()) if not unicodedata.combining(char))
+
+
+def reveals_key(sent: bytes, seed: bytes) -> bool:
+    """Return whether `sent` contains a secret key: as it is, in hex, in base64, or as its recovery words."""
+    forms = [seed, seed.hex().encode(), seed_to_words(seed).encode()]
+    for start in range(3):  # The key can begin anywhere in a longer base64 text.
+        forms += [encode(seed[start : start + 30]) for encode in (base64.b64encode, base64.urlsafe_b64encode)]
+    return any(form in sent for form in forms)
 
 
 def _replace_word(position: int, word: str) -> str:

@@ -8,10 +8,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
+from node.home.recovery_words import words_to_seed
 from tests.local_browser import Browser as Here
 from tests.local_browser import run_empty_node
 from tests.pages.editor import propose_text
 from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
+from tests.recovery_words import reveals_key
 from tests.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -45,6 +47,23 @@ def submit_founding_form(page: Page, name: str) -> None:
 def abort_request(route: Route) -> None:
     """Break a phone's connection before the council's web server receives anything of its request."""
     route.abort()
+
+
+def test_a_founders_browser_sends_no_secret_key(evening: Phones) -> None:
+    ana, requests = evening.new(), []
+    ana.on("request", lambda request: requests.append(request))
+    ana.goto(evening.url)
+    submit_founding_form(ana, "Ana")
+    words = ana.locator("#words li")
+    expect(words).to_have_count(24)
+    seed = words_to_seed(" ".join(words.all_inner_texts()))
+    assert any(request.post_data_buffer for request in requests if "/begin?" in request.url)
+    assert not reveals_key(b"".join(one.url.encode() + (one.post_data_buffer or b"") for one in requests), seed)
+    is_extractable = """async () => {
+      const { kept } = await import(STATIC + '/browser_storage.js');
+      return (await kept('device')).secret.extractable;
+    }"""
+    assert ana.evaluate(is_extractable) is False
 
 
 def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) -> None:

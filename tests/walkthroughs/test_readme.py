@@ -1,5 +1,6 @@
 """Test that follows the README word for word to found a first council on a real node."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -36,6 +37,8 @@ def test_the_readmes_first_council_can_be_founded(terminal: Terminal) -> None:
     shown = [terminal.run(Step(line)) for line in list_readme_commands()]
     assert "Every signature and every rule holds" in "".join(shown)
     assert "adopted" in "".join(shown)
+    (rules,) = re.findall(r"`(folkmoot/\d+)`, which new councils get", (ROOT / "README.md").read_text())
+    assert f'"{rules}"' in terminal.run(Step("moot council charter --json"))
 
 
 def test_output_must_match_the_guide() -> None:
