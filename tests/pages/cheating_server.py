@@ -29,7 +29,9 @@ _PRESS = """async ([label, answers, near]) => {
   for (let box = form; box; box = box.parentElement) elements.push(box);
   for (const box of elements) if (box.matches("details") && box.contains(form)) box.open = true;
   const fields = elements.flatMap((one) => [...one.attributes].map(({ name, value }) => [one.localName, name, value]));
-  for (const answer of answers) find(form, "label", answer)[0]?.click();
+  for (const answer of answers.length ? form.querySelectorAll("label") : []) {  // the phone restores earlier ticks
+    if (Boolean(answer.control?.checked) !== answers.includes(answer.textContent.trim())) answer.click();
+  }
   await new Promise((resolve) => {
     const endIfIdle = () => form.hasAttribute("aria-busy") || resolve();
     navigation.addEventListener("navigate", (event) => resolve(event.preventDefault()));
