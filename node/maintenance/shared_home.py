@@ -17,7 +17,7 @@ def use_shared_home(*args: str, root: bool = False) -> None:
     args: the arguments of the `moot` command that was typed.
     root: whether the suggested command has to be run as root.
     """
-    config = configs.load_config()
+    config = configs.locate_home()
     if os.environ.get("MOOT_HOME") or config.database_path.exists() or config.keys_dir.exists():
         return
     unit = systemd.find_shared_unit()

@@ -1,4 +1,4 @@
-"""Let a command with `--offline` use the log while the node is stopped.
+"""Let a command use the log while the node is stopped.
 
 The command runs the node's API in a thread of its own. That node neither connects to others nor counts votes, and no
 other program can find it.
@@ -21,8 +21,10 @@ from node.api.context import NodeContext
 from node.api.server import open_listener, serve
 from node.api.token_auth import ensure_token
 from node.client import Client
+from node.councils import state_cache
 from node.errors import Refused
 from node.home.config import Config
+from node.home.snapshot import write_snapshot
 from node.run import open_node
 from node.support import private_files
 
@@ -42,15 +44,20 @@ class _OfflineClient(Client):
 
 
 @contextmanager
-def open_offline_node(config: Config) -> Iterator[Client]:
-    """Lock the data folder, and yield a client for it. Raise `Refused` if a node could not start there either."""
+def open_offline_node(config: Config, *, snapshot: bool = False) -> Iterator[Client]:
+    """Lock the data folder, and yield a client for it. Raise `Refused` if a node could not start there either.
+
+    snapshot: whether to open a temporary copy instead, which leaves the folder unlocked and unchanged.
+    """
     outcomes, stop = SimpleQueue[int | BaseException](), Event()
     with tempfile.TemporaryDirectory(prefix="moot-") as folder:
         private = replace(config, home=Path(folder))
         token = ensure_token(private.token_path)
 
         async def run_until_stopped() -> None:
-            async with _serve_api(config, token) as port:
+            if snapshot:
+                write_snapshot(config, private, state_cache.FOLDER)
+            async with _serve_api(config, private if snapshot else config, token) as port:
                 outcomes.put(port)
                 await trio.to_thread.run_sync(stop.wait)
 
@@ -63,7 +70,9 @@ def open_offline_node(config: Config) -> Iterator[Client]:
         thread = Thread(target=run)
         thread.start()
         try:
-            if isinstance(port := outcomes.get(), BaseException):
+            if isinstance(port := outcomes.get(), Refused):  # It has to name the original files.
+                raise Refused(port.rule, port.message.replace(folder, str(config.home))) from port
+            if isinstance(port, BaseException):
                 raise port
             private_files.write(private.run_path, json.dumps({"port": port}).encode())
             yield _OfflineClient(private)
@@ -75,8 +84,8 @@ def open_offline_node(config: Config) -> Iterator[Client]:
 
 
 @asynccontextmanager
-async def _serve_api(config: Config, token: str) -> AsyncIterator[int]:
-    async with open_node(config, passive=True) as node, trio.open_nursery() as nursery:
+async def _serve_api(config: Config, opened: Config, token: str) -> AsyncIterator[int]:
+    async with open_node(opened, passive=True) as node, trio.open_nursery() as nursery:
         with closing(open_listener(0)) as listener:
             port: int = listener.getsockname()[1]
             context = NodeContext(

@@ -26,7 +26,7 @@ def logs(caller: CommandContext, lines: int) -> None:
     from node.maintenance.shared_home import use_shared_home
 
     use_shared_home("node", "logs")
-    config = caller.config()
+    config = caller.config_or_defaults()
     if config.settings.log_to == "stderr":
         raise Refused(
             "log-elsewhere",

@@ -53,6 +53,19 @@ class CommandContext:
 
         return config.load_config()
 
+    def config_or_defaults(self) -> "Config":
+        """Return the configuration. If its settings are wrong, print a warning, and use the default ones."""
+        from node.cli.terminal.formatting import print_notes
+        from node.errors import Refused
+        from node.home.config import locate_home
+
+        defaults = locate_home()
+        try:
+            return self.config()
+        except Refused as refused:
+            print_notes([f"Warning: the node cannot start with these settings. {refused.message}"])
+            return defaults
+
     def keystore(self) -> "Keystore":
         """Return the keys of the people who use this node's data folder."""
         from node.home.keystore import Keystore

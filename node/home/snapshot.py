@@ -1,0 +1,46 @@
+"""A temporary copy of a stopped node's log, which can be opened without locking or changing its data folder."""
+
+import shutil
+from contextlib import closing, suppress
+from pathlib import Path
+
+from node.errors import Refused
+from node.home.config import Config
+from node.home.start_record import FILE_FACT, check_database_present, check_node_keys
+from node.storage.store import Store
+
+
+def write_snapshot(config: Config, copy: Config, *folders: str) -> None:
+    """Copy the database and these folders into the empty data folder `copy`. The node's keys are only linked.
+
+    Raise `Refused` if that fails, or if the database changes meanwhile.
+    """
+    # SQLite would create files beside the original, even to read it.
+    files = [config.database_path, Path(f"{config.database_path}-wal")]
+    if refusal := check_node_keys(config):
+        raise refusal
+    try:
+        before = _list_versions(files)
+        for file in before:
+            shutil.copyfile(file, copy.home / file.name)
+        if _list_versions(files) != before:
+            raise Refused("home-busy", f"{config.database_path} changed while this command was reading it. Try again.")
+        for folder in folders:
+            with suppress(FileNotFoundError):
+                shutil.copytree(config.home / folder, copy.home / folder)
+        if config.node_key_path.exists():
+            copy.node_key_path.symlink_to(config.node_key_path)
+    except OSError as error:
+        raise Refused(
+            "no-node",
+            f"Folkmoot is not running here, and its data cannot be copied to a temporary folder for reading ({error.strerror or error}). Start it: moot node start",
+        ) from error
+    if refusal := check_database_present(copy):
+        raise refusal
+    with closing(Store(copy.database_path)) as store:
+        store.save_fact(FILE_FACT, None)  # Otherwise the copy would report that it was restored from a backup.
+
+
+def _list_versions(files: list[Path]) -> dict[Path, tuple[int, int]]:
+    """Return the size and the time of the last change of each file that exists."""
+    return {file: (file.stat().st_size, file.stat().st_ctime_ns) for file in files if file.exists()}

@@ -1,0 +1,77 @@
+"""Commands while the node is stopped, or while its settings are wrong."""
+
+import shutil
+
+import pytest
+
+from node.cli.actions.offline_node import open_offline_node
+from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+
+pytestmark = pytest.mark.xdist_group("stopped-node")
+
+READS = [("show",), ("ballot", "list"), ("council", "roll"), ("admit",)]
+CAST = ("--as", "ben", "ballot", "cast", "Ferry", "yes")
+
+
+@pytest.fixture(scope="module")
+def stopped(tmp_path_factory):
+    """A stopped node's home, and its answers to `READS` while it ran. `killed` beside it was copied at that time."""
+    folder = tmp_path_factory.mktemp("stopped")
+    with run_in_thread(folder / "home") as running:
+        home = running.home
+        home.person("ana")
+        home.person("ben")
+        home.moot("council", "found", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
+        home.sign("--as", "ana", "ballot", "open", "Ferry?", "--in", "30d", "--wait", "--seconds", PATIENCE)
+        home.sign("--as", "ana", "propose", "A bench", "--text", "Of larch.", "--offline", str(folder / "bench.slip"))
+        answers = [home.moot(*words, "--json").json for words in READS]
+        killed = Home(folder / "killed")
+        for file in [*home.path.glob("folkmoot.db*"), home.config.node_key_path]:
+            shutil.copy(file, killed.path)
+    return home, answers
+
+
+def list_files(home):
+    return {file: file.stat().st_ctime_ns for file in home.path.rglob("*")}
+
+
+def test_reading_gives_the_same_answers_and_changes_nothing(stopped):
+    home, answers = stopped
+    before = list_files(home)
+    for words, answer in zip(READS, answers, strict=True):
+        done = home.moot(*words, "--json")
+        assert done.json == answer
+        assert done.err.count("may be out of date") == 1
+    assert "A bench" in home.moot().out
+    assert "  ana " in home.moot("bundle", "show", str(home.path.parent / "bench.slip")).out
+    assert "Would sign ballot.cast" in home.moot(*CAST, "--offline", str(home.path / "vote.slip"), "--dry-run").out
+    assert list_files(home) == before
+
+
+def test_the_last_operations_of_a_killed_node_are_read(stopped):
+    assert "A bench" in Home(stopped[0].path.parent / "killed").moot("show").out
+
+
+@pytest.mark.parametrize("words", [CAST, ("node", "status"), ("node", "peers"), ("node", "resume"), ("watch",)])
+def test_whatever_needs_a_node_is_refused(stopped, words):
+    done = stopped[0].moot(*words)
+    assert (done.code, done.out) == (1, "")
+    assert "moot: Folkmoot is not running here" in done.err
+
+
+def test_the_node_starts_while_a_command_reads(stopped):
+    home, _ = stopped
+    with open_offline_node(home.config, snapshot=True) as client, run_in_thread(home.path) as running:
+        assert running.node.teller.restored_at is None
+        assert [line["name"] for line in client.get("/v1/councils", list)] == ["Mill"]
+
+
+@pytest.mark.long
+def test_a_node_with_wrong_settings_can_be_checked_and_stopped(tmp_path):
+    home = Home(tmp_path / "home")
+    settings = home.config.settings_path
+    assert home.moot("node", "start").code == 0
+    settings.write_text(settings.read_text() + "\nmdsn = false\n")
+    results = [home.moot("node", word) for word in ("status", "health", "logs", "stop", "start")]
+    assert [done.code for done in results] == [0, 0, 0, 0, 1]
+    assert all("mdsn" in done.err for done in results)
