@@ -414,9 +414,10 @@ def test_declared_dependencies_match_the_imports() -> None:
         for path in find_files("cli.py", "node/**/*.py", "protocol/**/*.py")
         for level, name in iter_imports(path)
         if level == 0
-        and name.split(".")[0] not in {*sys.stdlib_module_names, "node", "protocol", "cli", "_folkmoot_names"}
+        and name.split(".")[0]
+        not in {*sys.stdlib_module_names, "node", "protocol", "cli", "folkmoot", "_folkmoot_names"}
     }
-    for_types_alone, for_the_pages = {"trio-typing"}, {"nh3"}
+    for_types_alone, for_the_pages = {"trio-typing", "mypy"}, {"nh3"}
     assert imported - for_types_alone <= declared
     assert declared - for_the_pages <= imported
 
