@@ -223,7 +223,8 @@ class Language:
         now: the current time.
         """
         if self.has_numeric_times:
-            return self.gettext("until %(time)s", time=f"{self._get_local_time(at):%Y-%m-%d %H:%M %Z}")
+            local = self._get_local_time(at)
+            return self.gettext("until %(hour)s on %(date)s", hour=f"{local:%H:%M %Z}", date=f"{local:%Y-%m-%d}")
         end, midnight = self._get_deadline(at)
         today = self._get_local_time(now)
         days = (end.date() - today.date()).days

@@ -21,7 +21,7 @@ ALIASES: Final = {
     "revoke": "invite withdraw, mandate recall",
     "close finish": "survey end, ideas end, meeting end",
     "undo revert": "* undo",
-    "import load": "* import, hours bring, money bring, seat bring, bundle read",
+    "import load": "hours bring, money bring, seat bring, bundle read",
     "export save download": "hours export, money export, bundle write, ballot votes, certificate get",
     "confirm approve accept": "hours yes, money yes, till yes, seat grant",
     "reject decline deny": "hours no, money no, till no",
@@ -59,6 +59,9 @@ ALIASES: Final = {
 full, because one name can mean different things: `order back` cancels, but `till back` reimburses.
 """
 
+_MISLEADING: Final = ("app show", "device show", "month list")
+"""The commands that `*` leaves out: they show an app's entries, a member's devices and a single month."""
+
 
 def find_subcommand(group: click.Group, path: str, word: str) -> list[str] | None:
     """Return the words that replace `word` after a group: one name, or none for the group itself. None if unknown.
@@ -70,6 +73,8 @@ def find_subcommand(group: click.Group, path: str, word: str) -> list[str] | Non
     for words, commands in ALIASES.items():
         for command in commands.split(", ") if word in words.split() else ():
             parent, _, name = command.rpartition(" ")
+            if parent == "*" and f"{path} {name}" in _MISLEADING:
+                continue
             if parent in (path, "*") and name in (".", *group.commands):
                 return [] if name == "." else [name]
     return None

@@ -5,7 +5,9 @@ from typing import Final
 SUBJECTS: Final = {
     "council": "repo org organization organisation group commune community project",
     "ballot": "vote poll election referendum",
-    "proposal": "propose pr issue draft discussion",
+    "proposal": "propose pr issue draft",
+    "talk": "discussion thread topic conversation",
+    "key passphrase": "passphrase password",
     "member": "user people person",
     "mandate": "delegate delegation representative",
     "key": "auth identity id profile",
@@ -26,6 +28,7 @@ SUBJECTS: Final = {
     "money": "expense debt",
     "till": "fund treasury cash",
     "rota": "shift chore roster",
+    "comment": "message objection",
     "ideas": "idea",
     "hours": "hour",
     "config": "setting configure preference",
@@ -47,10 +50,40 @@ COMMON_VERBS: Final = frozenset(f"{_CREATE} {_LIST} {_SHOW} {_EDIT} {_DELETE} {_
 """The verbs that people expect after any command."""
 
 OTHER_WORDS: Final = frozenset(
-    {"commit", "merge", "reset", "tag", "use", "move", "copy", "keep", "make", "find", "rest", "prune", "clean"}
+    {"commit", "merge", "reset", "tag", "use", "move", "copy", "keep", "rest", "prune", "clean"}
 )
 """Commands of other programs that are no misspelling of ours, and mean something else in our help texts."""
 
+SYNONYMS: Final = {
+    "make hold raise setup establish": "create",
+    "display print see": "show",
+    "alter revise adjust": "edit",
+    "drop discard destroy del": "delete",
+    "launch begin": "start",
+    "halt terminate": "stop",
+    "consent upvote": "agree",
+    "find lookup query": "search",
+    "post send respond": "reply",
+    "healthcheck": "health",
+    "unvote": "retract-vote",
+}
+"""Words -> the usual word that is tried in their place, if they lead to no hint themselves."""
+
+OPTIONS: Final = {
+    "-y --assume-yes --confirm": "--yes",
+    "-m --message -b --body -d --description --comment --content": "--text --reason --why --purpose --letter",
+    "-F --body-file": "--file",
+    "-o --output --format": "--json",
+    "-a --state --closed": "--all",
+    "-v --verbose --long": "--details",
+    "--tail --limit": "--lines",
+    "-f --overwrite": "--force",
+    "-R --repo --org --group": "--council",
+    "--due --closes --expires --duration": "--deadline --in --days --until",
+}
+"""Options of other programs -> ours with that meaning, of which a hint names those that the command has."""
+
+_OBJECT: Final = "object disagree oppose veto"
 _RESTART: Final = "To restart the node: moot node stop && moot node start"
 _SYNC: Final = "A running node exchanges data by itself. To see its connections: moot node peers"
 _SETTINGS: Final = "The node's settings are in the file settings.toml: see docs/reference/files.md. For a council's rules: moot council charter"
@@ -72,7 +105,10 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         **_RUNNING,
         "init setup": "council found",
         "clone": "join",
-        "log history": "council epochs, node logs",
+        "log history": "council epochs, node logs, show",
+        _OBJECT: "comment",
+        "block": "comment, node peers away, gate block",
+        "elect": "ballot open --elect, mandate elect",
         "whoami me": "key show",
         "keygen register signup": "key new",
         "login signin": "key unlock",
@@ -92,11 +128,13 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         "serve": "node run",
         "events activity feed": "watch",
         "fsck audit": "verify",
+        "validate": "verify, certificate verify",
+        "support": "assent, ballot support",
         "check diagnose debug": "doctor, verify",
         "tally": "ballot show, count",
         "dump": "export",
         "version": "--version",
-        "inbox todo pending notifications": "To see what is waiting for you, type moot without a command.",
+        "inbox todo pending notifications": "To see what is waiting for you, type: moot",
         "search grep": "To find an item by a part of its title: moot show WORDS",
         "pull push fetch sync": _SYNC,
         "switch checkout use context": _CHOOSE,
@@ -115,7 +153,7 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         f"{_EDIT} amend": "amend",
         "rename": "amend --title",
         "diff": "show --diff",
-        "comment reply": "comment",
+        f"comment reply {_OBJECT} block reject": "comment",
         "review": "comment, assent",
         _AGREE: "assent",
         "adopt merge": "motion adopt",
@@ -123,11 +161,17 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         f"{_CANCEL} close": "amend --withdraw",
         _DELETE: "amend --withdraw, erase",
     },
+    "talk": {f". {_CREATE} start open": "propose --talk", f"{_LIST} {_SHOW}": "show", "comment reply": "comment"},
+    "key passphrase": {_EDIT: "key passphrase"},
+    "decision": {f". {_LIST}": "council epochs", _SHOW: "show, minutes"},
+    "own vote": {
+        f"{_EDIT} {_CANCEL} {_DELETE}": "To change your own vote: moot ballot cast BALLOT CHOICE. To cancel the vote for everyone: moot ballot withdraw BALLOT"
+    },
     "member": {
         f". {_LIST} {_SHOW}": "council roll",
         f"{_CREATE} invite": "invite",
         "admit approve accept": "admit",
-        f"{_DELETE} kick expel": "remove",
+        f"{_DELETE} kick expel ban": "remove",
     },
     "charter": {".": "council charter, motion charter", f"{_LIST} {_SHOW}": "council charter", _EDIT: "motion charter"},
     "council": {
@@ -149,6 +193,7 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         "logout": "key lock",
         "status whoami fingerprint": "key show",
         "add": "key new, key import, device agent",
+        "load": "key unlock, key import",
         "backup": "key export",
         "rotate replace": "motion rekey",
     },
@@ -174,7 +219,7 @@ HINTS: Final[dict[str, dict[str, str]]] = {
     },
     "motion": {
         f"{_AGREE} vote second support": "assent",
-        "cancel retract": "motion withdraw",
+        "cancel retract": "To withdraw your own agreement to a motion: moot motion withdraw MOTION",
         "comment": "comment",
         f"{_CREATE} open": "Each kind of motion has its own command. To list them: moot motion --help",
     },
@@ -193,10 +238,15 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         "remove rm": "committee dissolve, committee change --without",
     },
     "invite": {"accept use": "join", "add send link": "invite"},
-    "device": {"create new pair link register": "device add, device enrol"},
+    "device": {_SHOW: "device list", "create new pair link register": "device add, device enrol"},
     "certificate": {f"{_SHOW} create": "certificate get"},
     "gate": {"create new init install setup": "service gate"},
-    "app": {"create new init": "app example", "run test": "app try", "install publish": "propose --attach"},
+    "app": {
+        _SHOW: "show, app list",
+        "create new init": "app example",
+        "run test": "app try",
+        "install publish": "propose --attach",
+    },
     "hours": {
         f"{_CREATE} record": "hours gave, hours got",
         "log": "hours gave, hours list",

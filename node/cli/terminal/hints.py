@@ -13,7 +13,7 @@ from typing import Final
 import click
 
 from node.cli.terminal.aliases import ALIASES, find_subcommand
-from node.cli.terminal.hint_words import COMMON_VERBS, HINTS, OTHER_WORDS, SUBJECTS
+from node.cli.terminal.hint_words import COMMON_VERBS, HINTS, OPTIONS, OTHER_WORDS, SUBJECTS, SYNONYMS
 
 _MAX_MENTIONS: Final = 3
 """A word that more commands mention says too little about any of them."""
@@ -24,14 +24,24 @@ def explain_unknown_command(root: click.Context, path: str, args: Sequence[str])
 
     path: the command's words after `moot`; empty for `moot` itself.
     """
-    word, names = args[0].lower(), _list_names(root, path)
+    word = args[0].lower()
     hint = _find_hint(root, path, args)
+    if not hint:
+        hint = _find_hint(root, path, [re.sub("[a-z]+", _replace_synonym, arg.lower()) for arg in args])
     if not hint and not _is_known(word) and (path or not _find_subject(root, word)):
-        similar = [f"{path} {name}".strip() for name in names if _is_misspelling(word, name)]
-        hint = _format_hint(root, similar) or _search_help(root, path, word)
-    if not hint and (related := _list_related(root, path or _find_subject(root, word))):
+        hint = _correct_spelling(root, path, args) or _search_help(root, path, word)
+    subjects = (_find_subject(root, arg.lower()) for arg in args[:2])
+    if not hint and (related := _list_related(root, path or next(filter(None, subjects), None))):
         hint = f"These commands exist:\n{_format_rows(root, related)}"
     return f"No such command {args[0]!r}. {hint}".strip()
+
+
+def find_options(command: click.Command, typed: str) -> list[str]:
+    """Return the options of `command` that do what `typed` does in other programs, or else that it misspells."""
+    names = [name for param in command.params for name in (*param.opts, *param.secondary_opts) if name[0] == "-"]
+    meant = next((ours.split() for words, ours in OPTIONS.items() if typed in words.split()), [])
+    similar = [name for name in (*names, "--help") if _is_misspelling(typed.lstrip("-"), name.lstrip("-"))]
+    return [name for name in meant if name in names] or similar
 
 
 def check_first_argument(root: click.Context, name: str, command: click.Command, args: Sequence[str]) -> None:
@@ -64,11 +74,35 @@ def explain_unused_words(root: click.Context, name: str, args: Sequence[str]) ->
     """Return a hint or an empty text after the command `name` could not use its arguments, as in `moot show members`."""
     if name == "council" and len(args) > 1 and args[1] in COMMON_VERBS and _find_subject(root, args[0]):
         return _format_hint(root, _interpret(root, args))
+    if name != "show" and args and (subject := _find_subject(root, args[0])):
+        return _format_hint(root, _follow(root, subject, [name]))
     if name != "show" or not args:
         return ""
     if subject := _find_subject(root, args[0]):
         return _format_hint(root, _follow(root, subject, ["list" if args[0].endswith("s") else "show"]))
     return _format_hint(root, ["show"] if args[0] in ("list", "ls", "all") else [])
+
+
+def _replace_synonym(word: re.Match[str]) -> str:
+    return next((usual for words, usual in SYNONYMS.items() if word[0] in words.split()), word[0])
+
+
+def _correct_spelling(root: click.Context, path: str, args: Sequence[str]) -> str:
+    """Return a hint if the first word is a misspelt command, or else a misspelt word that has a hint."""
+    word = args[0].lower()
+    if similar := [f"{path} {name}".strip() for name in _list_names(root, path) if _is_misspelling(word, name)]:
+        return _format_hint(
+            root, [found for name in similar for found in (args[1:] and _follow(root, name, args[1:])) or [name]]
+        )
+    subjects = [form for name in " ".join([*HINTS, *SUBJECTS.values()]).split() for form in (name, f"{name}s")]
+    known = [*subjects, *" ".join([*ALIASES, *HINTS.get(path, {})]).split()]
+    # Among so many words, only swapped letters are surely a slip: `unlock` is not `unblock`.
+    hints = (
+        _find_hint(root, path, [name, *args[1:]])
+        for name in known
+        if sorted(name) == sorted(word) and _is_misspelling(word, name)
+    )
+    return next(filter(None, hints), "")
 
 
 def _find_swapped(root: click.Context, verb: str, word: str) -> list[str]:
@@ -103,11 +137,19 @@ def _interpret(root: click.Context, words: Sequence[str]) -> list[str]:
     if not words:
         return []
     first, *rest = words
+    if {"vote", "votes"} & {*words[:2]} and (
+        meant := _look_up("own vote", first) or _look_up("own vote", "".join(rest[:1]))
+    ):
+        return meant
     subject = _find_subject(root, first)
     if rest and subject and (meant := _follow(root, subject, rest)):
         return meant
-    if rest and not subject and (second := _find_subject(root, rest[0])):
-        return _follow(root, second, [first])
+    if rest and (second := _find_subject(root, rest[0])):
+        meant = _follow(root, second, [first])
+        if meant or not subject:
+            return meant
+    if rest and subject and subject not in HINTS and not _list_names(root, subject) and not _is_known(rest[0]):
+        return [subject]  # The other words are its arguments.
     if rest and subject and (_is_known(rest[0]) or not _look_up("", first)):
         return []  # The subject cannot do that, so its usual command would be a wrong hint.
     if meant := _look_up("", first):
@@ -156,12 +198,16 @@ def _list_related(root: click.Context, subject: str | None) -> list[str]:
 
 
 def _search_groups(root: click.Context, word: str) -> list[str]:
-    """Return all subcommands that have `word` as their name or alias."""
-    return [
+    """Return the commands that `word` means for a member, a proposal or a vote, or as a subcommand's name or alias."""
+    hinted = [
+        path for subject in ("member", "proposal", "ballot") for path in _look_up(subject, word) if path.islower()
+    ]
+    named = [
         " ".join([name, *found])
         for name, group in _walk(root, "")
         if isinstance(group, click.Group) and (found := find_subcommand(group, name, word)) is not None
     ]
+    return list(dict.fromkeys(hinted + named))
 
 
 def _search_help(root: click.Context, path: str, word: str) -> str:
@@ -175,7 +221,7 @@ def _search_help(root: click.Context, path: str, word: str) -> str:
 
 def _is_known(word: str) -> bool:
     """Return whether a word has a meaning of its own, so that it is no misspelling."""
-    tables = (ALIASES, COMMON_VERBS, OTHER_WORDS, *HINTS.values())
+    tables = (ALIASES, SYNONYMS, COMMON_VERBS, OTHER_WORDS, *HINTS.values())
     return any(word in words.split() for table in tables for words in table)
 
 

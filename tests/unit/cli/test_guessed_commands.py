@@ -88,6 +88,20 @@ def test_a_verb_after_an_alias_gets_a_hint(moot):
     assert "Did you mean moot invite?" in moot("council members add")[2]
 
 
+def test_an_option_of_another_program_gets_a_hint_only_if_the_command_has_its_equivalent(moot):
+    assert "--text" in moot("comment bench -m hello")[2]
+    assert "--text" not in moot("key list -m hello")[2]
+
+
+def test_an_option_is_suggested_by_spelling_only_after_a_slip(moot):
+    assert "--seconds" in moot("show --secnods")[2]
+    assert "--seconds" not in moot("show --comments")[2]
+
+
+def test_a_subject_after_its_command_is_not_taken_for_a_council(moot):
+    assert "Did you mean moot leave?" in moot("leave council")[2]
+
+
 def test_reason_and_why_are_the_same_option(commands):
     options = [
         (one, param) for one in commands.values() for param in one.params if {"--reason", "--why"} & {*param.opts}
