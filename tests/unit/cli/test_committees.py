@@ -54,7 +54,7 @@ def test_committee_ballot_is_decided_by_its_members_only(hall: Hall, gravel: str
     assert [member["name"] for member in roads["members"]] == ["ana", "ben"]
     assert [(one["ballot"], one["state"]) for one in roads["decisions"]] == [(gravel, "stands")]
     out = hall.look("committee", "show", "Roads").out
-    assert out.startswith(f"Roads\n  ana, ben\n  may decide on:\n    {REMIT}\n  'Gravel for the lane?' (")
+    assert out.startswith(f"Roads  ana, ben\nRoads  may decide on:\nRoads    {REMIT}\nRoads  'Gravel for the lane?' (")
     assert "Adopted (1-0)." in out
 
 
@@ -116,7 +116,7 @@ def test_council_can_overrule_change_and_dissolve_a_committee(hall: Hall, gravel
     assert "To vote:" not in shown
     assert "No vote is open." in hall.look("remind").out
     assert f"This vote will have no result: {gone}." in hall.moot("ben", "ballot", "cast", running, "yes").err
-    assert hall.look("committee", "show").out.startswith("Roads (dissolved)\n")
+    assert hall.look("committee", "show").out.startswith("Roads  dissolved\n")
     epochs = hall.look("council", "epochs").out
     for words in (
         "the committee 'Roads' was formed: ana and ben (2 agreed)",
