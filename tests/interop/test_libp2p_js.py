@@ -35,7 +35,8 @@ from tests.network.councils import (
 from tests.network.libp2p_hosts import ECHO, echo, host_settings, request_echo, run_hosts, wait_for_peer_event
 from tests.small_councils import World, small_charter
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.oracle]
+# A second worker would use js-libp2p while the first is still installing it.
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.oracle, pytest.mark.xdist_group("js-libp2p")]
 
 PEER = Path(__file__).parent / "libp2p"
 TOPIC = "/folkmoot/council/1"
@@ -156,7 +157,8 @@ async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
         command = [node, str(PEER / "peer.mjs"), "fetch", address(server), format_operation_id(council.id)]
         done = await trio.run_process(command, capture_stdout=True, capture_stderr=True, check=False)
     assert done.returncode == 0, done.stderr.decode()
-    assert json.loads(done.stdout) == {"what": "verified", "operations": len(council), "digest": council.digest().hex()}
+    events = [json.loads(line) for line in done.stdout.splitlines()]
+    assert {"what": "verified", "operations": len(council), "digest": council.digest().hex()} in events
 
 
 @pytest.mark.trio

@@ -32,10 +32,11 @@ def ben(browser, lane):
 
 def show(phone, address, true, false):
     """Open a page with some of its HTML replaced, and without its security policy or updates."""
+    phone.unroute(address)
     source = phone.evaluate("(address) => fetch(address).then((reply) => reply.text())", address)
     assert true in source
     body = source.replace(true, false).replace(" data-live", " data-still")
-    phone.route(address, lambda route: route.fulfill(body=body, content_type="text/html"), times=1)
+    phone.route(address, lambda route: route.fulfill(body=body, content_type="text/html"))
     phone.goto(address)
     wait_until_interactive(phone)
 

@@ -54,8 +54,15 @@ def press(phone, label, change=""):
 
     wait_until_interactive(phone)
     phone.on("request", note)
-    script = f"(button) => {{ const $ = (s) => button.closest('details, main').querySelector(s); {change}; button.form.requestSubmit(button) }}"
-    phone.get_by_role("button", name=label, exact=True).evaluate(script)
+    script = f"""(button) => {{
+      if (!button.isConnected) return false;
+      const $ = (selector) => button.closest("details, main").querySelector(selector);
+      {change};
+      button.form.requestSubmit(button);
+      return true;
+    }}"""
+    while not phone.get_by_role("button", name=label, exact=True).evaluate(script):
+        continue  # The update that follows a refusal has just replaced the button.
     wait_until_idle(phone)
     phone.remove_listener("request", note)
     return sent
@@ -95,7 +102,8 @@ def test_changes_have_to_be_complete_and_in_their_place(lane, ben):
 
     def open_card():
         ben.goto(lane.path)
-        ben.locator("details.turn", has_text="Pets").evaluate("(card) => (card.open = true)")
+        while not ben.locator("details.turn", has_text="Pets").evaluate("(card) => (card.open = card.isConnected)"):
+            continue
 
     def compare_with_unread_version(route):
         reply, changes = (

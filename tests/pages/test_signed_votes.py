@@ -19,11 +19,13 @@ def lane(tmp_path_factory):
 @pytest.fixture
 def ben(browser, lane):
     with Phones(browser, lane.url) as phones:
-        yield phones.of(BEN, fresh=True)
+        yield (phone := phones.of(BEN, fresh=True))
+        phone.unroute_all(behavior="wait")
 
 
 def vote(page, label):
     """Vote, and return the time, the body and the attachments of what was sent."""
+    expect(page.get_by_role("button", name="Vote", exact=True)).to_be_enabled()  # The last choice is restored first.
     page.get_by_label(label, exact=True).check()
     with page.expect_request("**/operations") as sent:
         page.get_by_role("button", name="Vote", exact=True).click()
@@ -85,5 +87,4 @@ def test_nothing_is_signed_on_a_falsified_page(lane, ben, question, label, swaps
         ben.get_by_label(label, exact=True).check()
         ben.get_by_role("button", name="Vote", exact=True).click()
         expect(ben.locator("form[data-shape] .wrong")).to_contain_text("This phone did not sign")
-    ben.unroute_all(behavior="wait")
     assert not sent

@@ -58,13 +58,13 @@ REPEAT = """async (lie) => {
 
 
 def show(phone, address, html):
-    """Open a page with `html` added at the end of its main part."""
+    """Open a page with `html` added at the end of its main part, also in its updates."""
+    phone.unroute(address)
     source = phone.evaluate("(address) => fetch(address).then((reply) => reply.text())", address)
     body = source.replace("</main>", f'<section id="card">{html}</section></main>')
     phone.route(address, lambda route: route.fulfill(body=body, content_type="text/html"))
     phone.goto(address)
     wait_until_interactive(phone)
-    phone.unroute(address)
 
 
 @pytest.fixture

@@ -114,9 +114,9 @@ def count_signed(home: Home) -> int:
     ],
 )
 def test_a_command_asks_once_and_signs_only_after_yes(
-    mill: Home, warm_moot: PreloadedMoot, tmp_path: Path, command: str, shown: str
+    mill: Home, real_time_moot: PreloadedMoot, tmp_path: Path, command: str, shown: str
 ) -> None:
-    terminal, before = Terminal(mill.path, {"ana": PASSPHRASE}, tmp_path, warm=warm_moot), count_signed(mill)
+    terminal, before = Terminal(mill.path, {"ana": PASSPHRASE}, tmp_path, warm=real_time_moot), count_signed(mill)
     terminal.run(Step(f"moot --as ana {command}", ["Sign this? [y/N]: n"]), 1)
     assert shown in " ".join(terminal.screen.split())
     assert "passphrase" not in terminal.screen
@@ -129,8 +129,8 @@ def test_a_command_asks_once_and_signs_only_after_yes(
 
 @pytest.mark.long
 @pytest.mark.parametrize("option", ["--yes", "--json", "--dry-run"])
-def test_some_options_skip_the_question(mill: Home, warm_moot: PreloadedMoot, option: str) -> None:
-    terminal, before = Terminal(mill.path, {"ben": PASSPHRASE}, warm=warm_moot), count_signed(mill)
+def test_some_options_skip_the_question(mill: Home, real_time_moot: PreloadedMoot, option: str) -> None:
+    terminal, before = Terminal(mill.path, {"ben": PASSPHRASE}, warm=real_time_moot), count_signed(mill)
     terminal.run(Step(f"moot --as ben ballot cast tickets no {option}"))
     assert "[y/N]" not in terminal.screen
     assert count_signed(mill) == before + (option != "--dry-run")
