@@ -43,9 +43,10 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone.get_by_role("radio", name="Yes").check()
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect(phone.get_by_role("heading", name="You have voted")).to_be_visible()
-    open_tab(phone, "Topics")
-    expect(phone.get_by_role("link", name="Should we do this: Paint the gate?")).to_be_visible()
-    expect(phone.get_by_text("We are voting on this text")).to_be_visible()
+    expect(find_topic(phone, "Should we do this: Paint the gate?")).to_be_visible()
+    open_tab(phone, "Now")
+    expect(phone.locator("#turns")).to_be_attached()
+    expect(find_topic(phone, "Paint the gate")).to_contain_text("We are voting on this text")
 
 
 @pytest.mark.long
