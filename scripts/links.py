@@ -18,9 +18,8 @@ _MARKDOWN = MarkdownIt("commonmark").enable("table")
 
 def list_sources() -> list[Path]:
     """Return the Markdown files for readers, sorted."""
-    return sorted(
-        [*ROOT.glob("*.md"), *ROOT.glob("protocol/*.md"), *ROOT.glob("docs/**/*.md"), ROOT / "tests/life/README.md"]
-    )
+    patterns = ("*.md", "protocol/*.md", "docs/**/*.md", "tests/life/README.md", "tests/interop/libp2p/README.md")
+    return sorted(path for pattern in patterns for path in ROOT.glob(pattern))
 
 
 def list_linked_files(path: Path) -> set[Path]:
