@@ -35,13 +35,28 @@ async function checkMoved({ body }, records) {
   insistShown(isEqual(body.effect, motion.body.effect));
 }
 
+// Throw unless a question is counted in the way whose label is ticked. Some forms offer no choice.
+function checkCounting(form, { rule, options, seats = 1 }) {
+  const ticked = [...form.querySelectorAll("label :checked")].map((input) => normalise(input.closest("label").textContent));  // they may be folded again
+  const isTicked = (words) => ticked.some((label) => fits(label, words));
+  const consent = `${gettext("By consent")} ${gettext("It is stopped if even one person cannot live with it.")}`;
+  if (!options?.length) return insistShown(rule === (isTicked(consent) ? "consent/1" : "majority-simple/1"));
+  const labels = {
+    "approval/1": gettext("Tick what suits you"), "schulze-winning/1": gettext("Rank them"),
+    "score/1": gettext("Rate each one"), "equal-shares-cost-add1-utilitarian/1": gettext("Share out money"),
+  };
+  const chosen = Object.keys(labels).filter((name) => isTicked(labels[name]));
+  if (chosen.length || listTicked(form, "rule").length) insistShown(isEqual(chosen, [rule]) && seats === 1);
+}
+
 // A question that the member has typed.
 async function checkTyped({ body, texts, press: { form } }, records) {
   const { effect, hidden, secret } = body, [sees] = listTicked(form, "sees").map((label) => readShown(label));
   insistShown(readTyped(form.elements.title) === normalise(texts[0]));
   if (sees !== undefined) insistShown(fits(sees, gettext("Everyone, straight away")) === !(hidden || secret?.length) && fits(sees, gettext("Everyone, after the end")) === Boolean(hidden));
-  if (effect?.kind === "elect") await checkCandidates(form, body, records);
-  else if (effect?.kind === "adopt") await checkProposed(findCard(form), effect, records);
+  if (effect?.kind === "elect") return checkCandidates(form, body, records);
+  checkCounting(form, body.question);
+  if (effect?.kind === "adopt") await checkProposed(findCard(form), effect, records);
   else insistShown(!effect);
 }
 
