@@ -7,7 +7,7 @@ import click
 from node.api.schemas import MemberAnswer, MotionAnswer, RequestAnswer
 from node.cli.actions.group_admission import admit_applicants, assent_to_admissions
 from node.cli.actions.motions import wait_for_decision, withdraw_duplicate_assents
-from node.cli.actions.signing import connect_to_node, unlock_signer
+from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
 from node.cli.actions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
 from node.cli.terminal.advice import print_advice
@@ -61,6 +61,8 @@ def command(
         motions: A list of MotionAnswer objects.
     """
     client = connect_to_node(caller)
+    if who or everybody:
+        check_can_sign(caller)  # An outdated log may have no requests, which would look like success.
     line = pick_council(client, caller.council)
     if who and everybody:
         raise click.UsageError("Use either WHO or --all, not both.")

@@ -52,7 +52,9 @@ def test_the_last_operations_of_a_killed_node_are_read(stopped):
     assert "A bench" in Home(stopped[0].path.parent / "killed").moot("show").out
 
 
-@pytest.mark.parametrize("words", [CAST, ("node", "status"), ("node", "peers"), ("node", "resume"), ("watch",)])
+@pytest.mark.parametrize(
+    "words", [CAST, ("admit", "--all"), ("node", "status"), ("node", "peers"), ("node", "resume"), ("watch",)]
+)
 def test_whatever_needs_a_node_is_refused(stopped, words):
     done = stopped[0].moot(*words)
     assert (done.code, done.out) == (1, "")
