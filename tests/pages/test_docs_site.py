@@ -11,7 +11,8 @@ from playwright.sync_api import expect
 
 from scripts import docs
 
-pytestmark = [pytest.mark.long, pytest.mark.slow]
+# This needs no hall, so it can run beside the two long groups of page tests.
+pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.xdist_group("site")]
 
 
 def find_broken_links(folder):
