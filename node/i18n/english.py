@@ -223,8 +223,8 @@ class Language:
         now: the current time.
         """
         if self.has_numeric_times:
-            local = self._get_local_time(at)
-            return self.gettext("until %(hour)s on %(date)s", hour=f"{local:%H:%M %Z}", date=f"{local:%Y-%m-%d}")
+            deadline = f"{self._get_local_time(at):%Y-%m-%d %H:%M %Z}"
+            return self.gettext("until %(time)s", time=deadline)
         end, midnight = self._get_deadline(at)
         today = self._get_local_time(now)
         days = (end.date() - today.date()).days

@@ -60,7 +60,7 @@ def test_a_piped_row_is_complete_and_has_one_form_of_time(tmp_path: Path) -> Non
         home.moot("council", "create", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
         home.sign("--as", "ana", "ballot", "create", "Ferry?", "--in", "1d", "--wait", "--seconds", str(PATIENCE))
         assert re.fullmatch(
-            r"\w+  Ferry\?  ([-\d]+) (.+)  Until \2 on \1\. 0 of 2 have voted\.\n", home.moot("ballot", "ls").out
+            r"\w+  Ferry\?  ([-\d]+ .+)  Until \1\. 0 of 2 have voted\.\n", home.moot("ballot", "ls").out
         )
         assert re.match(r"[-\d]+ [:\d]+  the council was founded\n", home.moot("council", "log").out)
         assert re.match(r"ben, membership \w+  device did:", home.moot("device", "ls", "ben").out)
