@@ -28,7 +28,7 @@ __all__ = ["MeasuredRequest", "find_revised_proposal", "list_requests", "send_ge
 _STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bundle|export|slip)$|^/everything/")
 """Routes that are left out because they stream events, ask other computers, or send data piece by piece."""
 _UNUSED_ROUTES: Final = re.compile(
-    r"\{parent\}|\{child\}|\{subject\}|/asked/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
+    r"\{parent\}|\{child\}|\{subject\}|/asked/|/foreign/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
     r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/undo/|^/along$|^/hello$|^/keeper"  # need an action that no member took
     r"|/a/\{proposal\}/page$"  # the file itself, which a frame requests
     r"|\{(archive|assembly|offer|survey)\}|/ideas/\{ask\}|/delegates/\{ballot\}"  # features that the commune does not use

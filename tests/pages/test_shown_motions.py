@@ -10,6 +10,7 @@ from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import new_tellers
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, request_to_join, run_hall
+from tests.repetitions import repetitions
 from tests.small_councils import Person, Teller
 
 pytestmark = pytest.mark.long
@@ -119,9 +120,7 @@ def open_false_page(phone, address, true, false):
     phone.goto(address)
 
 
-@pytest.mark.parametrize(
-    "language", ["fr", *(pytest.param(code, marks=pytest.mark.exhaustive) for code in ("en", "de", "es", "tr", "ar"))]
-)
+@pytest.mark.parametrize("language", repetitions(["fr", "en", "de", "es", "tr", "ar"], quick=0, long=1))
 def test_honest_motions_are_signed(browser, lane, ids, language):
     with Phones(browser, lane.url) as phones:
         phone = phones.of(BEN, locale=language)

@@ -113,7 +113,6 @@ def test_ballot_is_opened_only_with_the_counting_rule_that_was_ticked(lane, ben,
     assert [signed.body["question"]["rule"] for signed in server.collect(press)] == [rule]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("rule", "question", "choice"),
     [("schulze-winning/1", {}, [[1], [0]]), ("score/1", {"settings": {"best": 5}}, [1, 4])],

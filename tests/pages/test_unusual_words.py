@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, request_to_join, run_hall
+from tests.repetitions import repetitions
 from tests.small_councils import Person
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
@@ -93,19 +94,12 @@ def lane(tmp_path_factory, addresses):
         yield hall
 
 
-@pytest.mark.parametrize(
-    ("language", "width"),
-    [
-        ("ar", 360),
-        *(pytest.param(code, 1280, marks=pytest.mark.exhaustive) for code in ("en", "fr", "tr")),
-        *(pytest.param(code, 360, marks=pytest.mark.exhaustive) for code in ("de", "es")),
-    ],
-)
-def test_every_vote_and_agreement_is_signed(browser, lane, addresses, language, width):
+@pytest.mark.parametrize("language", repetitions(["ar", "en", "fr", "tr", "de", "es"], quick=0, long=1))
+def test_every_vote_and_agreement_is_signed(browser, lane, addresses, language):
     refused = []
     with Phones(browser, lane.url) as phones:
         phone = phones.of(BEN, locale=language)
-        phone.set_viewport_size({"width": width, "height": 800})
+        phone.set_viewport_size({"width": 1280 if language == "en" else 360, "height": 800})
         keep_operations(phone)
         for name, address in addresses.items():
             phone.goto(lane.path + address)
