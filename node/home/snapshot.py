@@ -1,13 +1,22 @@
-"""A temporary copy of a stopped node's log, which can be opened without locking or changing its data folder."""
+"""A temporary copy of a stopped node's log, which can be opened without locking or changing its database."""
 
 import shutil
 from contextlib import closing, suppress
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from node.errors import Refused
 from node.home.config import Config
 from node.home.start_record import FILE_FACT, check_database_present, check_node_keys
 from node.storage.store import Store
+
+
+def create_snapshot_folder(config: Config) -> TemporaryDirectory[str]:
+    """Return a temporary folder within the data folder, which may be on an encrypted disk, or raise `Refused`."""
+    try:
+        return TemporaryDirectory(prefix="reading-", dir=config.home)
+    except OSError as error:
+        raise _build_refusal(error) from error
 
 
 def write_snapshot(config: Config, copy: Config, *folders: str) -> None:
@@ -31,14 +40,18 @@ def write_snapshot(config: Config, copy: Config, *folders: str) -> None:
         if config.node_key_path.exists():
             copy.node_key_path.symlink_to(config.node_key_path)
     except OSError as error:
-        raise Refused(
-            "no-node",
-            f"Folkmoot is not running here, and its data cannot be copied to a temporary folder for reading ({error.strerror or error}). Start it: moot node start",
-        ) from error
+        raise _build_refusal(error) from error
     if refusal := check_database_present(copy):
         raise refusal
     with closing(Store(copy.database_path)) as store:
         store.save_fact(FILE_FACT, None)  # Otherwise the copy would report that it was restored from a backup.
+
+
+def _build_refusal(error: OSError) -> Refused:
+    return Refused(
+        "no-node",
+        f"Folkmoot is not running here, and its data cannot be copied to a temporary folder for reading ({error.strerror or error}). Start it: moot node start",
+    )
 
 
 def _list_versions(files: list[Path]) -> dict[Path, tuple[int, int]]:

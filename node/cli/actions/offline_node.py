@@ -24,7 +24,7 @@ from node.client import Client
 from node.councils import state_cache
 from node.errors import Refused
 from node.home.config import Config
-from node.home.snapshot import write_snapshot
+from node.home.snapshot import create_snapshot_folder, write_snapshot
 from node.run import open_node
 from node.support import private_files
 
@@ -50,7 +50,7 @@ def open_offline_node(config: Config, *, snapshot: bool = False) -> Iterator[Cli
     snapshot: whether to open a temporary copy instead, which leaves the folder unlocked and unchanged.
     """
     outcomes, stop = SimpleQueue[int | BaseException](), Event()
-    with tempfile.TemporaryDirectory(prefix="moot-") as folder:
+    with create_snapshot_folder(config) if snapshot else tempfile.TemporaryDirectory(prefix="moot-") as folder:
         private = replace(config, home=Path(folder))
         token = ensure_token(private.token_path)
 
