@@ -26,11 +26,12 @@ function processTerm(term) {
     .replace(/(..)([gmnpt])\2$/, "$1$2");
 }
 
-/** Return the weight of a section by its address: guides come first, and pages for developers last. */
+/** Return the weight of a section by its address: short answers come first, then guides, then the reference. */
 function boostDocument(address) {
+  if (/\/(docs\/|questions\.html|troubleshooting\.html)#/.test(address)) return 1.6;
   if (/\/(CHANGELOG|tests|protocol|reference\/(json|api|errors|code))\b/.test(address)) return 0.25;
   if (/\/(HACKING|design|testing|figures|reference)\b/.test(address)) return 0.4;
-  return /\/(threat-model|add-a-feature|plugins|programs|apps)\b/.test(address) ? 0.7 : 1;
+  return /\/(threat-model|add-a-feature|plugins|programs|apps)\b/.test(address) ? 0.6 : 1;
 }
 
 export const miniSearch = {
@@ -38,7 +39,7 @@ export const miniSearch = {
   searchOptions: {
     boostDocument,
     // A whole name says more than its parts do, and some words are in too many headings to say much.
-    boostTerm: (term) => (/[-_]/.test(term) ? 20 : /^(set|mak|use|someon|whil|much|new|need|want|folkmoot)$/.test(term) ? 0.25 : 1),
+    boostTerm: (term) => (/[-_]/.test(term) ? 20 : /^(set|mak|use|someon|whil|much|new|want|folkmoot)$/.test(term) ? 0.25 : 1),
     prefix: (term, index, terms) => term.length > 3 || index === terms.length - 1,
     fuzzy: (term) => (term.length > 5 ? 1 : 0),
   },
