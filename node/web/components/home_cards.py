@@ -142,11 +142,12 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     form = _build_form(visit, item.id, item) if has_form and item_visit is visit else None
     if form is not None:
         text = form.what.get("headline") or text
+    title = _choose_title(item, form)
     return HomeCard(
         item=item.id,
         key=get_item_key(item),
-        title=_choose_title(item, form) or text,
-        words=text if item.title else "",
+        title=title or text,
+        words=text if title else "",
         until=item.until,
         address=get_answer_path(item_visit, item),
         form=form,
