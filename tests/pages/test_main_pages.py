@@ -232,3 +232,13 @@ def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     wait_until_interactive(ben)
     ben.get_by_role("button", name="Yes, I agree").press("Enter")
     expect(ben.get_by_text("We decided this today")).to_be_visible()
+
+
+@pytest.mark.long
+def test_page_does_not_jump_when_its_script_arrives(phones: Phones) -> None:
+    phone, measure = phones.of(BEN, fresh=True), "document.querySelector('.top').getBoundingClientRect().y"
+    with_script = phone.evaluate(measure)
+    phone.route("**/page.js", lambda route: route.abort())
+    phone.goto(phone.url)
+    phone.locator("#broken").evaluate("(warning) => (warning.style.animation = 'none')")  # It appears after a while.
+    assert phone.evaluate(measure) == with_script

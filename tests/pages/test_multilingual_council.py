@@ -70,12 +70,14 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         clara.wait_for_url("**/quick/*")
         diego.goto(home)
         soup = diego.locator("#turns").get_by_role("button", name="Suppe")
-        position = soup.bounding_box()
+        expect(soup).to_be_enabled()
+        measure = "[...document.querySelectorAll('#turns .pick')].map((one) => one.getBoundingClientRect().toJSON())"
+        positions = diego.evaluate(measure)
         for phone in (omar, finn, gul):
             phone.goto(home)
             phone.locator("#turns").get_by_role("button", name="Suppe").click()
             expect(phone.locator("#turns")).to_contain_text("Suppe")
-        assert soup.bounding_box() == position
+        assert diego.evaluate(measure) == positions != []
         assert find_barriers(omar) == []
         soup.click()
         expect(diego.locator("#turns [data-answered]")).to_contain_text("Suppe")
