@@ -1,30 +1,36 @@
-"""Pin the libraries that the Debian package contains: `python -m scripts.libraries`, after a change of `dependencies`,
-or for newer ones after `make clean install`.
+"""Pin the libraries that are installed here: `python -m scripts.libraries`.
+
+Run it after a change of the dependencies, or for newer versions after `make clean && make test UNPINNED=1`.
 
 This writes `scripts/package/libraries.txt`: each library that is used, in the version with which the tests run here,
 and the hashes of its files for every Python and every type of computer that the package supports. So everyone who
-builds the package gets the same files, even later.
+builds the package gets the same files, even later. `scripts/development-libraries.txt` gets the versions of all other
+libraries that a checkout installs.
 """
 
 import json
 import re
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from importlib.metadata import distribution
 from pathlib import Path
 from typing import Any, Final
 
 from packaging.requirements import Requirement
 
+from scripts.stand_ins import STAND_INS
+
 __all__ = [
     "COMPUTERS",
+    "DEVELOPMENT",
     "LAST_PYTHONS",
     "NEWEST_LIBC",
     "PINNED",
     "PYTHONS",
     "SOURCES",
     "list_dependencies",
+    "list_development_libraries",
     "main",
     "normalize_name",
     "pip_platform_options",
@@ -42,6 +48,7 @@ LAST_PYTHONS: Final = {"miniupnpc": 13}
 With a later Python, the program runs without them.
 """
 PINNED: Final = Path(__file__).parent / "package" / "libraries.txt"
+DEVELOPMENT: Final = Path(__file__).parent / "development-libraries.txt"
 _ROOT: Final = Path(__file__).parent.parent
 NEWEST_LIBC: Final = 36
 """The newest minor version of glibc (2.X) that compiled files may need. It is that of Debian 12; Ubuntu 24.04 has a
@@ -76,7 +83,8 @@ def pip_platform_options(minor: int, arch: str) -> list[str]:
 
 
 def main() -> None:
-    """Write the list of pinned libraries, and print its length."""
+    """Write both lists of pinned libraries, and print how many the package has."""
+    _pin_development_libraries()
     versions = list_dependencies()
     hashes: dict[str, set[str]] = {name: set() for name in versions}
     universal = set[str]()
@@ -112,12 +120,37 @@ def list_dependencies() -> dict[str, str]:
     """Return the libraries that `folkmoot` needs, directly or through others: name -> the version that is installed
     here.
     """
+    return _collect_versions(lambda _, needed: normalize_name(needed.name) not in _LEFT_OUT and _applies(needed))
+
+
+def list_development_libraries() -> dict[str, str]:
+    """Return the libraries that `folkmoot[dev]` installs here beyond those of the package: name -> version."""
+
+    def is_installed(user: str, needed: Requirement) -> bool:
+        return needed.marker is None or needed.marker.evaluate({"extra": "dev" if user == "folkmoot" else ""})
+
+    others = list_dependencies().keys() | STAND_INS.keys()
+    return {name: version for name, version in _collect_versions(is_installed).items() if name not in others}
+
+
+def _pin_development_libraries() -> None:
+    head = "# What a checkout installs beyond the libraries of the package; `python -m scripts.libraries` writes this file.\n"
+    versions = sorted(list_development_libraries().items())
+    DEVELOPMENT.write_text(head + "".join(f"{name}=={version}\n" for name, version in versions))
+
+
+def _collect_versions(follows: Callable[[str, Requirement], bool]) -> dict[str, str]:
+    """Return the installed version of each library that `folkmoot` needs, directly or through others.
+
+    follows: whether to include a requirement of the named library.
+    """
     pending, chosen = ["folkmoot"], dict[str, str]()
     while pending:
-        for text in distribution(pending.pop()).requires or ():
+        user = pending.pop()
+        for text in distribution(user).requires or ():
             requirement = Requirement(text)
             name = normalize_name(requirement.name)
-            if name not in chosen and name not in _LEFT_OUT and _applies(requirement):
+            if name not in chosen and follows(user, requirement):
                 chosen[name] = distribution(name).version
                 pending.append(name)
     return chosen

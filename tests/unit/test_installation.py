@@ -15,12 +15,21 @@ from packaging.utils import parse_wheel_filename
 import cli
 from node.support.build import COMMIT_FILE, read_commit
 from node.transport.libp2p_import import UNUSED_LIBRARIES
+from scripts.libraries import DEVELOPMENT, PINNED, list_dependencies, list_development_libraries
 from scripts.man_pages import build_man_pages
 from scripts.stand_ins import STAND_INS, write_stand_ins
 from tests.package.repositories import git
 
 ROOT = Path(__file__).parents[2]
 UV = Path(sys.executable).with_name("uv")
+
+
+def test_every_installed_library_has_its_pinned_version() -> None:
+    pinned = dict(re.findall(r"(?m)^(\S+)==(\S+)", PINNED.read_text() + DEVELOPMENT.read_text()))
+    installed = list_dependencies() | list_development_libraries()
+    assert {"libp2p", "pytest", "pluggy", "rich"} <= installed.keys()
+    differing = {name for name, version in installed.items() if pinned.get(name) != version}
+    assert differing <= STAND_INS.keys(), "to pin what is installed: python -m scripts.libraries"
 
 
 def test_commit_is_read_from_every_kind_of_checkout(tmp_path: Path) -> None:
