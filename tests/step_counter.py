@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
+from tests.libsodium_cache import uncached_libsodium
+
 __all__ = ["InstructionCount", "count_instructions"]
 
 
@@ -28,8 +30,9 @@ def count_instructions() -> Iterator[InstructionCount]:
         return trace
 
     previous_trace = sys.gettrace()
-    sys.settrace(trace)
-    try:
-        yield counter
-    finally:
-        sys.settrace(previous_trace)
+    with uncached_libsodium():
+        sys.settrace(trace)
+        try:
+            yield counter
+        finally:
+            sys.settrace(previous_trace)

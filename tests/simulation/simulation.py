@@ -18,6 +18,7 @@ from protocol.council.rules import RULES_BY_VERSION
 from protocol.ids import OperationId, format_operation_id
 from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Envelope
+from tests.libsodium_cache import cache_libsodium
 from tests.operation_delivery import comparable_state
 from tests.small_councils import Person, Teller, World
 
@@ -25,7 +26,6 @@ from .envelope_cache import EnvelopeCache
 from .network import CALM, Network, NetworkConditions
 from .node import COMMIT, Node
 from .people import People, SimulatedPerson, is_enrolled
-from .signature_cache import cache_signatures
 from .sync_exchange import SyncExchange
 from .virtual_time import Timeline
 
@@ -185,7 +185,7 @@ class Simulation:
 
     def run(self) -> Report:
         """Run the whole simulation and check the rules that must always hold; raise `InvariantViolation` if one is broken."""
-        with cache_signatures():
+        with cache_libsodium():
             self._found_council()
             self._schedule_events()
             self.timeline.run(self.timeline.now + self.setting.minutes * MINUTE)

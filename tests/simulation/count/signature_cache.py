@@ -6,13 +6,9 @@ else, so the signatures are still really checked, but only once.
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import lru_cache
 from typing import Any
 from unittest.mock import patch
 
-from nacl.bindings import crypto_sign_seed_keypair
-
-from protocol import keys
 from protocol.council import core
 from protocol.council.operations.base import Body
 from protocol.council.operations.kinds import parse_body
@@ -20,7 +16,7 @@ from protocol.errors import Malformed
 from protocol.log.operation import Operation
 from protocol.secret_ballots.threshold_encryption import verify_sealed_vote, verify_turn
 from protocol.tellers import secret_votes
-from tests.simulation.signature_cache import cache_signatures
+from tests.libsodium_cache import cache_libsodium
 
 __all__ = ["cache_signature_checks"]
 
@@ -62,8 +58,7 @@ def cache_signature_checks() -> Iterator[None]:
     with (
         patch.object(secret_votes, "verify_sealed_vote", _once(verify_sealed_vote)),
         patch.object(secret_votes, "verify_turn", _once(verify_turn)),
-        cache_signatures(),
+        cache_libsodium(),
         patch.object(core, "parse_body", parsed),
-        patch.object(keys, "crypto_sign_seed_keypair", lru_cache(256)(crypto_sign_seed_keypair)),
     ):
         yield

@@ -15,7 +15,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers
-from tests.simulation.signature_cache import cache_signatures
+from tests.libsodium_cache import cache_libsodium
 from tests.simulation.simulation import InvariantViolation
 from tests.small_councils import Person, Teller
 
@@ -141,5 +141,5 @@ class WeekSimulation:
 
 def simulate_weeks(seed: int, **more: Any) -> Counter[str]:
     """Simulate the weeks with this seed; return how often ballots had each outcome. more: other fields of `WeekSimulation`."""
-    with cache_signatures():
+    with cache_libsodium():
         return WeekSimulation(seed, **more).run()

@@ -16,7 +16,7 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
 from tests.council_replicas import Computers, Program
-from tests.simulation.signature_cache import cache_signatures
+from tests.libsodium_cache import cache_libsodium
 from tests.simulation.simulation import InvariantViolation
 from tests.small_councils import Person, Teller
 
@@ -244,5 +244,5 @@ class NightSimulation:
 
 def simulate_night(seed: int, **more: Any) -> Counter[str]:
     """Simulate the night with this seed; return how often ballots had each outcome. more: other arguments of `NightSimulation`."""
-    with cache_signatures():
+    with cache_libsodium():
         return NightSimulation(seed, **more).run()
