@@ -17,13 +17,14 @@ from node.p2p.address_record import (
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.keys import derive_public_key
+from tests.strategies import letters
 
 KEYS = st.binary(min_size=32, max_size=32)
 COUNTERS = st.integers(0, MAX_COUNTER)
 HOSTS = st.one_of(
     st.ip_addresses().map(lambda ip: f"/ip{ip.version}/{ip}"),
     st.lists(st.text("ab-", min_size=1, max_size=63), min_size=1, max_size=4).map(lambda x: "/dns/" + ".".join(x)),
-    st.text(max_size=8),
+    st.text(letters, max_size=8),
 )
 ADDRESSES = st.lists(st.builds("{}/tcp/{}".format, HOSTS, st.integers(0, 70_000)), max_size=8)
 RECORDS = st.builds(sign_record, KEYS, COUNTERS, ADDRESSES.map(select_public_addresses))

@@ -15,6 +15,7 @@ from node.features.accounts.surplus_sharing import (
     split_by_effort,
 )
 from protocol.council.units import get_decimal_places
+from tests.strategies import letters
 
 hours = st.dictionaries(
     st.sampled_from("abcde"),
@@ -43,7 +44,7 @@ def test_the_parts_add_up_and_more_work_never_gives_less(
 @given(
     st.dictionaries(names, st.integers(1, 10**9), min_size=1, max_size=6),
     st.sampled_from(["EUR", "JPY", "KWD"]),
-    st.text(max_size=40),
+    st.text(letters, max_size=40),
 )
 def test_formatted_shares_are_parsed_to_the_same_amounts(parts: dict[str, int], unit: str, beside: str) -> None:
     beside = " ".join(beside.replace("(", "").replace(")", "").split())

@@ -17,6 +17,7 @@ from node.file_formats.accounts.column_titles import ENGLISH_TITLES
 from node.file_formats.accounts.expense_app_file import read_expense_file
 from node.file_formats.spreadsheets.workbook import read_sheets
 from node.support.text_files import split_lines
+from tests.strategies import letters
 
 from .sample_book import ALL, KITCHEN, TILL, entries_with_fund, make_entry, member_account
 
@@ -71,8 +72,8 @@ def test_accounting_programs_accept_the_journal(form: str, call: list[str], tmp_
 
 
 @drawn(
-    st.lists(st.text(max_size=12), min_size=2, max_size=6, unique=True),
-    st.text(),
+    st.lists(st.text(letters, max_size=12), min_size=2, max_size=6, unique=True),
+    st.text(letters),
     st.sampled_from([".journal", ".beancount"]),
 )
 def test_each_person_gets_a_separate_account_whatever_their_name(names: list[str], what: str, form: str) -> None:

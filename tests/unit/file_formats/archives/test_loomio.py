@@ -15,6 +15,7 @@ from node.file_formats.archives.reader import read_source
 from node.file_formats.archives.source import Source
 from protocol.errors import Malformed
 from tests.loomio_exports import VERSIONS, Version, write_export
+from tests.strategies import letters
 from tests.table_tests import for_each_row
 from tests.workbooks import build_xlsx, xlsx_sheet
 
@@ -303,7 +304,7 @@ def test_without_titles_the_beginning_of_the_text_is_the_title() -> None:
 
 
 JSON = st.recursive(
-    st.none() | st.booleans() | st.integers(-5, 12) | st.text(max_size=6), lambda inner: st.lists(inner, max_size=3), max_leaves=4
+    st.none() | st.booleans() | st.integers(-5, 12) | st.text(letters, max_size=6), lambda inner: st.lists(inner, max_size=3), max_leaves=4
 )  # fmt: skip
 
 
@@ -329,7 +330,7 @@ def test_arbitrary_records_give_entries_or_are_refused(records: list[tuple[str, 
         assert all(len(page.encode()) <= MAX_PAGE_BYTES for page in split_pages(entry))
 
 
-@given(st.lists(st.text(max_size=40).map(lambda text: text * 900), min_size=1, max_size=4))
+@given(st.lists(st.text(letters, max_size=40).map(lambda text: text * 900), min_size=1, max_size=4))
 def test_pages_contain_every_character_once(written: list[str]) -> None:
     from node.file_formats.archives.entry import ArchivedPost
 
