@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from nacl.bindings import crypto_sign_open
 
-from protocol.council.charter import FIRST_RULES, create_charter
+from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.council import Council, Heads
 from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.operation_outcomes import InsertedOperation
@@ -46,12 +46,13 @@ class BenchCouncil:
     are still on their way (`grace`).
 
     addresses: a multiaddr for each member's node, which the roll then lists.
+    rules: the version of the rules; by default, that of new councils.
     """
 
     members: int = 10
     tellers: int = 1
     addresses: Sequence[str] = ()
-    rules: str = FIRST_RULES
+    rules: str = NEWEST_RULES
 
     def __post_init__(self) -> None:
         nonce = seed("nonce")
@@ -168,6 +169,7 @@ class BenchCouncil:
         body = {"number": record.number, "record": 0, "signatures": 1}
         epoch = Draft(self.id, self.teller, depth, record.basis, _TIME, "council.epoch", body, parts)
         self._insert(epoch.signed(seed("teller")))
+        assert request in self.council.head.members
 
     def founding(self) -> list[bytes]:
         """Return, in encoded form, the operations that founded the council and admitted its members."""

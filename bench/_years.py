@@ -25,7 +25,7 @@ from node.storage.store import Store, StoreBatch
 from node.testing import give_keys
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.charter import SECRET_RULES, TURN_RULES, create_charter
+from protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
 from protocol.council.council import Council
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
@@ -115,7 +115,7 @@ class Commune:
             "commune",
             "Mill Lane",
             "to live together",
-            rules=[TURN_RULES, SECRET_RULES],
+            rules=[NEWEST_RULES, SECRET_RULES],
             size={"min": 1, "max": 50, "reason": "a measurement"},
             durations={"notice": 0, "discussion": 0, "grace": 1},
             thresholds={"admission": ["at_least", 1, 500]},

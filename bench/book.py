@@ -53,9 +53,9 @@ def run(quick: bool) -> dict[str, Any]:
     comments over that for entries.
     """
     years = {
-        str(number): _measure(number * (_ENTRIES_PER_YEAR // 30 if quick else _ENTRIES_PER_YEAR)) for number in (1, 10)
+        str(number): _measure(number * (_ENTRIES_PER_YEAR // 125 if quick else _ENTRIES_PER_YEAR)) for number in (1, 10)
     }
-    return {**years, "start": _starts(_START_OPERATIONS // 20 if quick else _START_OPERATIONS)}
+    return {**years, "start": _starts(_START_OPERATIONS // 100 if quick else _START_OPERATIONS)}
 
 
 def _measure(entries: int) -> dict[str, Any]:

@@ -32,7 +32,6 @@ from node.councils.signature_pool import SignaturePool
 from node.councils.submission_result import Accepted
 from node.storage.store import AttachmentLocation, Store, StoreBatch
 from node.support.gc_pause import paused_gc
-from protocol.council.charter import NEWEST_RULES
 from protocol.log.batch_decoding import decode_envelopes
 from protocol.log.operation import Content, Envelope, decode_envelope, verify_signatures
 
@@ -60,23 +59,23 @@ def run(quick: bool) -> dict[str, Any]:
     cannot be left out; `format` are this project's checks of the data, and `council` is all the rest: the council's
     rules, the space on the disk, and the node's other work.
     """
-    count = 12_000 if quick else 30_000
-    village = BenchCouncil(rules=NEWEST_RULES)
-    plain = list(village.talk(count))
+    warm_up, counted = (100, 500) if quick else (BATCH, 4 * BATCH)
+    village = BenchCouncil()
+    plain = list(village.talk(BATCH + counted))
     return {
-        **_measure(village, plain, 1),
-        "two_cores": _measure(village, plain, 2),
-        "comments": _measure(village, list(village.talk(count, texts=True)), 1),
+        **_measure(village, plain[: warm_up + counted], 1, warm_up),
+        "two_cores": _measure(village, plain, 2, BATCH),  # A small batch would start no second process.
+        "comments": _measure(village, list(village.talk(warm_up + counted, texts=True)), 1, warm_up),
     }
 
 
-def _measure(village: BenchCouncil, encoded: list[bytes], cores: int) -> dict[str, Any]:
+def _measure(village: BenchCouncil, encoded: list[bytes], cores: int, warm_up: int) -> dict[str, Any]:
     helper = ProcessPoolExecutor(1) if cores > 1 else nullcontext()
     with TemporaryDirectory() as folder, _limit_cores(cores), helper as pool:
         if pool is not None:
             pool.submit(int).result()  # wait until it has started
-        times = trio.run(_ingest, Path(folder), village.founding(), encoded, pool)
-    counted, ratio = len(encoded) - BATCH, times["verifying"] / times["seconds"]
+        times = trio.run(_ingest, Path(folder), village.founding(), encoded, warm_up, pool)
+    counted, ratio = len(encoded) - warm_up, times["verifying"] / times["seconds"]
     both = 2 * times["verifying"] / times["verifying_both"] if cores > 1 else 1.0
     cpu = {"node": times["node"], "examiner": times["examiner"], "verification": times["verifying_cpu"]}
     return {
@@ -147,7 +146,7 @@ def _verify(encoded: list[bytes]) -> float:
 
 
 async def _ingest(
-    folder: Path, founding: list[bytes], encoded: list[bytes], pool: ProcessPoolExecutor | None
+    folder: Path, founding: list[bytes], encoded: list[bytes], warm_up: int, pool: ProcessPoolExecutor | None
 ) -> dict[str, float]:
     """Return the seconds for taking everything in, and for verifying the same signatures.
 
@@ -158,6 +157,7 @@ async def _ingest(
     folder: where the database is created.
     founding: the operations that founded the council.
     encoded: the operations to ingest.
+    warm_up: how many of them are in the first batch.
     """
     cores = 1 if pool is None else 2
     store = Store(folder / "bench.db")
@@ -175,14 +175,14 @@ async def _ingest(
     async with trio.open_nursery() as nursery:
         await nursery.start(examining.run)
         await service.submit(founding)
-        await service.submit(encoded[:BATCH])
+        await service.submit(encoded[:warm_up])
         gc.freeze()  # like a node after its start
         before = sum(map(cpu_seconds, examining.worker_pids))
-        for begin in range(BATCH, len(encoded), BATCH):
+        for begin in range(warm_up, len(encoded), BATCH):
             batch = encoded[begin : begin + BATCH]
             envelopes = [decode_envelope(data) for data in batch]
             _alone(batch, rows, laps)
-            verify(envelopes[: BATCH // 2])
+            verify(envelopes[: len(batch) // 2])
             if pool is not None:
                 other = pool.submit(_verify, batch)
                 times["verifying_both"] += max(_verify(batch), other.result())
@@ -191,7 +191,7 @@ async def _ingest(
                 outcomes = await service.submit(batch)
             times["seconds"] += perf_counter() - start
             times["node"] += process_time() - cpu
-            verify(envelopes[BATCH // 2 :])  # Half before and half after, to even out changes in load.
+            verify(envelopes[len(batch) // 2 :])  # Half before and half after, to even out changes in load.
             assert all(type(outcome) is Accepted for outcome in outcomes)
         assert len(examining.worker_pids) == cores - 1
         times["examiner"] = sum(map(cpu_seconds, examining.worker_pids)) - before

@@ -18,7 +18,7 @@ from typing import Any, Final
 from bench._village import seed
 from node.home.keystore import NodeKeys
 from protocol.codec import encode
-from protocol.council.charter import FIRST_RULES, SECRET_RULES, create_charter
+from protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
 from protocol.council.council import Council
 from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.operations.kinds import enrolment_message, teller_message
@@ -64,7 +64,7 @@ class _SimulatedCouncil:
         self.said: list[Envelope] = []
         nonce, size = seed("nonce"), {"min": 1, "max": 500, "reason": "a benchmark"}
         durations = {"notice": 0, "discussion": 0, "grace": 1}
-        rules, thresholds = [FIRST_RULES, SECRET_RULES], {"admission": ["at_least", 1, 500]}
+        rules, thresholds = [NEWEST_RULES, SECRET_RULES], {"admission": ["at_least", 1, 500]}
         charter = create_charter(
             "working-group",
             "Street",

@@ -46,7 +46,7 @@ def run(quick: bool) -> dict[str, Any]:
     sends; and `verification`, those of PyNaCl alone for as many operations. `cpu_ratio`: the last of these over those
     of the new node and its additional process. `operations`: the number of all that arrived.
     """
-    count = 1_000 if quick else 7_000  # no examiner starts for fewer operations
+    count = 200 if quick else 7_000  # no examiner starts for fewer operations
     return {
         **_measure(count, "plain", 1),
         "two_cores": _measure(count, "plain", 2),

@@ -1,7 +1,7 @@
 """Measure the members' web pages of a commune of 45 people after one year and after ten: each page, a start, and a vote
 that everyone views.
 
-Times are CPU seconds of this process, whose node serves the pages without a network. `first` is the first request for a
+Times are CPU seconds of one process, whose node serves the pages without a network. `first` is the first request for a
 page after a start, `next` the best of three more, and a last one follows a payment or, for the house rules, a
 comment. Creating the nodes' data takes three minutes. The raw reference reads the same rows from the disk and hashes them.
 """
@@ -9,9 +9,11 @@ comment. Creating the nodes' data takes three minutes. The raw reference reads t
 import gc
 import time
 from collections.abc import Awaitable, Callable, Iterator, Mapping
+from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 from hashlib import sha256
 from itertools import chain
+from multiprocessing import get_context
 from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
@@ -86,26 +88,33 @@ _SLOWEST_SHOWN: Final = 5
 def run(quick: bool) -> dict[str, Any]:
     """Return the results of `_measure` for a commune after `one` year and after `ten`.
 
-    quick: create a hundredth of the events.
+    quick: create a thousandth of the events, and measure in this process.
     """
-    part = 0.01 if quick else 1.0
     with TemporaryDirectory() as folder:
         return {
-            name: _create_and_measure(Path(folder) / name, years, part) for name, years in (("one", 1), ("ten", 10))
+            name: _create_and_measure(Path(folder) / name, years, quick) for name, years in (("one", 1), ("ten", 10))
         }
 
 
-def _create_and_measure(home: Path, years: int, part: float) -> dict[str, Any]:
+def _create_and_measure(home: Path, years: int, quick: bool) -> dict[str, Any]:
+    part = 0.001 if quick else 1.0
     store_commune(home, Commune(years, part))
     gc.collect()
-    return trio.run(_measure, home, part)
+    return trio.run(_measure, home, part, 1) if quick else _measure_in_new_process(home)
 
 
-async def _measure(home: Path, part: float) -> dict[str, Any]:
+def _measure_in_new_process(home: Path) -> dict[str, Any]:
+    """Run `_measure` without the loaded pages and the freed memory of this process, which would flatter the figures."""
+    with ProcessPoolExecutor(1, get_context("spawn")) as pool:
+        return pool.submit(trio.run, partial(_measure, home, 1.0, _REPEATS)).result()
+
+
+async def _measure(home: Path, part: float, repeats: int) -> dict[str, Any]:
     """Measure the node of a commune, in CPU seconds.
 
     home: its data folder.
     part: the share of the long talk to create; see `_time_talk`.
+    repeats: how often each of the `pages` is requested after the first time.
 
     `first_start`, `start`: the time to read all operations, at the first start and at later ones; `raw`: that for only
     reading and hashing the same rows. `megabytes`: the memory for them. `pages`: `[first, next]` for each page and each
@@ -136,7 +145,7 @@ async def _measure(home: Path, part: float) -> dict[str, Any]:
                 if request.api
                 else partial(time_page, people[0], f"/{request.path}")
             )
-            pages[request.name] = await _time_first_and_next(measure)
+            pages[request.name] = await _time_first_and_next(measure, repeats)
             if request.whole:
                 whole.append(request.name)
             if request.name in _PAGES.values():
@@ -215,8 +224,8 @@ def _time_daily_mail(hall: PageClient, council: Council, people: list[bytes]) ->
     return process_time() - start
 
 
-async def _time_first_and_next(measure: Callable[[], Awaitable[float]]) -> list[float]:
-    first, *others = [await measure() for _ in range(1 + _REPEATS)]
+async def _time_first_and_next(measure: Callable[[], Awaitable[float]], repeats: int = _REPEATS) -> list[float]:
+    first, *others = [await measure() for _ in range(1 + repeats)]
     return [first, min(others)]
 
 

@@ -11,10 +11,12 @@ from pathlib import Path
 
 import pytest
 
-from bench import book, years
+from bench import book, secret, years
 from bench.__main__ import list_benchmarks
 from bench._asked import find_revised_proposal
+from bench._village import BenchCouncil
 from bench._years import Commune
+from protocol.council.rules import NEWEST_RULES
 from tests.network.lab import IS_AVAILABLE
 
 ROOT = Path(__file__).parents[2]
@@ -28,12 +30,17 @@ def collect_garbage_again():
 
 
 @pytest.mark.slow
-def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_path, monkeypatch):
+def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_path):
     """If a new route fails here, give its placeholder a value in `bench/_asked.py`, or list it there as unused."""
-    monkeypatch.setattr(years, "_REPEATS", 1)
-    result = years._create_and_measure(tmp_path / "home", 1, 0.001)
+    result = years._create_and_measure(tmp_path / "home", 1, quick=True)
     assert {"…/p/{proposal}", "API …/proposals/{proposal}"} <= result["pages"].keys()
     assert "the first after a comment" in years.table({"one": result, "ten": result})
+
+
+def test_the_councils_of_benchmarks_have_the_rules_of_new_councils_and_all_their_members():
+    councils = [Commune(1, 0.001).council, BenchCouncil(3).council, secret._SimulatedCouncil(4).council]
+    assert {one.charter.behaviour.version for one in councils} == {NEWEST_RULES}
+    assert [len(one.head.members) for one in councils] == [45, 3, 4]
 
 
 def test_the_house_rules_of_years_have_the_stated_size():
