@@ -36,7 +36,11 @@ def test_uses_are_recognised() -> None:
 
 def test_no_new_code_takes_the_latest_version_for_the_text() -> None:
     sources = {path.relative_to(NODE).as_posix(): path.read_text() for path in NODE.rglob("*.py")}
-    uses = {name: count_uses(source) for name, source in sources.items() if "latest" in source}
+    uses = {
+        name: count_uses(source)
+        for name, source in sources.items()
+        if re.search(r"\.latest\b|list_latest_versions", source)
+    }
     assert {name for name, count in uses.items() if count > ALLOWED.get(name, 0)} == set(), "call `find_current_text`"
 
 

@@ -1,6 +1,5 @@
 """Tests: the threat model names the tests that prove its claims; these tests must exist."""
 
-import ast
 import re
 from pathlib import Path
 
@@ -18,8 +17,7 @@ def list_named_tests() -> list[tuple[str, str]]:
 def test_every_test_that_is_named_exists() -> None:
     assert len(list_named_tests()) > 50
     for file, function in list_named_tests():
-        tree = ast.parse((ROOT / file).read_text())
-        functions = {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)}
+        functions = re.findall(r"\n(?:async )?def (\w+)", (ROOT / file).read_text())
         assert any(name.startswith("test_") for name in functions), file
         assert not function or function in functions, f"{file} has no {function}"
 

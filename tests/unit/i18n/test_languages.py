@@ -288,7 +288,8 @@ def test_no_translated_text_is_inside_another_string() -> None:
     hidden = [
         f"{path.name}:{call.lineno}"
         for path in ROOT.glob("node/**/*.py")
-        for text in ast.walk(ast.parse(path.read_text()))
+        if "gettext(" in (source := path.read_text())
+        for text in ast.walk(ast.parse(source))
         if isinstance(text, ast.JoinedStr)
         for call in ast.walk(text)
         if isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute) and gettext_name.match(call.func.attr)

@@ -111,8 +111,8 @@ async def test_requests_need_one_host_header_and_the_halls_own_origin() -> None:
 
 def test_every_explained_refusal_rule_is_used_in_the_source() -> None:
     source = "".join(path.read_text() for room in ("protocol", "node") for path in (ROOT / room).rglob("*.py"))
-    explained = {rule: source.count(f'"{rule}": ') for rule in get_refusal_messages()}
-    assert [rule for rule, times in explained.items() if source.count(f'"{rule}"') == times] == []
+    used = set(re.findall(r'"([\w.-]+)"(?!: )', source))  # A key of a dictionary is not a use.
+    assert [rule for rule in get_refusal_messages() if rule not in used] == []
 
 
 def test_pages_mention_commands_only_to_people_who_typed_one() -> None:
