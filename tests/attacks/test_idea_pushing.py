@@ -204,6 +204,7 @@ def return_again(lane: IdeaScenario) -> None:
     lane.push()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("trick", [push_late, push_after_the_end, push_early, flood, copy_the_best, reword, take_over, hide_rivals, use_programs, return_again])  # fmt: skip
 def test_eight_of_forty_members_cannot_push_their_idea_to_the_top(trick: Callable[[IdeaScenario], None]) -> None:
     lane = create_lane()

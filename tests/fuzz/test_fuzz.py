@@ -33,6 +33,7 @@ def _quiet() -> Iterator[None]:
     log.setLevel(before)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", TARGETS, ids=lambda target: target.name)
 def test_inputs_cause_no_fault(target: Target) -> None:
     result = run(target, max(_MIN_INPUTS, _INPUTS * target.share // _SHARES // 10), 1)

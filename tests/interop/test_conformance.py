@@ -52,6 +52,7 @@ def select_questions(*, whole: bool) -> list[Question]:
     return list(filter(is_asked, list_questions()))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the client in JavaScript needs it")
 @pytest.mark.parametrize("whole", [False, pytest.param(True, marks=pytest.mark.long)], ids=["quick", "whole"])
 def test_client_written_from_the_specification_conforms(whole: bool) -> None:
@@ -62,6 +63,7 @@ def test_client_written_from_the_specification_conforms(whole: bool) -> None:
     assert sum(int(right) for right, *_ in totals) == len(questions)
 
 
+@pytest.mark.slow
 def test_client_that_verifies_no_signatures_fails_the_check() -> None:
     questions = [question for question in list_questions() if question.chapter in (1, 4)]
     out = io.StringIO()

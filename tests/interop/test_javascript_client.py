@@ -46,7 +46,10 @@ from tests.vectors.rules_v2 import rules_v2_history
 NODE = shutil.which("node")
 CHECK = Path(__file__).parent / "client" / "check.mjs"
 
-pytestmark = pytest.mark.skipif(NODE is None, reason="`node` is not installed; the client in JavaScript needs it")
+pytestmark = [
+    pytest.mark.skipif(NODE is None, reason="`node` is not installed; the client in JavaScript needs it"),
+    pytest.mark.slow,
+]
 
 
 def run_client(*arguments: str | Path) -> str:

@@ -25,7 +25,10 @@ NODE = shutil.which("node")
 SCRIPTS = Path(node.web.__file__).parent / "static"
 MANY = tuple(f"Option {number}" for number in range(40))
 
-pytestmark = pytest.mark.skipif(NODE is None, reason="`node` is not installed; here it runs the pages' script")
+pytestmark = [
+    pytest.mark.skipif(NODE is None, reason="`node` is not installed; here it runs the pages' script"),
+    pytest.mark.slow,
+]
 
 
 @pytest.fixture(scope="module")

@@ -60,6 +60,7 @@ def get_words(html):
     return "".join(unescape(re.sub(r"<[^>]*>", "", html)).split())
 
 
+@pytest.mark.slow
 async def test_every_text_is_found_and_is_on_the_page_that_its_result_links_to(tmp_path):
     c, problems = live_a_while(), []
     written, reader = list_written(c), c.people["Dov"].person
@@ -83,6 +84,7 @@ async def test_every_text_is_found_and_is_on_the_page_that_its_result_links_to(t
     assert problems == [], "\n".join(map(str, problems))
 
 
+@pytest.mark.slow
 async def test_every_text_is_readable_in_the_download(tmp_path):
     c = live_a_while()
     async with serve_pages(tmp_path, c) as hall:

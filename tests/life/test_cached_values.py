@@ -119,6 +119,7 @@ def check_cache_expiry(c: Commune, chance: Random) -> None:
     c.world.clock = before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 6))])
 def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     chance, later = Random(seed), Random(seed)
@@ -146,6 +147,7 @@ LOGS = {path.name: path for path in sorted(FOLDER.glob("*.json")) if path.name.s
 QUICK = {"council-beside.json", "council-book.json", "council-ideas.json", "council-meetings.json", "council-orders.json", "council-quick.json", "council-rota.json", "council-surveys.json"}  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "log", [pytest.param(envelope, marks=() if envelope in QUICK else pytest.mark.long) for envelope in LOGS]
 )

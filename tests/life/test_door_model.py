@@ -31,6 +31,7 @@ def play_to_result(story):
     return commune_after(f"{story}; Ada a_day - 2", rules=usual_start(story).rules)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("verdict", STORIES)
 def test_every_node_comes_to_the_verdict_that_follows_from_the_votes(verdict):
     c = play_to_result(STORIES[verdict])

@@ -36,7 +36,7 @@ from tests.unit.council.membership.test_program_keys import enrol
 from tests.vectors.chosen_people import choose, found_group, sign_acceptance
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 
-pytestmark = pytest.mark.trio
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 BEGUN: Final = (
     "Ada propose; Ada pay; Ada offer; Ada call_us; Ada task; Ada ask; Ada help_ Cyd; Cyd remark 1; Cyd bring_up",

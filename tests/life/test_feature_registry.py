@@ -3,6 +3,8 @@
 from collections import defaultdict
 from itertools import chain
 
+import pytest
+
 from node.pending.registry import load_features
 from node.support.hook_registry import find_feature_packages
 from tests.life.feature_registry import FEATURES, list_deeds
@@ -21,6 +23,7 @@ def test_simulated_actions_have_unique_names() -> None:
     assert {name: modules for name, modules in modules_by_name.items() if len(modules) > 1} == {}
 
 
+@pytest.mark.slow
 def test_every_feature_and_all_its_operations_occur_in_a_story() -> None:
     """If this fails for a new feature, add a file that simulates it to this folder, as `README.md` explains."""
     simulated = {of for feature in FEATURES if feature.usual for of in feature.of}

@@ -129,6 +129,7 @@ async def run_village(folder: Path) -> AsyncIterator[Village]:
             yield village
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     ("laptop_is", "is_extended"),

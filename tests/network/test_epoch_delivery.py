@@ -105,6 +105,7 @@ async def run_three_nodes(folder: Path, people: list[Person]) -> AsyncIterator[l
         yield [one, two, last]
 
 
+@pytest.mark.slow
 async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Clock) -> None:
     parent, child, people, seat_id = build_valley()
     id = parent.council.id
@@ -137,6 +138,7 @@ async def test_instruction_counts_without_a_delegate(tmp_path: Path, clock: Cloc
             assert (counted.voter, counted.choice) == (seat_id, "no")
 
 
+@pytest.mark.slow
 async def test_decision_of_a_commune_arrives_two_councils_above(tmp_path: Path) -> None:
     parent, child, people, _ = build_valley()
     region, others = found_test_commune("region")

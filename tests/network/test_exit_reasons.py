@@ -56,6 +56,7 @@ def test_log_says_how_the_previous_process_ended(node: NodeProcess) -> None:
     assert "Fatal Python error: Segmentation fault" in read_log(node), "a crash below Python leaves its last words"
 
 
+@pytest.mark.slow
 def test_node_that_cannot_start_says_why(node: NodeProcess) -> None:
     node.end(signal.SIGTERM)
     with socket.create_server(("127.0.0.1", 0)) as taken:

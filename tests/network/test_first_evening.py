@@ -4,6 +4,8 @@ import time
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from node.api.schemas import DraftAnswer, Outcome
 from node.client import Client
 from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
@@ -60,6 +62,7 @@ class Phones:
         return request
 
 
+@pytest.mark.slow
 def test_after_a_day_no_member_admits_anyone_alone(tmp_path: Path) -> None:
     home = tmp_path / "room"
     home.mkdir(mode=0o700)

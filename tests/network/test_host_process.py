@@ -30,6 +30,7 @@ def test_libp2p_is_imported_when_a_host_opens_and_not_before() -> None:
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
+@pytest.mark.slow
 def test_host_prints_nothing_and_does_not_change_the_root_logger() -> None:
     """Unpatched libp2p installs a handler on the root logger, which prints strangers' malformed data to stderr."""
     done = run_script(

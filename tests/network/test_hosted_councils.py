@@ -77,6 +77,7 @@ async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(
         assert problem not in fetch_host_status(new)["problems"]
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_members_of_a_closed_council_can_read_the_reason_and_download_their_data(
     tmp_path: Path, warm_moot: PreloadedMoot
@@ -113,6 +114,7 @@ async def test_members_of_a_closed_council_can_read_the_reason_and_download_thei
         assert phone.ask(page)[0] == 200
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_a_blocked_council_shows_nothing_and_stays_on_the_disk(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     world, host = World(), HostHome(tmp_path / "host")

@@ -93,6 +93,7 @@ async def test_a_sleeping_room_ends_the_votes_of_an_assembly_and_the_hold_of_its
     assert (head.offices["board"], head.holds[call].held) == ((us.member(BEN),), False)
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_each_room_serves_only_its_council_and_stops_despite_an_open_page(
     tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock

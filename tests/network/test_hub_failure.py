@@ -16,6 +16,7 @@ from .federations import run_federation_nodes
 pytestmark = pytest.mark.trio
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_large", [False, True])
 async def test_communes_connect_directly_when_the_federation_node_is_offline(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_large: bool

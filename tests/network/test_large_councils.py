@@ -74,6 +74,7 @@ def has_synced_with_all_peers(node: Node) -> bool:
     return len(peers) > NEIGHBOURS and all(peer.rules for peer in peers) and not node.syncer.is_active and not has_due
 
 
+@pytest.mark.slow
 async def test_each_node_gets_one_copy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.p2p.push_queue._NAMING_SECONDS", (3600, 3600))  # Ids cannot overtake a slow teller.
     copies, take = Counter[bytes](), Gossip._take
@@ -104,6 +105,7 @@ async def test_each_node_gets_one_copy(tmp_path: Path, monkeypatch: pytest.Monke
         await wait_for(lambda: hidden[1].host.peer not in author.host.list_connected_peers())
 
 
+@pytest.mark.slow
 async def test_ids_reach_everyone_although_the_teller_and_three_members_withhold(tmp_path: Path) -> None:
     village = build_village()
     async with AsyncExitStack() as stack:

@@ -59,6 +59,7 @@ async def wait_for_discovery(host: Host, other: Host) -> Discovered:
     raise AssertionError("the host ended")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_two_nodes_discover_each_other_without_connecting() -> None:
     async with run_hosts(host_settings(1)):
@@ -84,6 +85,7 @@ async def test_a_node_that_ends_at_once_does_not_wait_for_the_search() -> None:
             assert host.list_connected_peers() == set()
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_nodes_find_each_other_within_an_asyncio_event_loop() -> None:
     """Playwright leaves a stalled asyncio loop in the tests' thread, so the search must not depend on asyncio."""
@@ -106,6 +108,7 @@ async def test_machine_without_the_configured_interface_still_runs(caplog: pytes
     assert "No search on the local network: this machine is not 192.0.2.1." in caplog.text
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not has_loopback_multicast(), reason="this machine has no multicast on loopback")
 async def test_invalid_answers_do_not_end_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
     """Anyone on the local network can send invalid mDNS answers; here they are injected behind the socket."""

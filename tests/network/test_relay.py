@@ -181,6 +181,7 @@ async def test_relay_tells_only_entitled_peers_who_is_online(tmp_path: Path) -> 
                 assert await ask_relay(hall, seed("nobody"), encode(["there"])) == ReachableNodes(())
 
 
+@pytest.mark.slow
 async def test_node_asks_the_relay_about_all_offline_members_in_one_message(tmp_path: Path) -> None:
     """Most members of the council are offline, so a node asks the relay for all of them in one message."""
     world = World(founder=ADA)
@@ -385,6 +386,7 @@ async def test_peer_that_cannot_relay_is_asked_only_once(tmp_path: Path) -> None
                     assert relay.list_relays() == [bare.peer]
 
 
+@pytest.mark.slow
 async def test_relayed_connection_is_replaced_when_the_peer_can_be_dialled(tmp_path: Path) -> None:
     world = build_council()
     with trio.fail_after(GUARD):

@@ -105,6 +105,7 @@ def listen_as(who):
     return HostSettings(keys_of(who).host_seed, listen=LOOPBACK.listen, mdns=False)
 
 
+@pytest.mark.slow
 async def test_keeper_answers_without_the_holder_until_the_name_is_ended_for_all(tmp_path, world):
     async with run_hosts(*map(host_settings, (1, 2))) as (gate, caller), run_gateway(tmp_path, gate) as gateway:
         async with run_home(tmp_path, BEN, world) as (_, ben):
@@ -130,6 +131,7 @@ async def test_keeper_answers_without_the_holder_until_the_name_is_ended_for_all
             await wait_for_names(ben)
 
 
+@pytest.mark.slow
 async def test_keeper_can_decline_and_give_up_a_name(tmp_path, world):
     async with run_hosts(host_settings(1)) as (gate,), run_gateway(tmp_path, gate) as gateway:
         async with run_home(tmp_path, BEN, world) as (_, ben), run_home(tmp_path, ADA, world) as (client, ada):
@@ -142,6 +144,7 @@ async def test_keeper_can_decline_and_give_up_a_name(tmp_path, world):
             assert ben.addresses == []
 
 
+@pytest.mark.slow
 async def test_keeper_gives_up_one_gate_by_name_and_keeps_another(tmp_path, world):
     (folder := tmp_path / "other").mkdir()
     async with (
@@ -164,6 +167,7 @@ async def test_keeper_gives_up_one_gate_by_name_and_keeps_another(tmp_path, worl
             await wait_for_names(ben)
 
 
+@pytest.mark.slow
 async def test_silent_name_is_dropped_after_thirty_days_if_another_way_works(tmp_path, world):
     async with (
         run_hosts(host_settings(1)) as (gate,),
@@ -194,6 +198,7 @@ async def test_member_gets_two_names_tried_at_public_addresses_and_a_stranger_no
         assert ben.addresses == []
 
 
+@pytest.mark.slow
 async def test_member_cannot_put_her_own_domain_in_front_of_a_gate(tmp_path, world, monkeypatch):
     sender, events = trio.open_memory_channel(1000)
 

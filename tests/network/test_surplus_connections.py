@@ -43,6 +43,7 @@ def ping_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.transport.yamux._ANSWER_SECONDS", 0.01)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lower_first", [True, False])
 async def test_connection_that_the_lower_key_dialled_stays(lower_first: bool) -> None:
     async with run_hosts(host_settings(1, **BRIEF), host_settings(2, **BRIEF)) as hosts:
@@ -61,6 +62,7 @@ async def test_one_of_two_connections_that_the_same_node_dialled_stays() -> None
         assert await wait_for_one_connection(one, other)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("relayed_first", [True, False])
 async def test_direct_connection_replaces_a_relayed_one(relayed_first: bool) -> None:
     async with run_hosts(host_settings(1, **BRIEF), host_settings(2, **BRIEF)) as hosts, trio.open_nursery() as nursery:
@@ -75,6 +77,7 @@ async def test_direct_connection_replaces_a_relayed_one(relayed_first: bool) -> 
         assert lower.find_relay(higher.peer) is None
 
 
+@pytest.mark.slow
 async def test_dead_connection_does_not_displace_a_new_one() -> None:
     """The peer has lost the direct connection without a word, and comes back through a relay."""
     impatient = host_settings(1, ping_timeout=2, **BRIEF)
@@ -101,6 +104,7 @@ async def test_only_the_node_that_dialled_hangs_up() -> None:
         assert await request_echo(caller, host.peer)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["watched", "expected"])
 async def test_dead_peer_is_noticed_before_the_usual_ping(how: str) -> None:
     settings = host_settings(1, ping_interval=3600, quick_ping_interval=0.3, ping_timeout=1)

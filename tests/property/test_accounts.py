@@ -6,6 +6,7 @@ This includes the balances and the closed periods.
 from random import Random
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -256,6 +257,7 @@ def check_invariants(book: Book, members: set[Membership]) -> None:
     assert book.closing() == book.closing([nothing]), "step by step it comes to the same as from nothing"
 
 
+@pytest.mark.slow
 @limit_examples(100)
 @given(acts, orders, versions)
 def test_any_order_gives_the_same_book(some: list[tuple[str, int, int, int]], order: Random, rules: str) -> None:

@@ -40,6 +40,7 @@ def random_rounds(rng: random.Random) -> list[str]:
     return [*lines, "1 10:00 council resumes epochs"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", repetitions(range(200), quick=1, long=8))
 def test_no_item_is_decided_twice_or_by_a_few_who_stayed(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(AssemblyTasks, "fault", lambda *_: "")

@@ -3,6 +3,7 @@
 from itertools import takewhile
 from random import Random
 
+import pytest
 from hypothesis import given
 from msgspec.structs import replace
 
@@ -48,6 +49,7 @@ def insert_in_batches(council: Council, envelopes: list[Envelope], rng: Random) 
     return outcomes
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_operations_loaded_in_a_batch_give_the_same_council(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())
@@ -62,6 +64,7 @@ def test_operations_loaded_in_a_batch_give_the_same_council(village: RandomCounc
     assert stored_columns(batched) == stored_columns(council)
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_operations_received_in_a_batch_have_the_same_outcomes(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())

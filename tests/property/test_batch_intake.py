@@ -4,6 +4,7 @@ from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
 
+import pytest
 import trio
 from hypothesis import given
 
@@ -48,6 +49,7 @@ def load_state(path: Path, village: RandomCouncil) -> tuple[object, object]:
     return comparable_state(council), operations
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_batches_give_the_same_result_as_single_operations(village: RandomCouncil, order: Random) -> None:
     """Both the outcomes and the stored data must be equal."""

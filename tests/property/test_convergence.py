@@ -12,6 +12,8 @@ from tests.operation_delivery import build_replica, comparable_state, deliver
 from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
+pytestmark = pytest.mark.slow
+
 
 def label_outcomes(village: RandomCouncil, outcomes: dict[bytes, InsertOutcome]) -> dict[bytes, str]:
     """Return a label for the outcome of each operation. All refused epochs get the same label.

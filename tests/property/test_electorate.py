@@ -5,6 +5,7 @@ Nothing that a member writes after leaving restores that right.
 
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -16,6 +17,8 @@ from tests.simulation.changing_membership import simulate_evening
 from tests.small_councils import Person, World
 from tests.strategies import limit_examples
 from tests.vectors.council_histories import decide, run_tellers
+
+pytestmark = pytest.mark.slow
 
 ADA, BEN, CYD, DOV, EVE, FAY = PEOPLE = [Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eve", "Fay")]
 TILL = ("place", "till")

@@ -161,6 +161,7 @@ REMOVED: Final = [
 """Actions in which Fay is removed from the council, and then writes a motion about a cashier."""
 
 
+@pytest.mark.slow
 @RULES
 @limit_examples(40)
 @example(night=REMOVED)
@@ -275,6 +276,7 @@ def test_one_epoch_or_many_lead_to_the_same_result_of_votes(
 ASSENTS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 4), st.booleans()), min_size=10, max_size=60)
 
 
+@pytest.mark.slow
 @given(ASSENTS)
 def test_the_latest_majority_decision_applies(night: list[tuple[int, int, bool]]) -> None:
     """There are four motions about one office. Agreement to one of them no longer counts once another has been decided."""

@@ -6,6 +6,7 @@ A few friends cannot push their own idea to the top.
 from fractions import Fraction
 from random import Random
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -65,6 +66,7 @@ def test_the_order_depends_only_on_the_marks(rows: list[list[int]], order: Rando
     }
 
 
+@pytest.mark.slow
 @given(orders)
 def test_more_than_a_fifth_who_like_the_same_idea_like_one_of_those_shown(order: Random) -> None:
     """Search for a counterexample by changing one answer at a time, unless that shrinks the largest unserved group.
@@ -118,6 +120,7 @@ def test_few_friends_never_put_an_idea_first_that_no_one_else_has_seen(seed: int
     assert order_ideas(marks, get_respondents(marks)).shown[0] != new
 
 
+@pytest.mark.slow
 def test_rejecting_everything_else_rarely_puts_a_known_idea_first() -> None:
     """Eight of forty push the middle one of twelve ideas. If each "no" counted twice, they would succeed in most groups."""
     pushed = []

@@ -4,6 +4,7 @@ from random import Random
 from types import SimpleNamespace
 
 import msgspec
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -80,6 +81,7 @@ def list_shown_questions(council: Council, world: World) -> list[IdeaQuestionAns
     return list_questions(shelf, council, reader, world.clock)
 
 
+@pytest.mark.slow
 @limit_examples(40)
 @given(acts, orders)
 def test_any_order_of_arrival_gives_the_same_page(some: list[tuple[str, int, int, int]], order: Random) -> None:

@@ -5,6 +5,7 @@ This holds in any order of delivery.
 
 from random import Random
 
+import pytest
 from hypothesis import given
 
 from protocol.errors import Refusal
@@ -49,6 +50,7 @@ def flip_bit(parts: Parts, order: Random) -> Parts:
     return (bytes(data), parts[1]) if place == 0 else (parts[0], bytes(data))
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_client_follows_the_true_chain_despite_reordering_and_forgeries(village: RandomCouncil, order: Random) -> None:
     council = village.sites[0]
@@ -65,6 +67,7 @@ def test_client_follows_the_true_chain_despite_reordering_and_forgeries(village:
     assert not chain.rivals
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_later_rival_epochs_are_shown_and_change_nothing(village: RandomCouncil, order: Random) -> None:
     council = village.sites[0]

@@ -5,6 +5,7 @@ This holds no matter who orders what, and in which sequence it arrives.
 
 from random import Random
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -61,6 +62,7 @@ def snapshot_orders(council: Council) -> list[tuple[Order, OrderShares]]:
     return [(order, order.parts()) for order in council.orders.all()]
 
 
+@pytest.mark.slow
 @limit_examples(40)
 @given(acts, orders)
 def test_nodes_agree_on_shares_in_any_order_of_arrival(some: list[tuple[str, int, int, int]], order: Random) -> None:

@@ -5,6 +5,7 @@ from hashlib import sha256
 from itertools import pairwise
 from random import Random
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -149,6 +150,7 @@ def fingerprint(pairs: list[Pair]) -> bytes:
     return sha256(total.to_bytes(32, "little") + encode_varint(len(pairs))).digest()[:16]
 
 
+@pytest.mark.slow
 @given(held=sides(), order=st.randoms(use_true_random=False), batch=st.integers(1, 400), limit=limits)
 def test_messages_do_not_depend_on_the_order_of_insertion(
     held: tuple[list[Pair], list[Pair]], order: Random, batch: int, limit: int

@@ -2,6 +2,7 @@
 
 from random import Random
 
+import pytest
 from hypothesis import given
 
 from protocol.council.council import Council
@@ -32,6 +33,7 @@ def union(a: list[Envelope], b: list[Envelope]) -> list[Envelope]:
     return list({envelope.operation.id: envelope for envelope in a + b}.values())
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_merging_kept_logs_keeps_the_same_operations(village: RandomCouncil, order: Random) -> None:
     a, b = pick_subset(village, order), pick_subset(village, order)
@@ -43,6 +45,7 @@ def test_merging_kept_logs_keeps_the_same_operations(village: RandomCouncil, ord
     assert comparable_state(parts) == comparable_state(whole)
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_an_operation_is_kept_if_an_author_with_standing_refers_to_it(village: RandomCouncil, order: Random) -> None:
     """The test computes from the finished council, in the simplest way, which operations must be kept."""

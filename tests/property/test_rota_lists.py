@@ -3,6 +3,7 @@
 from random import Random
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -108,6 +109,7 @@ def play_actions(actions: list[tuple[str, int, int, int]]) -> World:
     return house.world
 
 
+@pytest.mark.slow
 @limit_examples(40)
 @given(acts, orders)
 def test_nodes_agree_on_the_rota_in_any_order_of_arrival(some: list[tuple[str, int, int, int]], order: Random) -> None:

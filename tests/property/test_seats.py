@@ -37,6 +37,7 @@ def snapshot_seats(council: Council) -> dict[str, object]:
     }
 
 
+@pytest.mark.slow
 @limit_examples(40)
 @given(valleys, orders)
 def test_in_any_order_nodes_agree_on_the_seats(valley: RandomFederation, order: Random) -> None:

@@ -2,6 +2,7 @@
 
 from random import Random
 
+import pytest
 from hypothesis import given
 
 from node.councils.state_cache import pack_state, unpack_state
@@ -11,6 +12,7 @@ from tests.random_councils import RandomCouncil
 from tests.strategies import orders, villages
 
 
+@pytest.mark.slow
 @given(villages, orders)
 def test_a_restored_state_continues_like_an_uninterrupted_one(village: RandomCouncil, order: Random) -> None:
     pool = list(village.pool.values())

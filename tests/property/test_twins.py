@@ -19,6 +19,7 @@ STEPS = st.lists(st.tuples(ACTS, st.integers(0, 4), st.integers(0, 9), st.boolea
 TELLERS = pytest.mark.parametrize("tellers", [1, *(pytest.param(n, marks=pytest.mark.long) for n in (3, 4))])
 
 
+@pytest.mark.slow
 @TELLERS
 @limit_examples(25)
 @given(steps=STEPS)
@@ -59,6 +60,7 @@ def test_three_people_who_want_the_same_decide_it(tellers: int, steps: list[tupl
     assert [effect["members"] for effect in effects if effect["kind"] == "office"] == decided
 
 
+@pytest.mark.slow
 @TELLERS
 @limit_examples(15)
 @given(steps=STEPS, chance=st.randoms(use_true_random=False))

@@ -39,6 +39,7 @@ def test_same_seed_gives_same_report() -> None:
     assert first.digest != Simulation(setting, 6).run().digest
 
 
+@pytest.mark.slow
 def test_the_command_prints_a_report(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["--nodes", "8", "--seeds", "2", "--minutes", "4"]) == 0
     lines = capsys.readouterr().out.splitlines()

@@ -119,6 +119,7 @@ def test_missing_quotes_are_explained(capsys: pytest.CaptureFixture[str]) -> Non
     assert "If that is a council, add: -c 'Mill Lane'\n" in Moot(capsys)("council", "show", "Mill Lane").err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("typed", "meant"),
     [
@@ -147,6 +148,7 @@ def test_list_and_show_are_hidden_aliases_of_each_other(capsys: pytest.CaptureFi
         assert f"\n  {meant} " not in moot(group, "--help").out
 
 
+@pytest.mark.slow
 def test_the_beginning_of_a_command_is_completed() -> None:
     _, out = run_and_list_modules(COMP_WORDS="moot comp", COMP_CWORD="1", _MOOT_COMPLETE="bash_complete")
     assert "plain,completion" in out.split()
@@ -263,6 +265,7 @@ def test_output_to_a_full_disk_is_reported_in_one_sentence(home: Path) -> None:
     assert done.stderr.startswith("moot: The disk is full.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("typed_in", "code", "says"),
     [
@@ -276,6 +279,7 @@ def test_command_works_with_closed_standard_streams(typed_in: str, code: int, sa
     assert (done.returncode, done.stderr) == (code, says)
 
 
+@pytest.mark.slow
 def test_key_is_created_exported_and_recovered(moot: Moot, home: Path, lines: list[int]) -> None:
     made = moot("key", "new", "ana", "--json", "--passphrase-fd", pipe_input(lines, "two words"))
     ana = json.loads(made.out)
@@ -315,6 +319,7 @@ def test_key_is_created_exported_and_recovered(moot: Moot, home: Path, lines: li
     assert {path.name for path in (home / "people").iterdir()} == {"ana.key", "ana-laptop.key", "ana-rows.key"}
 
 
+@pytest.mark.slow
 def test_prompts_for_piped_words_are_printed_to_stderr(
     moot: Moot, monkeypatch: pytest.MonkeyPatch, lines: list[int]
 ) -> None:

@@ -16,6 +16,8 @@ from tests.small_councils import World
 from tests.unit.test_house import ROOT, find_files, parse_file, relative_path
 from tests.unit.test_rooms import list_imports
 
+pytestmark = pytest.mark.slow
+
 EVERYDAY = tuple(f"protocol.council.{name}" for name in ("household", "accounting", "council", "operation_fold"))
 """The two packages with everyday subjects, and the two modules that add them to the core."""
 ENTRANCES = ("protocol/__init__.py", "protocol/_moved.py")

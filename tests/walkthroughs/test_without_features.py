@@ -105,6 +105,7 @@ def test_members_and_a_delegate_decide(terminal: Terminal) -> None:
     assert "Every signature and every rule holds" in run("moot verify -c Valley")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("core")
 def test_every_linked_page_opens(tmp_path: Path) -> None:
     done = subprocess.run(

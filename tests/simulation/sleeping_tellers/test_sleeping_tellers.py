@@ -16,6 +16,7 @@ def test_no_vote_is_lost() -> None:
     assert outcomes["decided"] + outcomes["no quorum"] > 7  # there were enough votes that could have been lost
 
 
+@pytest.mark.slow
 def test_every_confirmed_vote_counts_if_computers_are_on_for_a_few_hours() -> None:
     outcomes = sum((simulate_weeks(seed) for seed in (1, 7, 9, 19)), Counter[str]())
     assert outcomes["decided"] > 7

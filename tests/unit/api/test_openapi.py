@@ -19,7 +19,7 @@ from tests.api_requests import Api
 from tests.homes import Home, RunningNode, run_in_thread
 from tests.vectors.make import FOLDER
 
-pytestmark = pytest.mark.xdist_group("whole-api")
+pytestmark = [pytest.mark.xdist_group("whole-api"), pytest.mark.slow]
 
 _ID_PARAMETERS = {
     "ballot.open": "ballot",

@@ -30,6 +30,7 @@ def quick(clock: Clock, monkeypatch: pytest.MonkeyPatch) -> Clock:
 _LARGE_BODY_BYTES: Final = 1 << 26  # more than the socket buffers hold
 
 
+@pytest.mark.slow
 async def test_a_client_that_does_not_read_cannot_delay_the_shutdown() -> None:
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
         assert scope["type"] == "http"

@@ -116,6 +116,7 @@ async def test_every_route_refuses_the_same_operations(hall: PageClient, rule: s
     assert not service.list_pending_joins()
 
 
+@pytest.mark.slow
 def test_no_route_takes_operations_without_the_checks() -> None:
     """Find the routes in the source, so that a new one cannot be forgotten."""
     checks, takers = {"submit_signed", "submit_from_browser", "check_signed"}, []

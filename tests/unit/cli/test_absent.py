@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.clocks import use_clock
 from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
@@ -13,6 +15,7 @@ def list_absent_members(home: Home) -> list[str]:
     return [member["name"] for member in members if member["absent"]]
 
 
+@pytest.mark.slow
 def test_a_member_away_until_a_day_is_back_on_it(tmp_path: Path) -> None:
     with use_clock() as clock, run_in_thread(tmp_path / "home", clock) as node:
         home = node.home

@@ -5,12 +5,15 @@ The accounts can also be exported to a file.
 
 from pathlib import Path
 
+import pytest
+
 from node.file_formats.spreadsheets.workbook import read_sheets
 from tests.homes import two_members
 
 HELPED = "who helped;whom;hours\nAna;Benny;3\nBenny;Ana;0,5\nZoe;Ana;1\n"
 
 
+@pytest.mark.slow
 def test_imported_hours_are_confirmed_by_the_people_who_owe_them(tmp_path: Path) -> None:
     file, saved = tmp_path / "our hours.csv", tmp_path / "book.xlsx"
     file.write_text(HELPED, encoding="utf-16")

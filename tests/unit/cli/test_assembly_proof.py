@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import msgspec
+import pytest
 
 from protocol.council.assembly.assembly_file import build_assembly_file
 from tests.assembly_certificates import certify, forge_certificate, make_lookup
@@ -22,6 +23,7 @@ LINES = [
 ]
 
 
+@pytest.mark.slow
 def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
     evening, home = AssemblyEvening(LINES, "3-absence", shares=1), Home(tmp_path / "elsewhere")
     assembly = evening.council.assemblies[evening.call]

@@ -4,6 +4,7 @@ import json
 from contextlib import closing
 from pathlib import Path
 
+import pytest
 import trio
 
 from node.councils.council_service import CouncilService
@@ -20,6 +21,8 @@ from tests.small_councils import Person
 from tests.unit.features.test_assembly_pages import appoint_proxy
 from tests.unit.features.test_assembly_rounds import elect
 from tests.vectors.council_histories import cast_in_ballot
+
+pytestmark = pytest.mark.slow
 
 
 def build_home(path: Path, us: AssemblyCouncil) -> Home:

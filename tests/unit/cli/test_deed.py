@@ -2,12 +2,15 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
 from tests.unit.cli.test_overview import found_council, run_overview
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
+@pytest.mark.slow
 def test_decisions_are_assigned_to_members(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "home") as node:
         home = found_council(node)

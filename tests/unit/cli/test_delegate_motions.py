@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+import pytest
+
 from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -27,6 +29,7 @@ def found_common(home: Home, name: str) -> str:
     return way
 
 
+@pytest.mark.slow
 def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "hall") as node:
         home = node.home
@@ -80,6 +83,7 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
         assert "represent us in Land for 5 days" in agreed
 
 
+@pytest.mark.slow
 def test_a_delegate_is_not_chosen_before_the_council_has_joined(tmp_path: Path) -> None:
     """Of five members, three choose a delegate, but four have to agree to join."""
     with run_in_thread(tmp_path / "hall") as node:

@@ -50,6 +50,7 @@ def follow_advice(home: Home, who: str, advice: str, *more: str) -> None:
     home.sign("--as", who, *words, *more)
 
 
+@pytest.mark.slow
 def test_the_doctor_lists_applicants_and_open_motions(here: RunningNode) -> None:
     home = here.home
     assert list_findings(home, "requests") == []

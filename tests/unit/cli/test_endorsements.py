@@ -17,7 +17,7 @@ from tests.two_computers import (
     wait_until,
 )
 
-pytestmark = pytest.mark.xdist_group("endorsement")
+pytestmark = [pytest.mark.xdist_group("endorsement"), pytest.mark.slow]
 
 CHARTER = ("--endorsement", "more_than:1/2", "--endorsement-notice", "0")
 ALONE = ("--threshold", "adoption=at_least:1/4", "--threshold", "admission=at_least:1/4")

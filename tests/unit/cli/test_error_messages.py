@@ -74,6 +74,7 @@ def test_text_that_is_not_utf8_is_refused(mill: Home) -> None:
         assert "not UTF-8 text" in run_refused(mill, *words)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("columns", "drawn"), [("40", False), ("80", True)])
 def test_a_qr_code_is_drawn_only_in_a_wide_enough_terminal(mill: Home, columns: str, drawn: bool) -> None:
     screen, terminal = os.openpty()
@@ -198,6 +199,7 @@ def get_refusal(done: CommandResult) -> str:
     return done.err.removeprefix("moot: ").removesuffix("\n")
 
 
+@pytest.mark.slow
 def test_a_restored_teller_reports_it_and_can_be_allowed_to_sign(tmp_path: Path) -> None:
     with two_members(tmp_path, "--min", "1"):
         pass

@@ -31,6 +31,7 @@ def run_as_group(home: Home, *words: str, people: int = 3) -> CommandResult:
     return home.moot(*words, passphrase="\n".join([PASSPHRASE] * people))
 
 
+@pytest.mark.slow
 def test_a_group_at_one_computer_founds_its_council_with_one_command(home: Home) -> None:
     done = run_as_group(home, *FOUND, "ana", "ben", "cleo")
     assert done.code == 0, done.err
@@ -125,6 +126,7 @@ def _check_founding_starts_node(home: Home) -> None:
     assert not os.path.exists(home.config.run_path)
 
 
+@pytest.mark.slow
 def test_a_ballot_has_a_default_rule_and_deadline(home: Home) -> None:
     run_as_group(home, *FOUND, "ana", "ben", people=2)
     asked = home.sign("ballot", "open", "Which stove?", "--as", "ana", *OPTIONS, "--json").json

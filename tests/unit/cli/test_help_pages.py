@@ -3,6 +3,7 @@
 import re
 
 import click
+import pytest
 
 from node.cli.terminal.help_pages import JsonPart, describe_json_output
 from scripts.command_tree import walk_commands
@@ -12,6 +13,7 @@ def get_page(path: str) -> str:
     return next(ctx for ctx in walk_commands(200) if ctx.command_path == path).get_help()
 
 
+@pytest.mark.slow
 def test_every_argument_is_explained() -> None:
     for ctx in walk_commands(200):
         below_usage = ctx.get_help().partition("\n\n")[2]

@@ -13,7 +13,7 @@ from tests.homes import PATIENCE, run_in_thread
 from tests.unit.cli.test_motions import Hall
 
 # These tests share one node, so they stay on one worker.
-pytestmark = pytest.mark.xdist_group("same motion")
+pytestmark = [pytest.mark.xdist_group("same motion"), pytest.mark.slow]
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 QUICK = ("--notice", "0", "--discussion", "0", "--grace", "1s")

@@ -14,7 +14,7 @@ from node.cli.terminal.formatting import format_deadline
 from tests.homes import Home
 from tests.two_computers import MILL, SECONDS, WAIT, TwoComputers, join_federation, start_two_computers, wait_until
 
-pytestmark = pytest.mark.xdist_group("mandates")
+pytestmark = [pytest.mark.xdist_group("mandates"), pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")

@@ -41,6 +41,7 @@ def warm(warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch) -> Preloaded
     return warm_moot
 
 
+@pytest.mark.slow
 def test_a_node_starts_reports_its_status_and_stops(
     tmp_path: Path, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -152,6 +153,7 @@ with lock_home(config := Config(Path(sys.argv[1]))), subprocess.Popen(["cat"]) a
 """
 
 
+@pytest.mark.slow
 def test_a_process_with_the_pid_of_a_containerized_node_is_not_stopped(tmp_path: Path) -> None:
     home = Home(tmp_path / "home")
     with run_child(
@@ -288,6 +290,7 @@ def test_the_halls_node_is_the_teller_of_a_council_founded_elsewhere(here: Runni
         assert hall.home.moot("council", "roll", "--json").json["members"][0]["name"] == "ana"
 
 
+@pytest.mark.slow
 def test_a_council_is_joined_from_another_computer(here: RunningNode, tmp_path: Path) -> None:
     here.home.person("ana")
     here.home.sign("council", "found", "--name", "Mill", "--min", "1", "--reason", "few")

@@ -9,6 +9,7 @@ from tests.two_computers import SECONDS, WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_ballots import found_mill
 
 
+@pytest.mark.slow
 def test_a_pledge_round_chooses_the_first_sum_that_is_enough(tmp_path: Path) -> None:
     with found_mill(tmp_path) as hall:
         ballot = hall.open("ana", "Wood for the winter", "--need", "200", "--openly", "--in", "5m")

@@ -14,6 +14,8 @@ from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 from tests.warm_moot import PreloadedMoot
 
+pytestmark = pytest.mark.slow
+
 PEOPLE = ("ana", "eve", "hugo", "ida")
 WAIT = ("--wait", "--seconds", PATIENCE)
 RULES = "Dogs stay outside.\n\nThe fee is 20 euros.\n\nQuiet after ten."

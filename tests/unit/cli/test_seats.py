@@ -9,7 +9,7 @@ import pytest
 from tests.homes import PATIENCE, Home, run_in_thread
 
 # These tests share their nodes, so they stay on one worker.
-pytestmark = pytest.mark.xdist_group("seats")
+pytestmark = [pytest.mark.xdist_group("seats"), pytest.mark.slow]
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 OLDER = ("--rules", "folkmoot/1")

@@ -12,7 +12,7 @@ from protocol.council.operations.ballots import CastBody
 from protocol.secret_ballots.elliptic_curve_group import multiply_base
 from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
 
-pytestmark = pytest.mark.xdist_group("ballots")
+pytestmark = [pytest.mark.xdist_group("ballots"), pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")

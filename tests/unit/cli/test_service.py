@@ -150,6 +150,7 @@ def test_installing_stops_a_manually_started_node(home: Home, tmp_path: Path) ->
     assert f"! node: Folkmoot is not running.\n    systemctl --user restart {UNIT_NAME}\n" in done.stdout
 
 
+@pytest.mark.slow
 def test_a_unit_that_systemd_does_not_start_is_a_failure(home: Home, tmp_path: Path) -> None:
     script = "moot service install --json"
     done = run_with_fake_systemd(
@@ -163,6 +164,7 @@ def test_a_unit_that_systemd_does_not_start_is_a_failure(home: Home, tmp_path: P
     )
 
 
+@pytest.mark.slow
 def test_hall_settings_change_only_once_a_certificate_is_issued(tmp_path: Path) -> None:
     calls, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
     hall = "moot service hall hall.example.org --mail ana@example.org --user root"
@@ -184,6 +186,7 @@ def test_hall_settings_change_only_once_a_certificate_is_issued(tmp_path: Path) 
     assert calls.read_text().splitlines() == [*getting, *getting, *starting]
 
 
+@pytest.mark.slow
 def test_a_server_is_set_up_as_a_gateway(tmp_path: Path) -> None:
     calls, settings = tmp_path / "told", tmp_path / "home" / "settings.toml"
     settings.parent.mkdir(exist_ok=True)
@@ -261,6 +264,7 @@ def test_a_server_hosts_councils_once_it_has_a_token_and_a_certificate(tmp_path:
     assert calls.read_text().splitlines() == [*getting, *(getting + starting) * 2]
 
 
+@pytest.mark.slow
 def test_the_service_of_a_hall_defines_its_user_and_home(tmp_path: Path) -> None:
     if subprocess.run(["runuser", "-u", "nobody", "--", sys.executable, "--version"], check=False).returncode:
         pytest.skip("this Python, or Folkmoot, lies where only root can read it; a node of another user needs both")

@@ -4,12 +4,15 @@ refused.
 
 from pathlib import Path
 
+import pytest
+
 from tests.homes import PATIENCE, run_in_thread
 from tests.unit.cli.test_overview import found_council, run_overview
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 
 
+@pytest.mark.slow
 def test_strongly_affected_members_are_shown_to_the_others(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "home") as node:
         home = found_council(node)

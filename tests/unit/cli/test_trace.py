@@ -23,7 +23,7 @@ from tests.traced_decisions import ChainLevel, CouncilChain
 from tests.vectors.council_histories import open_ballot
 
 # These tests share their nodes, so they stay on one worker.
-pytestmark = pytest.mark.xdist_group("trace")
+pytestmark = [pytest.mark.xdist_group("trace"), pytest.mark.slow]
 
 
 class TraceNodes(NamedTuple):

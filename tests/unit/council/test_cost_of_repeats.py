@@ -29,6 +29,7 @@ def test_a_teller_does_not_process_all_open_motions_again_for_each_new_one(versi
     assert costs[-1] <= costs[3]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", IN_SEQUENCE)
 def test_motions_do_not_each_search_the_log_for_their_authors_vote_against_them(version):
     street, costs = V3World(rules=[version]), []
@@ -41,6 +42,7 @@ def test_motions_do_not_each_search_the_log_for_their_authors_vote_against_them(
     assert costs[2] - costs[1] <= 1.02 * (costs[1] - costs[0])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", IN_SEQUENCE)
 def test_an_epoch_costs_the_same_however_many_acts_are_postponed(version):
     street = V3World("Ben", rules=[version])

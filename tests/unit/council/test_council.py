@@ -1,6 +1,8 @@
 from collections.abc import Callable
 from typing import Any
 
+import pytest
+
 from protocol.council.council import Council, Heads
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import (
@@ -171,6 +173,7 @@ def test_a_draft_cannot_depend_on_missing_operations() -> None:
     assert broken_rule(World().council.draft((NOTHING,))) == "unknown-operation"
 
 
+@pytest.mark.slow
 def test_many_deep_heads_do_not_delay_the_council() -> None:
     """A member writes seventy long chains of operations on an old epoch. New drafts still build on the latest one."""
     world, (ada, ben, cyd) = found_with_members("Ben", "Cyd")

@@ -25,7 +25,7 @@ from protocol.tellers import secret_votes
 from tests.secret_ballots import SecretCouncil
 from tests.small_councils import wire
 
-pytestmark = pytest.mark.trio
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 QUESTION = {"rule": "majority-simple/1"}
 PROOFS = ("verify_sealed_vote", "verify_turn", "take_turn", "decode_votes")

@@ -107,6 +107,7 @@ def test_new_rules_apply_from_the_epoch_after_their_adoption() -> None:
     assert [effect.get("why") for effect in second.effects] == ["the text was erased"]
 
 
+@pytest.mark.slow
 @VERSIONS
 @pytest.mark.parametrize("effect", [True, False], ids=["to adopt it", "about it"])
 def test_no_vote_is_held_on_a_text_that_was_erased(rules: str, effect: bool, tmp_path: Path) -> None:

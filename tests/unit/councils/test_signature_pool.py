@@ -23,7 +23,7 @@ from protocol.log.operation import Envelope, Operation, decode_envelope, decode_
 from tests.small_councils import Person, World
 
 # These tests share a thousand signed operations, so they run on one xdist worker.
-pytestmark = [pytest.mark.trio, pytest.mark.xdist_group("examiners")]
+pytestmark = [pytest.mark.trio, pytest.mark.xdist_group("examiners"), pytest.mark.slow]
 
 NODE = bytes(32)
 ADA = Person("Ada")

@@ -71,6 +71,7 @@ async def test_the_cache_of_another_version_is_not_used(
     assert "another version of this program" in caplog.text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "words"),
     [

@@ -152,6 +152,7 @@ async def test_erased_attachments_free_exactly_their_own_space(tmp_path: Path) -
     assert LIMIT - 120_000 < sum(len(content.data) for content in stored if content is not None) < LIMIT
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", [None, PEER])
 @pytest.mark.parametrize("absent", [False, True])
 async def test_a_batch_uses_as_much_quota_as_single_operations(
@@ -225,6 +226,7 @@ async def test_adding_an_operation_costs_the_same_after_many_as_after_few(tmp_pa
     assert await count_steps(80) < 1.2 * await count_steps(20)
 
 
+@pytest.mark.slow
 async def test_a_flood_does_not_hide_other_members_missing_attachments(tmp_path: Path) -> None:
     service = start_service(tmp_path / "store.db")
     world = await fill_quota(service, PEER)

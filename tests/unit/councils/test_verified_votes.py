@@ -27,6 +27,7 @@ async def test_vote_with_a_malformed_ballot_id_causes_no_error(tmp_path: Path) -
     service.close()
 
 
+@pytest.mark.slow
 async def test_sealed_votes_are_checked_once(tmp_path: Path) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dov")
     ballot = lane.open({"rule": "majority-simple/1"})

@@ -35,6 +35,7 @@ def list_bought_projects(budgets: VoterBudgets, raised: int) -> tuple[int, ...]:
     return tuple(purchase.project for purchase in buy_projects(BudgetSpending(budgets, raised), Draws(LISTED_ORDER)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("worth", [value_by_cost, pytest.param(value_by_number, marks=pytest.mark.long)])
 def test_skipped_increases_change_no_result_and_save_most_counts(
     worth: Callable[[BudgetElection], VoterBudgets],

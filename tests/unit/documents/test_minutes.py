@@ -86,6 +86,7 @@ def test_bars_of_chinese_names_line_up_in_the_text() -> None:
     assert [measure_width(row[: row.index("#")]) for row in rows] == [13, 13]
 
 
+@pytest.mark.slow
 @in_a_browser
 def test_a_long_word_does_not_make_the_page_wider(tmp_path: Path) -> None:
     word = "W" * 200
@@ -98,6 +99,7 @@ def test_a_long_word_does_not_make_the_page_wider(tmp_path: Path) -> None:
     assert "<title>0</title>" in run_browser(tmp_path, page + measure, "--dump-dom", "--window-size=500,800")
 
 
+@pytest.mark.slow
 @in_a_browser
 def test_stacked_combining_marks_do_not_cover_the_result(tmp_path: Path) -> None:
     seen = []
@@ -108,6 +110,7 @@ def test_stacked_combining_marks_do_not_cover_the_result(tmp_path: Path) -> None
     assert seen[0] == seen[1]
 
 
+@pytest.mark.slow
 @in_a_browser
 def test_a_long_result_begins_on_the_first_page(tmp_path: Path) -> None:
     rounds = tuple(f"Round {number}: {'somebody 12, ' * 14}nobody leaves." for number in range(18))

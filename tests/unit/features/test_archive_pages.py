@@ -96,6 +96,7 @@ def count_stored(hall: PageClient, data: bytes) -> int:
     return sum(content is not None and content.data == data for content in contents)
 
 
+@pytest.mark.slow
 async def test_an_export_becomes_a_searchable_archive(tmp_path: Path) -> None:
     world = found_with_members("Ben")[0]
     async with open_pages(tmp_path, world) as hall:
@@ -157,6 +158,7 @@ async def test_file_with_the_same_name_replaces_nothing_unless_asked(tmp_path: P
         ]
 
 
+@pytest.mark.slow
 async def test_original_of_a_table_is_stored_once_and_never_outlasts_a_row(tmp_path: Path) -> None:
     world = found_with_members("Ben")[0]
     async with open_pages(tmp_path, world) as hall:

@@ -116,6 +116,7 @@ async def found_group(hall: PageClient) -> str:
     return str(reply["council"])
 
 
+@pytest.mark.slow
 async def test_a_download_has_one_council_and_does_not_name_the_groups(street: World, tmp_path: Path) -> None:
     async with open_pages(tmp_path, street) as hall:
         group = await found_group(hall)

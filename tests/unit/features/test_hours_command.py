@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.homes import PATIENCE, Home, two_members
 
 
@@ -15,6 +17,7 @@ def wait_for_entry(home: Home, entry: str) -> None:
     assert home.moot("show", entry, "--wait", "here", "--seconds", PATIENCE).code == 0
 
 
+@pytest.mark.slow
 def test_an_hour_counts_once_the_helped_person_confirms_it(tmp_path: Path) -> None:
     with two_members(tmp_path) as (ana, ben):
         wrote = ben.sign("hours", "gave", "2h", "ana", "shelves").out

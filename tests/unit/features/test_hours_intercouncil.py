@@ -51,6 +51,7 @@ async def open_commune_hall(folder: Path, own: TieredWorld, above: TieredWorld) 
         yield hall
 
 
+@pytest.mark.slow
 async def test_help_between_communes_takes_three_entries(tmp_path: Path) -> None:
     mill, hill = found_commune("Mill Street"), found_commune("Hill Farm")
     above = found_federation(mill, hill)

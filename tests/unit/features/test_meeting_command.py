@@ -4,10 +4,13 @@ import re
 import time
 from pathlib import Path
 
+import pytest
+
 from node.parsing.durations import format_local_time
 from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 
+@pytest.mark.slow
 def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) -> None:
     local_now = format_local_time(time.time_ns() // 1_000_000)
     with run_in_thread(tmp_path / "home") as node:

@@ -61,6 +61,7 @@ def propose_rota(world: World, page: str) -> tuple[bytes, dict[str, Any]]:
     return motion, rota
 
 
+@pytest.mark.slow
 async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Path, world: World) -> None:
     teller = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
     async with open_pages(tmp_path / "hall", world) as hall:

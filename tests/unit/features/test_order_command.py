@@ -2,8 +2,12 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.homes import PATIENCE
 from tests.unit.cli.test_ballots import found_mill
+
+pytestmark = pytest.mark.slow
 
 
 def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:

@@ -24,7 +24,7 @@ from tests.attacks.councils import found_with_members
 from tests.proof_checker import check_files
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
-pytestmark = pytest.mark.skipif(not shutil.which("node"), reason="Node.js is not installed")
+pytestmark = [pytest.mark.skipif(not shutil.which("node"), reason="Node.js is not installed"), pytest.mark.slow]
 
 VECTORS = Path(__file__).parents[2] / "vectors"
 VALID = "The signatures are valid.\n"

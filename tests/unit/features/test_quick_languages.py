@@ -37,6 +37,7 @@ def found_council() -> World:
     return world
 
 
+@pytest.mark.slow
 async def test_a_question_is_asked_answered_and_reported_in_every_language(tmp_path: Path) -> None:
     world, salma, omer = found_council(), Person(SALMA), Person(OMER)
     until = world.clock + 3 * HOUR

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.homes import PATIENCE, Home, two_members
 from tests.two_computers import wait_until
 
@@ -10,6 +12,7 @@ def wait_for_operation(home: Home, operation: str) -> None:
     assert home.moot("show", operation, "--wait", "here", "--seconds", PATIENCE).code == 0
 
 
+@pytest.mark.slow
 def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -> None:
     with two_members(tmp_path, "--min", "2", "--reason", "a test") as (ana, ben):
         assert "moot rota task Cooking daily" in ana.moot("rota", "list").out

@@ -44,6 +44,7 @@ async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path
         assert "No answer yet" not in page
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("members", "voters", "reason"), [(14, 6, "Too few of us voted: 6 of 14."), (5, 4, "Fewer than five of us voted")]
 )

@@ -6,6 +6,8 @@ The other repays it, counts the cash and keeps the receipts.
 from pathlib import Path
 from zipfile import ZipFile
 
+import pytest
+
 from tests.homes import PATIENCE, Home, two_members
 
 
@@ -25,6 +27,7 @@ def run_refused(home: Home, *args: str) -> str:
     return result.err
 
 
+@pytest.mark.slow
 def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
     paper = tmp_path / "receipt.jpg"
     paper.write_bytes(b"\xff\xd8\xff\xda\x00\x02 what flour costs\xff\xd9")  # has the start and end markers of a JPEG

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from node.api.schemas import CouncilLine
 from tests.homes import PASSPHRASE, run_in_thread
 
@@ -13,6 +15,7 @@ MAY = (
 JUNE = "14.05.2027;Stadtwerke;power;-30,00;EUR;170,75\n02.06.2027;N. Novak;June;50,00;EUR;220,75\n14.06.2027;Stadtwerke;power;-31,50;EUR;189,25\n"
 
 
+@pytest.mark.slow
 def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path: Path) -> None:
     may, june = tmp_path / "may.csv", tmp_path / "june.csv"
     may.write_text(HEAD + MAY)

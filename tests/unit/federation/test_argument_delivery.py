@@ -74,6 +74,7 @@ def tiers(tmp_path):
         yield Tiers(tmp_path, stack)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("by_motion", [False, True])
 async def test_only_ticked_words_travel_and_erased_ones_are_on_no_node(tiers, by_motion):
     mill, (ada, ben, _) = tiers.mill.world, tiers.mill.people

@@ -42,6 +42,7 @@ def request_page(port: int, name: str, host: str) -> tuple[int, str]:
         return response.status, certificate
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_every_leased_name_is_also_served_locally(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     real_getaddrinfo = socket.getaddrinfo

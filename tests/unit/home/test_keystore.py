@@ -335,6 +335,7 @@ def test_recovery_words_are_accepted_as_people_write_them(typed: str) -> None:
     assert recovery_words.words_to_seed(typed) == SEED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("typed", "named"), WRONG.items())
 def test_a_typing_error_is_reported_with_the_likely_word(typed: str, named: tuple[str, ...]) -> None:
     with pytest.raises(Refused) as refused:
@@ -342,6 +343,7 @@ def test_a_typing_error_is_reported_with_the_likely_word(typed: str, named: tupl
     assert [part for part in named if part not in str(refused.value)] == []
 
 
+@pytest.mark.slow
 def test_one_wrong_letter_that_makes_another_word_is_found() -> None:
     paper = (
         "legal winner thank year wave sausage worth useful " * 2 + "legal winner thank year wave sausage worth title"
@@ -350,6 +352,7 @@ def test_one_wrong_letter_that_makes_another_word_is_found() -> None:
         recovery_words.words_to_seed(paper.replace("worth", "north", 1))
 
 
+@pytest.mark.slow
 def test_errors_in_recovery_words_are_distinguished() -> None:
     paper = recovery_words.seed_to_words(bytes(range(32))).split()
     with pytest.raises(Refused, match="A key has 24 recovery words, but you entered 23"):

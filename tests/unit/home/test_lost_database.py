@@ -92,6 +92,7 @@ async def test_a_new_home_starts(tmp_path: Path) -> None:
         pass
 
 
+@pytest.mark.slow
 @LOSSES
 async def test_a_teller_that_starts_over_first_recovers_what_it_signed(
     tmp_path: Path, lose: Callable[[Path], object]
@@ -167,6 +168,7 @@ async def test_write_ahead_log_without_its_database_is_preserved(tmp_path: Path)
         assert not node.service.councils
 
 
+@pytest.mark.slow
 @LOSSES
 async def test_a_backup_restores_the_database(tmp_path: Path, lose: Callable[[Path], object]) -> None:
     world = World()

@@ -38,6 +38,7 @@ async def create_used_home(folder: Path) -> Home:
     return home
 
 
+@pytest.mark.slow
 @LOSSES
 async def test_a_backup_restores_lost_keys(tmp_path: Path, lose: Callable[[Path], object]) -> None:
     home = await create_used_home(tmp_path)
@@ -59,6 +60,7 @@ async def test_a_backup_restores_lost_keys(tmp_path: Path, lose: Callable[[Path]
     assert "Nothing was changed" in home.moot("restore", str(tmp_path / "backup")).out
 
 
+@pytest.mark.slow
 @LOSSES
 async def test_repair_anew_creates_new_node_keys(tmp_path: Path, lose: Callable[[Path], object]) -> None:
     home = await create_used_home(tmp_path)
@@ -95,6 +97,7 @@ async def test_backup_is_not_overwritten_when_a_persons_key_is_damaged(tmp_path:
     assert home.moot("backup", str(tmp_path / "new")).code == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["node.key", "starts", "folkmoot.db"])
 async def test_folder_in_place_of_a_file_is_reported(tmp_path: Path, name: str) -> None:
     home = await create_used_home(tmp_path)
@@ -110,6 +113,7 @@ async def test_folder_in_place_of_a_file_is_reported(tmp_path: Path, name: str) 
 WITHOUT_ROOT_ACCESS = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
 
 
+@pytest.mark.slow
 async def test_backup_fails_if_keys_are_unreadable(tmp_path: Path) -> None:
     home = await create_used_home(tmp_path)
     kept = (tmp_path / "backup").read_bytes()

@@ -68,6 +68,7 @@ async def is_allowed(outgoing: OutgoingConnections, peer: bytes, port: int) -> b
         dialled_peer.reset(token)
 
 
+@pytest.mark.slow
 async def test_peers_cannot_use_up_the_attempts_of_others_or_of_tellers(tmp_path: Path) -> None:
     now, world = 1_800_000_000_000, World()
     first, *others, last = (bytes([number]) * 32 for number in range(6))

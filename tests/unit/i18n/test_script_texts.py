@@ -20,6 +20,7 @@ CALLS = f"""console.log(JSON.stringify([
   formatList(["Ada", "Ben", "Cleo"])]));"""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("code", list_languages())
 def test_scripts_write_the_same_sentences_as_pages(code):
     language = load_language(code)

@@ -69,7 +69,7 @@ from tests.unit.i18n.test_languages import status_texts, untranslated_words, wri
 ROOT = Path(__file__).resolve().parents[3]
 
 # Collecting all texts is slow, so the tests that need them share one worker.
-pytestmark = pytest.mark.xdist_group("texts")
+pytestmark = [pytest.mark.xdist_group("texts"), pytest.mark.slow]
 MADE_BY_COMPUTERS = {"council.epoch", "council.request", "seat.tell", "trace.bring"}
 """Kinds of operations that are signed by a teller, by a person who is not a member yet, or by nodes on their own."""
 TIME = {"since": 0, "until": 60 * 86_400_000}

@@ -40,6 +40,7 @@ def get_two_levels() -> CouncilChain:
     return CouncilChain(ChainLevel("roof"), ChainLevel("ground"))
 
 
+@pytest.mark.slow
 def test_a_trace_leads_from_a_decision_at_the_top_to_a_cast_at_the_base() -> None:
     built, ballot, trace = get_three_levels()
     assert read_trace(trace.encode()) == trace

@@ -211,6 +211,7 @@ def measure_item_bytes(make: Callable[[], SortedItems]) -> float:
         tracemalloc.stop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("batch", [500, 1])
 @pytest.mark.parametrize("order", ["in order", "at random"])
 def test_an_item_takes_little_memory(order: str, batch: int) -> None:

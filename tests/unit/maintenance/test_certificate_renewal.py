@@ -54,6 +54,7 @@ echo key >KEPT/certificates/hall.test.key
 """
 
 
+@pytest.mark.slow
 def test_the_script_gets_a_certificate_and_later_renews_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A stand-in that writes the same files replaces the certificate program lego, which would ask a remote authority."""
     kept, home, lego = tmp_path / "kept", tmp_path / "a home", tmp_path / "bin" / "lego"
@@ -89,6 +90,7 @@ def test_the_script_gets_a_certificate_and_later_renews_it(tmp_path: Path, monke
     assert (home / "hall" / "certificate.key").read_text() == "key\n", "a full disk leaves what was there"
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can run a program as the node's user")
 def test_the_script_renews_at_once_if_the_authority_asks_for_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

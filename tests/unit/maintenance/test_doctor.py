@@ -64,6 +64,7 @@ def list_failed_checks(home: Home) -> list[str]:
     return [check for check, findings in run_checks(home).items() if any(state == "bad" for state, _ in findings)]
 
 
+@pytest.mark.slow
 def test_a_healthy_node_reports_no_problems(here: RunningNode) -> None:
     done = here.home.moot("doctor")
     assert done.code == 0, done.err
@@ -113,6 +114,7 @@ def test_unresponsive_node_is_reported(here: RunningNode) -> None:
     assert "does not respond" in run_checks(here.home)["node"][0][1]
 
 
+@pytest.mark.slow
 def test_doctor_advises_a_restart_after_an_update(here: RunningNode, tmp_path: Path) -> None:
     assert "version" not in run_checks(here.home)
     for part in ("node", "protocol"):
@@ -219,6 +221,7 @@ def test_announced_port_that_the_node_could_not_bind_is_reported(
         home.moot("node", "stop")
 
 
+@pytest.mark.slow
 def test_unreachable_peers_are_reported(here: RunningNode, tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "other") as other:
         peer = other.home.moot("node", "status", "--json").json
@@ -233,6 +236,7 @@ def test_unreachable_peers_are_reported(here: RunningNode, tmp_path: Path) -> No
     assert [state for state, _ in run_checks(here.home)["peers"]] == ["note"], "nobody is missed who is kept away"
 
 
+@pytest.mark.slow
 def test_members_who_share_one_node_need_no_peers(here: RunningNode) -> None:
     here.home.person("ben")
     ticket = here.home.sign("--as", "ana", "invite", "--json").json["ticket"]
@@ -241,6 +245,7 @@ def test_members_who_share_one_node_need_no_peers(here: RunningNode) -> None:
     assert "peers" not in run_checks(here.home)
 
 
+@pytest.mark.slow
 def test_doctor_explains_how_a_waiting_teller_resumes(here: RunningNode) -> None:
     (council,) = here.node.service.councils
     here.node.store.save_fact(f"teller-silent:{council.hex()}", b"restored")
@@ -248,6 +253,7 @@ def test_doctor_explains_how_a_waiting_teller_resumes(here: RunningNode) -> None
     assert "moot node resume" in run_checks(here.home)["teller"][0][1]
 
 
+@pytest.mark.slow
 def test_faults_that_the_node_survived_are_reported(here: RunningNode) -> None:
     faults = here.node.arrival_counts.faults
     for number in range(2):
@@ -260,6 +266,7 @@ def test_faults_that_the_node_survived_are_reported(here: RunningNode) -> None:
     assert str(here.home.config.log_path) in words
 
 
+@pytest.mark.slow
 def test_health_needs_no_token_but_metrics_do(here: RunningNode) -> None:
     url = f"http://127.0.0.1:{here.port}"
     answer = httpx.get(f"{url}/health")
@@ -268,6 +275,7 @@ def test_health_needs_no_token_but_metrics_do(here: RunningNode) -> None:
     assert httpx.get(f"{url}/metrics").status_code == 401
 
 
+@pytest.mark.slow
 def test_health_reports_a_failed_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.run._STOP_DELAY", 3600.0)  # Otherwise the node ends half a second after the failure.
     with run_in_thread(tmp_path / "home") as here:
@@ -310,6 +318,7 @@ def read_deleted_operation(path: Path) -> None:
             here.home.moot("node", "health")
 
 
+@pytest.mark.slow
 def test_documented_metrics_are_exactly_the_served_ones(here: RunningNode) -> None:
     token = read_token(here.home.config.token_path)
     answer = httpx.get(f"http://127.0.0.1:{here.port}/metrics", headers={"authorization": f"Bearer {token}"})
@@ -356,6 +365,7 @@ def test_a_tellers_doubt_about_its_clock_is_explained_on_its_own_computer(tmp_pa
     ]
 
 
+@pytest.mark.slow
 def test_unjustified_epoch_is_reported_until_a_valid_one_exists(here: RunningNode) -> None:
     council = next(iter(here.node.service.councils.values()))
     keys = NodeKeys.load_or_create(here.home.config.node_key_path)
@@ -373,6 +383,7 @@ def test_unjustified_epoch_is_reported_until_a_valid_one_exists(here: RunningNod
     assert "Warning" not in here.home.moot("council", "show").out
 
 
+@pytest.mark.slow
 def test_doctor_reports_unknown_rules_of_a_council(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The outdated program of a member reports that the council has changed to rules that it does not know.
 
@@ -393,6 +404,7 @@ def test_doctor_reports_unknown_rules_of_a_council(tmp_path: Path, monkeypatch: 
         assert "Install the latest version of Folkmoot" in home.moot("council", "show").out
 
 
+@pytest.mark.slow
 def test_doctor_reports_unknown_rules_to_a_teller(tmp_path: Path) -> None:
     world = World()
     charter = {**world.council.charter.data(), "rules": ["folkmoot/9"]}

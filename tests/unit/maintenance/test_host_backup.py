@@ -27,6 +27,7 @@ def list_files(folder: Path) -> list[str]:
     return sorted(path.name for path in folder.iterdir())
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_host_is_restored_with_its_councils(tmp_path: Path) -> None:
     host, folder = Config(tmp_path / "host", LOOPBACK), tmp_path / "kept"

@@ -17,6 +17,7 @@ def read_metrics(home: Home) -> dict[str, float]:
     return {sample.name: sample.value for family in families for sample in family.samples}
 
 
+@pytest.mark.slow
 def test_backups_syncs_and_decisions_are_recorded(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
     caplog.set_level(logging.INFO, "folkmoot")
     start = time.time() - 1

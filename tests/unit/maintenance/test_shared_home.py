@@ -44,6 +44,7 @@ def keeper(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Administrator:
     return Administrator(tmp_path, monkeypatch)
 
 
+@pytest.mark.slow
 def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Administrator, tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "the hall") as hall:
         keeper.installed(hall.home.path)
@@ -101,6 +102,7 @@ def fetch_home_page(home: Home) -> str:
     return send_request(hall, "GET", f"/c/{council}", **sign_in_headers(hall, ana)).said.decode()
 
 
+@pytest.mark.slow
 def test_councils_with_the_same_name_are_distinguished_by_their_founding(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "home") as node:
         node.home.person("ana")

@@ -110,6 +110,7 @@ async def test_other_decisions_are_listed_when_one_cannot_be_described(
         assert pop_fault_count(hall) > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [

@@ -21,6 +21,7 @@ YEAR_10000 = 253_402_300_800_000
 TIMES = pytest.mark.parametrize("at", [YEAR_10000, 8_640_000_000_000_001, LATEST])
 
 
+@pytest.mark.slow
 @TIMES
 @pytest.mark.trio
 async def test_pages_open_despite_a_meeting_at_an_out_of_range_time(at: int, tmp_path: Path) -> None:
@@ -33,6 +34,7 @@ async def test_pages_open_despite_a_meeting_at_an_out_of_range_time(at: int, tmp
         assert "On the moon" in await hall.page(ada, f"/meet/{format_operation_id(called)}"), "it stays readable"
 
 
+@pytest.mark.slow
 @TIMES
 @pytest.mark.trio
 async def test_out_of_range_time_is_refused_locally_but_accepted_from_peers(at: int, tmp_path: Path) -> None:

@@ -150,6 +150,7 @@ async def test_each_kind_of_fault_is_logged_once_with_its_traceback(caplog: pyte
     assert faults.latest["sync"] == "a peer: ValueError: invalid literal for int() with base 10: 'x'"
 
 
+@pytest.mark.slow
 async def test_errors_caused_by_strangers_do_not_fill_the_memory() -> None:
     faults = FaultCounter()
     for number in range(1000):

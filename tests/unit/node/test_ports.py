@@ -96,6 +96,7 @@ def request_page(address: tuple[str, int], host: str) -> tuple[int, str]:
         return response.status, response.read().decode()
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_pages_wait_for_their_port_and_need_no_certificate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -70,11 +70,13 @@ def start_with_sockets(
     return run_child(command, pass_fds=handed, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
 
+@pytest.mark.slow
 def test_a_node_uses_the_sockets_that_systemd_holds(sockets: list[socket.socket]) -> None:
     with start_with_sockets(_OPEN_SOCKETS, sockets) as node:
         assert node.communicate()[0] == "['127.0.0.1', '::1'] True\n"
 
 
+@pytest.mark.slow
 def test_startup_page_explains_why_the_node_is_off(sockets: list[socket.socket]) -> None:
     with start_with_sockets(_SERVE_EXPLANATION, sockets) as standing:
         for listener in sockets:
@@ -94,6 +96,7 @@ def test_startup_page_explains_why_the_node_is_off(sockets: list[socket.socket])
         socket.create_server(sockets[0].getsockname())
 
 
+@pytest.mark.slow
 def test_visitors_during_the_start_see_its_progress(sockets: list[socket.socket]) -> None:
     with start_with_sockets(_SERVE_PROGRESS, sockets) as starting:
         page = request_page(sockets[1], "de")

@@ -3,6 +3,7 @@
 from contextlib import closing
 from pathlib import Path
 
+import pytest
 import trio
 
 from node.councils.council_service import CouncilService
@@ -36,5 +37,6 @@ def _count_steps(tmp_path: Path, votes: int) -> int:
     return taken.steps
 
 
+@pytest.mark.slow
 def test_an_operation_costs_the_same_after_many_votes(tmp_path: Path) -> None:
     assert _count_steps(tmp_path, 12) == _count_steps(tmp_path, 1)

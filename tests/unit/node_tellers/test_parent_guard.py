@@ -82,6 +82,7 @@ class Glen:
         return self.service.get_council(self.id).head.number > before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("restored", [True, False], ids=["backup", "disk image"])
 async def test_teller_signs_nothing_until_the_lost_epochs_are_back(store: Store, restored: bool) -> None:
     glen = Glen(store)

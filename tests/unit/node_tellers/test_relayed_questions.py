@@ -11,6 +11,7 @@ from tests.page_client import open_pages
 from tests.small_councils import seed, wire
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_a_relay_needs_the_subject_and_text_of_the_question_that_it_answers(tmp_path):
     valley = found_federation(found_commune("mill"), rules=["folkmoot/6"])  # Members can open relays.

@@ -200,6 +200,7 @@ async def test_one_of_several_tellers_enters_no_epoch_alone(hall: TellerNode) ->
     assert hall.number(world) == 0
 
 
+@pytest.mark.slow
 async def test_four_tellers_agree_on_an_epoch(tmp_path: Path) -> None:
     tellers = tuple(Teller(name) for name in ("hall", "mill", "school", "barn"))
     world = World(charter=small_charter(tellers="4"), tellers=tellers)

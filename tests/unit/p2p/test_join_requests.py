@@ -80,6 +80,7 @@ async def open_join_request(service: CouncilService, pace: RetryIntervals = PACE
         nursery.cancel_scope.cancel()
 
 
+@pytest.mark.slow
 async def test_a_waiting_request_is_sent_at_growing_intervals(tmp_path: Path, autojump_clock: object) -> None:
     service = CouncilService(Store(tmp_path / "folkmoot.db"), lambda: 0, seed("node"))
     async with open_join_request(service) as door:
@@ -153,6 +154,7 @@ async def test_refused_request_is_resent_unless_its_ticket_has_expired(tmp_path:
         assert not service.list_open_joins()
 
 
+@pytest.mark.slow
 async def test_a_refused_request_is_not_sent_for_ever(tmp_path: Path, autojump_clock: object) -> None:
     slow = RetryIntervals(ask=3600, ask_most=3600)  # long intervals keep the simulated days cheap
     for starts_again in (False, True):

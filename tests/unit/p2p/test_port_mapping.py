@@ -73,6 +73,7 @@ def test_calls_are_limited_for_each_peer_for_each_address_and_in_all() -> None:
     trio.run(count, clock=trio.testing.MockClock(autojump_threshold=0))
 
 
+@pytest.mark.slow
 def test_a_node_that_a_test_starts_has_no_router_and_claims_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

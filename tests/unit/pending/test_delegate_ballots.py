@@ -42,6 +42,7 @@ def describe_vote(path: Path, sitting: FederationBallot, **more: Any) -> tuple[l
         )
 
 
+@pytest.mark.slow
 def test_a_new_delegate_finds_the_open_votes(tmp_path: Path) -> None:
     sitting = FederationBallot()
     assert len(describe_vote(tmp_path, sitting)[0]) == 1
@@ -81,6 +82,7 @@ def test_a_delegate_with_another_key_votes_again(tmp_path: Path) -> None:
     assert "taken over" not in state
 
 
+@pytest.mark.slow
 def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: Path) -> None:
     sitting = FederationBallot()
     instruction = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot}
@@ -109,6 +111,7 @@ def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: P
     )
 
 
+@pytest.mark.slow
 def test_delegate_is_asked_until_she_picks_an_allowed_choice(tmp_path: Path) -> None:
     sitting = FederationBallot()
     sitting.instruct(allowed=["yes", "abstain"])
@@ -123,6 +126,7 @@ def test_delegate_is_asked_until_she_picks_an_allowed_choice(tmp_path: Path) -> 
     assert describe_vote(tmp_path, sitting)[0] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("late", [False, True])
 def test_a_late_vote_is_reported_as_not_counted(tmp_path: Path, late: bool) -> None:
     sitting = FederationBallot()

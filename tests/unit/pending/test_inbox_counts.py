@@ -17,6 +17,7 @@ from tests.small_councils import wire
 STORY = "Ada asks - 0; Dov speak_in_valley; Ada agree 2; Ben agree 2; Ben propose"
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_pages_mails_and_notifications_count_open_tasks_alike(tmp_path: Path) -> None:
     c = Start(5, above=True).begin()

@@ -127,6 +127,7 @@ async def _check(home: Path, c: Commune, *names: str) -> None:
                 assert missing == set(), (name, "finds no button that takes it back")
 
 
+@pytest.mark.slow
 async def test_buttons_match_the_declared_actions(tmp_path: Path) -> None:
     c = Start(4).begin()
     assert [step for step in parse_steps(WEEK) if not _do(c, step)] == []

@@ -33,6 +33,8 @@ from tests.small_councils import Teller, World
 from tests.vectors.rule_cases import office_effect
 from tests.vectors.waiting_cases import WaitingCases
 
+pytestmark = pytest.mark.slow
+
 NO = [[1, 1, "no"]]
 NOTICE = "Mill Lane's decisions do not count in The valley."
 

@@ -47,6 +47,7 @@ def test_values_that_the_format_cannot_hold_are_refused(value: object) -> None:
         encode_fields({"field": value})
 
 
+@pytest.mark.slow
 def test_any_body_is_read_or_malformed() -> None:
     chance, outcomes = Random(1), set()
     atoms = [

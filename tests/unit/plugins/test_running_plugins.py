@@ -218,6 +218,7 @@ async def test_malformed_operations_break_no_page(hall: PageClient) -> None:
         await ask_api(hall, f"/operations/{format_operation_id(id)}")
 
 
+@pytest.mark.slow
 async def test_a_plugin_can_be_removed_and_installed_later(tmp_path: Path) -> None:
     world = found_council()
     write_seed_library(tmp_path / "site")

@@ -50,6 +50,7 @@ def test_vote_is_refused_if_changed_or_checked_with_other_keys():
             scheme.verify_sealed_vote(sealed, sums, 2, b"ada")
 
 
+@pytest.mark.slow
 def test_turn_is_refused_if_changed_or_used_for_other_votes():
     votes = [scheme.seal_vote(bytes([answer]) * 29, SUMS, b"", randbelow) for answer in range(4)]
     *rows, spare = [scheme.verify_sealed_vote(vote, SUMS, 1, b"")[0] for vote in votes]

@@ -107,6 +107,7 @@ RULES: list[tuple[str, ChoiceType, int, dict[str, Any]]] = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "sort", "options", "settings"),
     [pytest.param(*rule, marks=() if rule[0].endswith("scottish/1") else pytest.mark.long) for rule in RULES],
@@ -253,6 +254,7 @@ CHANGES: dict[str, Callable[[list[CiphertextRow], CiphertextRow], list[Ciphertex
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", CHANGES.values(), ids=CHANGES)
 def test_changed_shuffle_is_refused(
     council: Council,
@@ -280,6 +282,7 @@ def take_honest_turn(
     return rows, quorum, take_turn(rows, quorum, council.secrets[quorum[0]], turn_context(0, quorum[0]))
 
 
+@pytest.mark.slow
 def test_changing_any_part_of_a_turn_invalidates_it(council: Council, taken: list[list[CiphertextRow]]) -> None:
     rows, quorum, turn = take_honest_turn(council, taken[:4])
     verify_turn(rows, quorum, turn, turn_context(0, quorum[0]))

@@ -18,6 +18,7 @@ from protocol.secret_ballots.threshold_encryption import (
 from tests.vectors import FOLDER
 
 
+@pytest.mark.slow
 def test_secret_ballot_vectors_match() -> None:
     vectors = loads((FOLDER / "secret.json").read_text())
     keys = [

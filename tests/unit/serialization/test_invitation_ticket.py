@@ -98,6 +98,7 @@ def test_lookalike_letters_in_a_ticket_are_accepted() -> None:
     assert parse_ticket("M00Tl" + body) == TICKET
 
 
+@pytest.mark.slow
 @settings(max_examples=100)
 @given(st.data())
 def test_any_mistyped_letter_is_found(data: st.DataObject) -> None:

@@ -34,6 +34,7 @@ trio.run(main, Path(sys.argv[1]), lines)
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("acknowledged", [1, pytest.param(7, marks=pytest.mark.long), 40])
 def test_acknowledged_operations_survive_a_kill(tmp_path: Path, acknowledged: int) -> None:
     world = World()

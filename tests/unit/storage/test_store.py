@@ -178,6 +178,7 @@ def test_small_contents_are_those_that_fit_into_an_envelope(store: Store) -> Non
     assert store.find_attachment(AttachmentLocation(5, 1)) == large
 
 
+@pytest.mark.slow
 def test_a_large_content_is_packed_without_all_of_it_in_memory(store: Store) -> None:
     place, whole = AttachmentLocation(make_operations(store, 1)[0].row, 2), Content(SALT, randbytes(14 << 20))
     store.save(StoreBatch(contents=[SavedAttachment(place, whole)]))

@@ -61,6 +61,7 @@ def test_one_changed_paragraph_costs_little_more_than_splitting_the_texts() -> N
     assert comparing.steps < 5 * splitting.steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "write",
     [

@@ -203,6 +203,7 @@ def test_without_a_usable_base_the_whole_text_is_one_question(base: str | None) 
     assert is_contained(base, theirs, theirs)
 
 
+@pytest.mark.slow
 def test_the_cost_of_merging_grows_with_the_length() -> None:
     steps = []
     for length in (20, 80):

@@ -3,6 +3,8 @@
 from collections import Counter
 from random import Random
 
+import pytest
+
 from node.texts.changes import list_changes
 from node.texts.merge import is_contained, merge_changes
 from node.texts.outcomes import OutcomeFinder
@@ -26,6 +28,7 @@ def edit(rng: Random) -> str:
     return "\n\n".join(map(" ".join, rules))
 
 
+@pytest.mark.slow
 def test_outcomes_agree_with_the_merge() -> None:
     rng, seen, base = Random(1), Counter(), "\n\n".join(map(" ".join, RULES))
     for _ in range(400):

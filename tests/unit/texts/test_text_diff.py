@@ -44,6 +44,7 @@ RULE = "Whoever lives here keeps the stairs clear and closes the gate at night."
 RULES = "".join(f"{number}. {RULE * 8}\n\n" for number in range(1, 300))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "after",
     [

@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[3]
 
 PROGRAM = """
@@ -37,6 +39,7 @@ except ModuleNotFoundError:
 """
 
 
+@pytest.mark.slow
 def test_unused_parts_of_libp2p_are_loaded_only_on_demand() -> None:
     done = subprocess.run([sys.executable, "-c", PROGRAM], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.stdout == "whole\n", done.stderr

@@ -37,7 +37,7 @@ from tests.rescues import (
 from tests.small_councils import Person, Teller, wire
 from tests.vectors.door_cases import SIX, found_with_four_voters
 
-pytestmark = pytest.mark.trio
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 LONG_TEXT = "The stove is of cast iron. " * 4000
 

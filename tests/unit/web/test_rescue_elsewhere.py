@@ -34,6 +34,8 @@ from tests.rescues import (
 from tests.small_councils import Person, Teller, build_epoch_operation, wire
 from tests.vectors.chosen_people import choose, found_group, sign_acceptance
 
+pytestmark = pytest.mark.slow
+
 OLD, NEW = "https://larch.valley.test", "https://hill.test"
 ELSEWHERE = {"isElsewhere": True}
 

@@ -26,6 +26,7 @@ async def download_files(hall, who=ADA) -> dict[str, bytes]:
         return {name: saved.read(name) for name in saved.namelist()}
 
 
+@pytest.mark.slow
 async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: Path) -> None:
     world = World(named=True)
     hold_vote(world, "Do we keep the old bench?", "majority-simple/1", (), [(ADA, "yes")])
@@ -50,6 +51,7 @@ async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: P
     assert files["council.log"]
 
 
+@pytest.mark.slow
 async def test_a_long_discussion_is_saved_once_and_in_full(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("node.web.saved_texts._PAGE_ROWS", 40)
     world = World(named=True)

@@ -75,6 +75,7 @@ async def test_later_operations_are_found_like_earlier_ones(
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("typed", "found"),
     [

@@ -12,6 +12,7 @@ pytestmark = pytest.mark.trio
 WARNING = "from an earlier counting computer"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_takeover", [False, True])
 async def test_the_warning_lasts_from_the_result_until_the_tellers_are_reappointed(tmp_path, is_takeover):
     street = GrownStreet()

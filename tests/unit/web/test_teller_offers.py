@@ -144,6 +144,7 @@ def let_two_weeks_pass(dispute):
     dispute.world.clock += 14 * DAY
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("event", [hand_over, pass_motion, vote, let_two_weeks_pass])
 async def test_kept_signatures_undo_no_later_decision(tmp_path, event):
     async with open_dispute(tmp_path) as dispute:
@@ -228,6 +229,7 @@ async def test_members_reappoint_four_tellers_with_one_offer(tmp_path):
         assert (dispute.followed.head.tellers, dispute.followed.head.replaced) == (tellers, number)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_overtaken", [False, True])
 async def test_no_one_is_led_to_an_offer_whose_epoch_no_operation_could_publish(tmp_path, is_overtaken):
     async with open_dispute(tmp_path) as dispute:

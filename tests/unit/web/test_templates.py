@@ -3,9 +3,12 @@
 import ast
 from pathlib import Path
 
+import pytest
+
 HALL = Path(__file__).parents[3] / "node/web"
 
 
+@pytest.mark.slow
 def test_no_page_passes_a_variable_that_the_layout_uses() -> None:
     """Jinja gets a page's variables together with the layout's, so a page that reused a name could not be rendered."""
     frame = ast.parse((HALL / "rendering.py").read_text())

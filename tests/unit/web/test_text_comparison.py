@@ -69,12 +69,14 @@ def compare_each(function, cases):
     return json.loads(result.stdout)
 
 
+@pytest.mark.slow
 def test_only_true_changes_are_accepted():
     true = [build_case(seed) for seed in range(300)]
     false = [(before, after.replace("10", "100", 1), rows) for before, after, rows in true if "10" in after]
     assert compare_each("areAllChanges", true + false) == [True] * len(true) + [False] * len(false)
 
 
+@pytest.mark.slow
 def test_stacked_accents_are_accepted_as_a_phone_reads_them_from_a_page():
     chance, marks = random.Random(0), "\u0301\u0302\u0313\u0323\u0334\u0345\u05b8\u05bc\u05c1\u0e35\u0e48\u20e3"
     signed = [chance.choice("eשωท") + "".join(chance.choices(marks, k=count % 12)) for count in range(300)]

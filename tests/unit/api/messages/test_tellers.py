@@ -10,6 +10,7 @@ from tests.clocks import use_clock
 from tests.homes import PASSPHRASE, PATIENCE, Home, MemberPair, found_together, run_in_thread
 
 
+@pytest.mark.slow
 def test_members_are_told_whom_to_ask_about_an_offline_teller(tmp_path: Path) -> None:
     two = MemberPair(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
     advice = "Ask ana to type: moot doctor"
@@ -42,6 +43,7 @@ def test_members_are_told_why_the_local_teller_has_stopped(tmp_path: Path) -> No
         assert done.err.endswith("To see what to do: moot doctor\n")
 
 
+@pytest.mark.slow
 def test_vote_is_not_opened_while_a_change_of_its_voters_is_pending(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

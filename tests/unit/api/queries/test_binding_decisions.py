@@ -54,6 +54,7 @@ def list_decisions_below(
         return decisions, [str(status.describe_decision(one, Reader(top.world.clock))) for one in decisions]
 
 
+@pytest.mark.slow
 def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: Path) -> None:
     top = build_valley()
     _, version = top.adopt()
@@ -79,6 +80,7 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
         )
 
 
+@pytest.mark.slow
 def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path: Path) -> None:
     top = build_valley()
     proposal, version = top.adopt()
@@ -103,6 +105,7 @@ def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path:
     assert earlier.startswith("This was in force here too, until another text replaced it.")
 
 
+@pytest.mark.slow
 def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: Path) -> None:
     """A region asks its members to endorse a text, and one of them, a federation, asks its communes in turn.
 

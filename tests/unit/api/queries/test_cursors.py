@@ -78,6 +78,7 @@ async def test_resuming_after_any_event_gives_the_rest_also_after_a_restart(star
     assert read(restarted, "now") == []
 
 
+@pytest.mark.slow
 async def test_replay_has_each_ballot_event_once(start: Start) -> None:
     steps = json.loads((FOLDER / "council-ballots.json").read_text())["steps"]
     service, live = start("db"), list[tuple[str, object, str]]()
@@ -135,6 +136,7 @@ async def test_cursor_is_invalid_unless_the_log_begins_with_the_same_operations(
     assert get_rule(same, cursor, other.council.id) == "cursor-invalid"
 
 
+@pytest.mark.slow
 async def test_cursors_cover_the_whole_of_a_long_log() -> None:
     def build(first: str) -> World:
         world = World()

@@ -20,6 +20,7 @@ pytestmark = pytest.mark.trio
 TITLE = "The season"
 
 
+@pytest.mark.slow
 async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> None:
     mill = found_commune("Mill")
     farm = TieredWorld(found_parent(name="The farm"), VALLEY, [mill])

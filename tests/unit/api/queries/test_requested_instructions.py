@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from node.api.queries.requested_instructions import list_requested_instructions
 from node.api.schemas.mandates import WordAnswer
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -25,6 +27,7 @@ def summarize_instructions(path: Path, sitting: FederationBallot, who: int) -> l
     return [(one.words, one.yes, one.decided, one.own) for one in load_instructions(path, sitting, who)]
 
 
+@pytest.mark.slow
 def test_instruction_with_too_few_supporters_stays_listed(tmp_path: Path) -> None:
     sitting = FederationBallot()
     effect = {"kind": "instruct", "parent": sitting.parent.council.id, "ballot": sitting.ballot}
@@ -36,6 +39,7 @@ def test_instruction_with_too_few_supporters_stays_listed(tmp_path: Path) -> Non
     assert load_instructions(tmp_path, sitting, 0)[1].needed == 2
 
 
+@pytest.mark.slow
 def test_vote_on_an_instruction_is_listed_with_its_result(tmp_path: Path) -> None:
     """The member's own council holds a vote on how its delegate should vote in the federation."""
     sitting = FederationBallot()

@@ -21,6 +21,7 @@ def resume_with(valley, effect):
     return restored
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_own_log", [False, True])
 def test_new_instruction_is_shown_as_on_its_way(tmp_path, has_own_log):
     valley = FederationBallot()

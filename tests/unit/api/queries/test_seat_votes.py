@@ -117,6 +117,7 @@ def get_delegate_states(service: CouncilService, sitting: FederationBallot) -> d
     return {one.person: one.state for one in list_child_delegates(service, parent)}
 
 
+@pytest.mark.slow
 def test_current_alternate_and_former_delegates_are_listed(tmp_path: Path) -> None:
     sitting = FederationBallot()
     ada, ben, cyd = (format_did_key(person.key) for person in sitting.people)

@@ -80,6 +80,7 @@ def list_plays() -> Iterator[Any]:
             yield pytest.param(story, kind, profile, number + index, marks=marks, id=name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("story", "kind", "profile", "seed"), [*list_plays()])
 def test_each_story_has_its_expected_results(
     story: Story, kind: type[AssemblyEvening], profile: str, seed: int
@@ -105,6 +106,7 @@ def list_convened_plays() -> Iterator[Any]:
             yield pytest.param(story, profile, lazy, number + index, marks=marks, id=name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("story", "profile", "lazy", "seed"), [*list_convened_plays()])
 def test_each_convened_story_has_its_expected_results(story: Story, profile: str, lazy: bool, seed: int) -> None:
     evening = ConvenedEvening(story.events, profile, seed, lazy=lazy, **story.rules)

@@ -3,6 +3,7 @@
 from typing import Any
 
 import msgspec
+import pytest
 
 from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
 from protocol.council.epoch.signatures import sign_replacement
@@ -71,6 +72,7 @@ def shrink_tellers() -> ConvenedEvening:
     return evening
 
 
+@pytest.mark.slow
 def test_a_hold_ends_if_the_only_remaining_teller_had_signed_its_end() -> None:
     evening = shrink_tellers()
     assert (len(evening.council.head.tellers), is_held(evening)) == (1, False)

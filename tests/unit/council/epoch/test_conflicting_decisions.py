@@ -262,6 +262,7 @@ def test_newly_chosen_tellers_can_be_replaced_before_their_term_begins() -> None
 # --- former members -----------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("awake", [False, True])
 @pytest.mark.parametrize("how", ["removed", "gone"])
 @default_rules("folkmoot/3")

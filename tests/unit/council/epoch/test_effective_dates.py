@@ -53,6 +53,7 @@ def settle_and_check_money(world: World) -> bool:
 # --- whose entries count --------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @NIGHTS
 @pytest.mark.parametrize("help", ["none", "old deps", "a friend", "a late yes"])
 def test_a_replaced_treasurer_takes_nothing_out_of_the_common_fund(world: World, awake: bool, help: str) -> None:
@@ -110,6 +111,7 @@ def test_an_entry_from_before_a_treasurers_election_does_not_count(world: World)
     assert not settle_and_check_money(world)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("when", ["while it runs", "once it is over", "with his own certificate"])
 def test_a_replaced_treasurers_entries_count_only_until_the_vote_ends(when: str) -> None:
     street = V3World(**RULES)
@@ -142,6 +144,7 @@ def test_a_replaced_treasurers_entries_count_only_until_the_vote_ends(when: str)
     assert_converges(world)
 
 
+@pytest.mark.slow
 @NIGHTS
 @pytest.mark.parametrize("help", [False, True], ids=["", "old deps"])
 def test_an_entry_from_a_revoked_phone_does_not_count(world: World, awake: bool, help: bool) -> None:

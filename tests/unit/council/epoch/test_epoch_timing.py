@@ -103,6 +103,7 @@ def test_treasurers_entry_counts_whichever_assent_completed_her_election() -> No
 # --- a night with more decisions than one epoch has room for --------------------------------------
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_a_replaced_treasurer_cannot_take_money_while_the_epoch_is_full(awake: bool) -> None:
     """The tellers can only sign a limited number of decisions at once, so the election of a new treasurer waits.
@@ -146,6 +147,7 @@ def pay_common_bill(world: World) -> None:
     write_entry(world, CYD, (TILL, -5), (("ours", ""), 5), unit="EUR")
 
 
+@pytest.mark.slow
 @NIGHTS
 @pytest.mark.parametrize("away", [False, True], ids=["here", "away"])
 def test_the_new_treasurers_entries_count_despite_an_assent_she_had_not_received(awake: bool, away: bool) -> None:
@@ -221,6 +223,7 @@ def test_an_elected_treasurer_signs_from_the_election_on() -> None:
 # --- friends with old deps ------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @NIGHTS
 @pytest.mark.parametrize("since", ["before", "that night"])
 def test_a_member_who_returns_does_not_undo_a_decision(awake: bool, since: str) -> None:

@@ -18,6 +18,7 @@ def test_each_rule_about_shares_has_the_expected_epoch(build: Callable[[], objec
     assert build()  # Each step asserts its effects.
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", ["3-absence", "4"])
 def test_shares_count_alike_with_several_tellers(profile: str) -> None:
     cases = found_owners(profile=profile)

@@ -416,6 +416,7 @@ def test_one_member_cannot_delay_the_others() -> None:
     assert world.epoch() is None  # Her remaining acts were dropped with her membership.
 
 
+@pytest.mark.slow
 def test_repeated_assents_of_one_member_take_linear_time() -> None:
     def count_steps(many: int) -> int:
         street = V3World()

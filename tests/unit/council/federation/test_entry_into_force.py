@@ -397,6 +397,7 @@ def test_a_federation_cannot_answer_without_asking_its_member_councils() -> None
     assert top.count(ballot)["voted"] == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answers", "given"), [({0: "yes", 1: "yes"}, "yes"), ({0: "no", 1: "no"}, "no"), ({}, "no")])
 def test_the_question_is_passed_down_and_one_answer_is_passed_up(answers: dict[int, str], given: str) -> None:
     top, middle = found_nested_federations()

@@ -38,6 +38,7 @@ def test_an_instruction_is_the_cast_whatever_the_delegate_says() -> None:
         assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("each_version")
 def test_the_later_instruction_counts() -> None:
     valley = FederationBallot()
@@ -240,6 +241,7 @@ def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
     assert get_verdict(sitting) == ("silent", ["yes"])
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("each_version")
 def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
     for late in (False, True):

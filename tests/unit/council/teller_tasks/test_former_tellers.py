@@ -59,6 +59,7 @@ def test_a_former_teller_finishes_the_ballot_and_is_released(barn: ReplacedTelle
     assert barn.ballot in barn.world.council.head.decided
 
 
+@pytest.mark.slow
 def test_an_unfinished_ballot_does_not_keep_a_former_teller_for_ever(barn: ReplacedTellerCouncil) -> None:
     council = barn.world.council
     barn.go_on(barn.opened + MAX_BALLOT_EPOCHS - council.head.number)

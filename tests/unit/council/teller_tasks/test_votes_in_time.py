@@ -176,6 +176,7 @@ def test_a_vote_that_a_wrong_clock_postponed_can_be_withdrawn() -> None:
     assert get_ballot(net, id).withdrawn()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rules", "opened"), [("folkmoot/4", False), ("folkmoot/5", True)])
 def test_secret_votes_are_opened_though_a_wrong_clock_postponed_them(rules: str, opened: bool) -> None:
     """The teller's clock was wrong when it closed the vote.

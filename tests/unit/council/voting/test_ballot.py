@@ -138,6 +138,7 @@ def test_a_ballot_is_certified_and_takes_effect(hall: BallotCouncil) -> None:
     assert hall.world.council.head.adopted[proposal].version == proposal
 
 
+@pytest.mark.slow
 def test_a_late_cast_does_not_count(hall: BallotCouncil) -> None:
     _, ballot = open_adoption_ballot(hall)
     hall.cast(ADA, ballot, "yes")
@@ -148,6 +149,7 @@ def test_a_late_cast_does_not_count(hall: BallotCouncil) -> None:
     assert get_certificate(hall, casts=False).fields()["voted"] == 2
 
 
+@pytest.mark.slow
 def test_without_a_quorum_nothing_is_decided(hall: BallotCouncil) -> None:
     proposal, ballot = open_adoption_ballot(hall)
     hall.cast(ADA, ballot, "yes")
@@ -156,6 +158,7 @@ def test_without_a_quorum_nothing_is_decided(hall: BallotCouncil) -> None:
     assert proposal not in hall.world.council.head.adopted
 
 
+@pytest.mark.slow
 def test_tellers_that_missed_the_close_extend_the_ballot(hall: BallotCouncil) -> None:
     _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
@@ -196,6 +199,7 @@ def test_a_link_names_the_nodes_of_its_roll_and_tellers() -> None:
     assert world.council.branch.links[0].nodes() == {ADA.node, world.teller.node}
 
 
+@pytest.mark.slow
 def test_certificate_is_verified_without_a_node(hall: BallotCouncil) -> None:
     _, ballot = open_adoption_ballot(hall)
     for who in (ADA, BEN, CYD):
@@ -212,6 +216,7 @@ def test_certificate_is_verified_without_a_node(hall: BallotCouncil) -> None:
         assert strangers.refusal is not None
 
 
+@pytest.mark.slow
 def test_certificate_with_a_changed_byte_is_refused() -> None:
     hall = BallotCouncil("1", 1)
     hall.admit(BEN, ADA)
@@ -239,6 +244,7 @@ def open_question(hall: BallotCouncil, duration_ms: int) -> bytes:
     return world.say(ADA, "ballot.open", body, texts=(f"{duration_ms} ms?",))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("profile", "tellers"), [("1", 1), ("3-absence", 3)])
 def test_operations_of_replaced_tellers_have_no_effect_in_any_order(profile: str, tellers: int) -> None:
     hall = BallotCouncil(profile, tellers, durations={"notice": 0, "discussion": 0, "extension": 3600})

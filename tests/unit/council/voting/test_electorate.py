@@ -57,6 +57,7 @@ def test_departed_members_are_counted_on_neither_side(awake: bool) -> None:
     assert (len(held.roll), held.gone()) == (3, 2)
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_removed_members_are_counted_on_neither_side(awake: bool) -> None:
     street = create_street()
@@ -160,6 +161,7 @@ def cast_vote(street: V3World, ballot: bytes, who: Person, device: int = 0, choi
 # --- who came -------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_members_admitted_before_the_vote_can_vote(awake: bool) -> None:
     street = create_street()
@@ -174,6 +176,7 @@ def test_members_admitted_before_the_vote_can_vote(awake: bool) -> None:
     assert count_ballot(street, ballot) == (6, 2, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("friend", [False, True], ids=["alone", "with a friend"])
 def test_no_one_can_add_voters_to_an_open_vote(friend: bool) -> None:
     """Ada's assent admits Gil and does not refer to the open vote. Gil still counts as admitted after the vote began.
@@ -197,6 +200,7 @@ def test_no_one_can_add_voters_to_an_open_vote(friend: bool) -> None:
     assert count_ballot(street, ballot) == (5, 2, 2)
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_a_vote_opened_on_an_old_epoch_leaves_no_one_out(awake: bool) -> None:
     street = create_street()
@@ -217,6 +221,7 @@ def test_a_vote_opened_on_an_old_epoch_leaves_no_one_out(awake: bool) -> None:
 # --- who came back --------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @NIGHTS
 @pytest.mark.parametrize("anew", [False, True], ids=["with her old vote", "with a new one"])
 def test_a_member_readmitted_before_the_end_can_vote(awake: bool, anew: bool) -> None:
@@ -249,6 +254,7 @@ def test_a_member_readmitted_before_the_end_can_vote(awake: bool, anew: bool) ->
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("again", [False, True], ids=["her second", "her third"])
 def test_the_last_vote_of_a_member_who_returned_twice_counts(again: bool) -> None:
     street = create_street()
@@ -271,6 +277,7 @@ def test_the_last_vote_of_a_member_who_returned_twice_counts(again: bool) -> Non
     assert count_ballot(street, ballot) == ((5, 4, 1) if again else (5, 3, 2))
 
 
+@pytest.mark.slow
 def test_a_member_who_returns_keeps_her_class() -> None:
     street = create_street()
     world, (*others, eve) = street.world, street.people
@@ -289,6 +296,7 @@ def test_a_member_who_returns_keeps_her_class() -> None:
     assert [name for name, _, _, result in street.record(ballot)["classes"] if not result["elected"]] == ["owners"]
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_a_thief_with_a_replaced_key_has_no_vote(awake: bool) -> None:
     """Eve's recovery words were stolen, and the council gave her new keys.
@@ -311,6 +319,7 @@ def test_a_thief_with_a_replaced_key_has_no_vote(awake: bool) -> None:
     assert count_ballot(street, ballot) == (5, 3, 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("by_thief", "yes"), [(True, 3), (False, 2)])
 def test_only_the_new_key_can_revoke_a_new_phone_during_a_vote(by_thief: bool, yes: int) -> None:
     """Eve gets new keys while a vote is open, and votes. Another member publishes a revocation of her new phone."""
@@ -366,6 +375,7 @@ def test_vote_from_a_phone_revoked_before_the_end_is_not_counted() -> None:
 # --- removals -------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_three_members_cannot_remove_the_other_three_one_by_one(awake: bool) -> None:
     street = create_street("Ben", "Cyd", "Dov", "Eve", "Fay")
@@ -379,6 +389,7 @@ def test_three_members_cannot_remove_the_other_three_one_by_one(awake: bool) -> 
     assert_converges(street.world)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "share", [["at_least", 2, 3], ["at_least", 1, 1], ["more_than", 1, 2]], ids=["two thirds", "all", "half"]
 )
@@ -426,6 +437,7 @@ def test_a_vote_from_a_phone_enrolled_later_is_in_the_certificate() -> None:
     assert count_ballot(street, ballot) == (5, 3, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", ["1", "3-absence"])
 def test_a_departed_members_secret_vote_is_not_opened(profile: str) -> None:
     rules = ["folkmoot/4", "folkmoot/secret/1"]

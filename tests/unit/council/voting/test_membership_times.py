@@ -67,6 +67,7 @@ class VotingCouncil:
         return record["people"], record["voted"], record["result"]["elected"] == [0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("when", ["while it is off", "once it is on"])
 @pytest.mark.parametrize(("halls", "off"), [(1, 1), (4, 4), (4, 2)])
 def test_a_member_who_leaves_after_the_promised_end_is_still_counted(halls: int, off: int, when: str) -> None:
@@ -110,6 +111,7 @@ def test_teller_that_missed_the_end_excludes_only_members_who_left_before_it() -
     assert house.result(ballot) == (4, 3, False), "Dov left before the end, Eve after it"
 
 
+@pytest.mark.slow
 def test_a_late_close_by_one_teller_does_not_let_departures_change_the_result() -> None:
     """Three of seven vote yes, and two who did not vote leave seconds after the end. One teller closes late."""
     house = VotingCouncil("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", halls=4)
@@ -126,6 +128,7 @@ def test_a_late_close_by_one_teller_does_not_let_departures_change_the_result() 
     assert house.result(ballot) == (7, 5, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("leaves", ["never", "before the first end", "after it"])
 def test_a_member_who_returns_during_the_vote_is_counted(leaves: str) -> None:
     house = VotingCouncil()
@@ -168,6 +171,7 @@ def test_a_vote_counts_if_its_voter_left_and_returned_while_the_hall_was_offline
     assert house.result(ballot) == (5, 5, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["late", "again"])
 @pytest.mark.parametrize("anew", [False, True], ids=["old vote", "new vote"])
 def test_accepting_a_ballot_during_a_members_absence_keeps_her_vote(how: str, anew: bool) -> None:
@@ -193,6 +197,7 @@ def test_accepting_a_ballot_during_a_members_absence_keeps_her_vote(how: str, an
     assert house.result(ballot) == (5, 5, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("late", [False, True], ids=["all on time", "one late"])
 def test_a_member_with_new_keys_votes_though_a_teller_is_offline(late: bool) -> None:
     house = VotingCouncil(halls=4)
@@ -245,6 +250,7 @@ def test_vote_begins_even_if_the_tellers_cannot_sign_an_epoch() -> None:
     assert len(held.accepts) == 1
 
 
+@pytest.mark.slow
 def test_one_lying_teller_cannot_remove_or_add_voters() -> None:
     """A teller falsely reports that Eve, who left and returned, is gone, and that Gil joined before the vote."""
     house = VotingCouncil(halls=4)
@@ -283,6 +289,7 @@ def test_one_lying_teller_cannot_remove_or_add_voters() -> None:
     assert house.result(ballot) == (5, 5, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("told", ["who is here", "who came later", "nobody", "not a list"])
 def test_close_with_false_membership_changes_is_refused(told: str) -> None:
     house = VotingCouncil()
@@ -317,6 +324,7 @@ def test_close_with_false_membership_changes_is_refused(told: str) -> None:
     )
 
 
+@pytest.mark.slow
 def test_superseded_votes_are_dropped_first_if_a_close_cannot_list_all() -> None:
     """A hidden vote is opened when the council has three members, and seven can vote in the end.
 

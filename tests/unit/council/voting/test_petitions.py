@@ -104,6 +104,7 @@ def test_recall_is_an_ordinary_ballot_if_the_charter_does_not_limit_mandates() -
     assert world.why(world.opened(world.ben, world.motion, *assents)) == "ballot-supporters"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["other", "twice", "gone"])
 def test_invalid_petitions_are_refused(fault: str) -> None:
     world = Petition()

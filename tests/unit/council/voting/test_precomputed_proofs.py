@@ -15,6 +15,8 @@ from protocol.tellers import secret_votes
 from protocol.tellers.deferred_work import DeferredWork
 from tests.secret_ballots import SecretCouncil
 
+pytestmark = pytest.mark.slow
+
 PLAIN = {"rule": "majority-simple/1"}
 
 

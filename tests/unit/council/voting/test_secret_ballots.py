@@ -25,6 +25,8 @@ from tests.secret_ballots import CHANCE, SecretCouncil, encrypt_vote
 from tests.small_councils import seed
 from tests.vectors.council_histories import accept_anyway
 
+pytestmark = pytest.mark.slow
+
 PLAIN = {"rule": "majority-simple/1"}
 FOUR = ("Ben", "Cyd", "Dov")
 THREE = ["Oak", "Elm", "Ash"]

@@ -42,6 +42,7 @@ def get_remaining_keys(lane: SecretCouncil, ballot: Ballot) -> set[bytes]:
     return set(ballot.votes.keys.values()) & {key for keys in lane.keys for key in keys.kept}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", PROFILES)
 def test_a_teller_that_learns_of_a_withdrawal_after_the_end_opens_nothing(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dan", "Eve", profile=profile)
@@ -60,6 +61,7 @@ def test_a_teller_that_learns_of_a_withdrawal_after_the_end_opens_nothing(profil
     assert not ballot.votes.turns
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", PROFILES[1:])
 def test_dishonest_teller_cannot_choose_whose_vote_is_decrypted(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", "Dan", "Eve", profile=profile)

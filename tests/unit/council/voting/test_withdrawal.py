@@ -42,6 +42,7 @@ def ineffective_rule(hall: BallotCouncil, operation: bytes) -> str:
     return hall.world.council.without_effect[operation].rule
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("profile", "tellers"), PROFILES)
 def test_opener_can_withdraw_a_ballot_before_others_vote(profile: str, tellers: int) -> None:
     hall = make_council(profile, tellers)
@@ -61,6 +62,7 @@ def test_opener_can_withdraw_a_ballot_before_others_vote(profile: str, tellers: 
     assert copy_council(hall.world).digest() == hall.world.council.digest()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("profile", "tellers"), PROFILES)
 def test_withdrawal_needs_a_majority_once_others_have_voted(profile: str, tellers: int) -> None:
     hall = make_council(profile, tellers)

@@ -39,6 +39,7 @@ ANA, BEN = (
 ROOF = {"id": 5, "title": "Roof", "author_id": 1, "description": "<p>It leaks.</p>", "description_format": "html", "created_at": "2019-05-03T10:00:00.000Z"}  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_whole_group_is_read_from_every_version(version: Version) -> None:
     source = read_source([("mill.json", write_export(40, version, odd=False))])
@@ -308,6 +309,7 @@ JSON = st.recursive(
 )  # fmt: skip
 
 
+@pytest.mark.slow
 @given(
     st.lists(
         st.tuples(

@@ -20,6 +20,8 @@ from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
 from tests.local_browser import STRANGER, Browser
 from tests.small_councils import Person
 
+pytestmark = pytest.mark.slow
+
 ANA = Person("Ana")
 HOUR = 3_600_000  # ms
 needs_root = pytest.mark.skipif(bool(os.geteuid()), reason="only root gives a connection to another user")

@@ -67,6 +67,7 @@ async def street(tmp_path: Path, request: pytest.FixtureRequest) -> AsyncIterato
         yield made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", ["revoked", "new keys", "left"])
 async def test_a_group_is_closed_to_a_phone_that_the_council_has_removed(street: Street, change: str) -> None:
     pages, group, hall = street.pages, street.other, street.pages.hall

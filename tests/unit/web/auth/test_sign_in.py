@@ -261,6 +261,7 @@ def test_addresses_of_the_hall_itself_are_not_linked(address: str) -> None:
     assert "href" in render_member_text(f"<{address}>", "https://other.test")
 
 
+@pytest.mark.slow
 def test_long_texts_are_rendered_in_full_up_to_a_limit() -> None:
     assert render_member_text("A rule. " * 20_000 + "The last rule.").endswith("The last rule.</p>")
     assert len(render_member_text("a" * 300_000)) < 200_010

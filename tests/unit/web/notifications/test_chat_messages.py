@@ -92,6 +92,7 @@ def open_vote(world: World, title: str, hours: int) -> bytes:
     return ballot
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("service", FORMS)
 async def test_a_busy_day_is_summarised_in_three_messages(tmp_path: Path, server: ChatServer, service: str) -> None:
     async with open_hall(tmp_path, server) as house:
@@ -114,6 +115,7 @@ async def test_a_busy_day_is_summarised_in_three_messages(tmp_path: Path, server
         assert "Answers in this chat do not count." in evening
 
 
+@pytest.mark.slow
 async def test_the_evening_before_its_end_a_vote_is_mentioned_once_more(tmp_path: Path, server: ChatServer) -> None:
     async with open_hall(tmp_path, server) as house:
         await connect_chat(house, server)
@@ -164,6 +166,7 @@ async def test_a_council_that_its_server_has_closed_posts_nothing(tmp_path: Path
         assert (len(server.posted), find_next_chat_time(house.hall)) == (1, None)
 
 
+@pytest.mark.slow
 async def test_messages_do_not_pile_up_while_the_chat_is_unreachable(tmp_path: Path, server: ChatServer) -> None:
     async with open_hall(tmp_path, server) as house:
         await connect_chat(house, server)

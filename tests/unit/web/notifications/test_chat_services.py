@@ -60,6 +60,7 @@ def render_message(service: str, title: str) -> str:
     return str(body.get("formatted_body") or body["text"])
 
 
+@pytest.mark.slow
 def test_titles_never_become_links_mentions_or_formatting() -> None:
     rng = random.Random(7)
     for _ in range(2000):

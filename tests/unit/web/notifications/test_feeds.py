@@ -164,6 +164,7 @@ async def test_a_wrong_password_is_tried_once_and_again_after_an_hour() -> None:
             assert smtp.heard.count(b"AUTH") == tries
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     ("says", "for_good", "dead", "rule"),
@@ -183,6 +184,7 @@ async def test_a_rejected_recipient_does_not_pause_the_mail_server(
         assert not server.is_paused
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize("farewell", [b"221 bye\r\n", b"250 Bye\r\n", b"421 busy\r\n", b"?\r\n"])
 async def test_accepted_mail_counts_as_sent_whatever_the_reply_to_quit(farewell: bytes) -> None:

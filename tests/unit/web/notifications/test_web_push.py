@@ -346,6 +346,7 @@ async def test_an_ended_push_subscription_gets_no_more_messages(
         assert not hall.hall.push_subscriptions.has_subscriptions
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     ("status", "pause", "quarters"),

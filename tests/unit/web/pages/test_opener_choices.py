@@ -98,6 +98,7 @@ async def test_delegates_have_their_names_and_can_be_rejected(tmp_path, street):
     assert "No one was elected. Ben: 1 yes, 3 no." in report
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("question", "hers", "theirs", "equal", "earlier"),
     [
@@ -130,6 +131,7 @@ async def test_weights_of_the_opener_decide_nothing_alone(tmp_path, street, ques
     assert ["Nothing was decided" in report for report in reports] == [True, True, False]
 
 
+@pytest.mark.slow
 async def test_form_states_unusual_terms(tmp_path, street):
     mallory = street.people[4]
     own = {"name": "all", "members": [format_operation_id(street.id(mallory))]}

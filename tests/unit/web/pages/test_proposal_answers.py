@@ -90,6 +90,7 @@ async def test_no_one_agrees_to_a_text_that_is_too_long_to_show(
     assert 'data-act="agree' not in await garden.html(JO) + await read_now(garden, JO)
 
 
+@pytest.mark.slow
 async def test_an_overtaken_amendment_is_asked_again_as_a_merge_without_any_yes(garden: Garden) -> None:
     dogs, fee = amend_rules(garden), garden.amend(BEN, FEE)
     keep_open(garden, await garden.html(JO, of(dogs)))

@@ -104,6 +104,7 @@ async def test_a_voting_paper_has_more_than_the_title_that_the_opener_chose(stre
     assert [words in paper for words in ("ask Ada to leave", "It costs 9000.", "A file belongs")] == [True] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("place", ["meeting", "paper", "voting paper"])
 async def test_meetings_and_paper_show_the_subject_and_sign_no_other(valley, founder, place):
     text = valley.world.proposal(VALLEY[0], "Gravel", "Ten tonnes.")
@@ -142,6 +143,7 @@ async def test_an_amendment_shows_what_it_undoes_of_a_text_that_waits_for_endors
     assert "<ins>30</ins>" in (await open_paper(founder))[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dropped_by", ["merge", "amendment"])
 async def test_no_one_can_give_a_merge_another_subject(valley, founder, dropped_by):
     first, cheap, dogs = overtake(valley, "roads" if dropped_by == "merge" else "")

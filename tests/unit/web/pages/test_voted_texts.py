@@ -61,6 +61,7 @@ def paint() -> Paint:
     return Paint(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], cheap, dear)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("decoy", ["pins", "proposal", "nothing"])
 async def test_ballot_shows_the_version_that_it_adopts_whatever_else_it_names(
     paint: Paint, decoy: str, tmp_path: Path

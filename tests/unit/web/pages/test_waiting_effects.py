@@ -111,6 +111,7 @@ def test_a_charter_shows_what_the_communes_would_lose(valley, tmp_path):
             assert words in describe(service, valley, change_charter(valley, **changes))
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     ("answer", "state", "above", "below"),
@@ -181,6 +182,7 @@ def test_each_motion_keeps_its_own_outcome(valley, tmp_path):
             assert motion.gone is None
 
 
+@pytest.mark.slow
 def test_a_relay_has_to_carry_the_effect_that_it_asks_about(valley, tmp_path_factory):
     region, world = found_federation(found_named_commune("Coast", 2), valley, name="Region"), valley.world
     subject = region.decide(suspend(region, 0))["subject"]
