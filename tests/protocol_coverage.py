@@ -1,4 +1,4 @@
-"""Report code of `protocol/` that no test reaches: `pytest -p tests.protocol_coverage`, as `make test` calls it.
+"""Report code of `protocol/` that no test reaches: `pytest -p tests.protocol_coverage`, as `.ci/run quick` calls it.
 
 One worker measures which lines and branches of `protocol/` run. It starts with the tests that are meant to reach them,
 and stops measuring a line once it has run.
@@ -69,7 +69,7 @@ def summarize_coverage(reached: str) -> tuple[bool, str]:
     slipcover.print_coverage(coverage, outfile=table, skip_covered=True)
     return False, (
         f"{table.getvalue()}\nThe tests do not reach all of protocol/: write some in tests/unit/ or tests/attacks/ that reach what is "
-        "missing above.\nIf you ran only a part of the tests, that is why; `make test` takes --no-cov among its ARGS, and measures nothing."
+        "missing above.\nIf you ran only a part of the tests, that is why; `make test-all` takes --no-cov among its ARGS, and measures nothing."
     )
 
 

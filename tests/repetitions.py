@@ -11,7 +11,7 @@ __all__ = ["repetitions"]
 def repetitions(values: Iterable[object], *, quick: int, long: int) -> list[Any]:
     """Return the parameters of a test that runs once for each value, such as a seed.
 
-    quick: how many of the first values `make test` runs.
+    quick: how many of the first values `make test` runs, or `.ci/run quick` if the test is slow.
     long: how many more CI runs. Only `make test-all` runs the rest.
     """
     assert quick + long > 0, "CI runs every test at least once"

@@ -70,7 +70,7 @@ def read_stories(name: str) -> list[Story]:
 
 
 def list_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers, under both kinds of call in turn. `make test` plays each once."""
+    """Yield each story with each number of tellers, under both kinds of call in turn. All but one are long tests."""
     for number, story in enumerate(read_stories("evenings.md")):
         profiles = story.profiles * 2 if len(story.profiles) == 1 else story.profiles
         for index, profile in enumerate(profiles):
@@ -96,7 +96,7 @@ def test_each_story_has_its_expected_results(
 
 
 def list_convened_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers, and with many and few epochs. `make test` plays each once."""
+    """Yield each story with each number of tellers, and with many and few epochs. All but one are long tests."""
     for number, story in enumerate(read_stories("convened.md")):
         plays = [(profile, lazy) for profile in story.profiles for lazy in (False, True)[: 2 - story.prompt]]
         for index, (profile, lazy) in enumerate(plays):
