@@ -6,6 +6,7 @@ from typing import Final
 import click
 
 from node.cli.terminal.confirmation import confirm
+from node.cli.terminal.script_detection import is_run_by_script
 
 _CONSENT_KEY: Final = "folkmoot.consent"
 _QUESTION: Final = "Sign this?"
@@ -44,9 +45,14 @@ class Consent:
             self.question = question
 
     def ask(self) -> None:
-        """Ask the pending question, if any. Raise `Refused` if the answer is no."""
+        """Ask the pending question, if any. Raise `Refused` if the answer is no.
+
+        A script is spared the usual question, but not one from `set_question`, which may stand in for a check.
+        """
         if self.question is not None:
-            confirm([], self.question, refusal="This was not signed." if self.answered else "Nothing was done.")
+            command_names = click.get_current_context().command_path.split()
+            if self.question != _QUESTION or not is_run_by_script(command_names):
+                confirm([], self.question, refusal="This was not signed." if self.answered else "Nothing was done.")
             self.answered.add(self.question)
             self.question = None
 

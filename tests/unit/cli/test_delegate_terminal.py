@@ -50,10 +50,17 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
     terminal.run(Step("moot --as ben mandate instruct 'A ferry' yes", ["Sign this? [y/N]: n"]), 1)
 
     valley.sign("ana", "ballot", "open", "Sell to the ferry company?", "--in", "30d", "-c", "mill", *WAIT)
-    for council in ((), ("-c", "mill")):
-        refusal = valley.no("ben", "ballot", "cast", "ferry", "yes", *council)
-        assert all(part in refusal for part in ("'A ferry?'", "in The valley", "ferry company?'", "in Mill"))
-    valley.sign("ben", "ballot", "cast", "ferry company", "yes")
+    partial = ("ballot", "cast", "ferry", "yes")
+    refusal = valley.no("ben", *partial)
+    assert all(part in refusal for part in ("'A ferry?'", "in The valley", "ferry company?'", "in Mill"))
+    own = valley.sign("ben", "ballot", "cast", "ferry company", "yes", "--json").json["ballot"]
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("MOOT_COUNCIL", "mill")
+        assert "matches several" in valley.no("ben", *partial)
+        for words in ((*partial, "-c", "mill"), ("-c", "mill", *partial)):
+            named = valley.sign("ben", *words, "--json")
+            assert named.json["ballot"] == own
+            assert named.err.count("'A ferry?'") == 1
 
     against = valley.sign("ben", *cast, "yes", "--json")
     assert (against.json["revision"], against.json["instructed"], against.json["counts"]) == (1, "no", False)
