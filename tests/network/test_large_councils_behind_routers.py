@@ -13,6 +13,7 @@ from bench._village import BenchCouncil
 from node.home.config import Config, Settings
 from node.testing import give_keys
 from protocol.codec import encode
+from protocol.council.rules import FIRST_RULES
 from protocol.ids import format_node_key, format_operation_id
 
 from .earlier_releases import WITHOUT_SUGGESTIONS, extract_release
@@ -72,7 +73,8 @@ def test_council_in_which_half_of_the_nodes_are_of_an_earlier_release_stays_in_s
     teller, earlier = computers[0], computers[1]
     teller.forward_port()
     earlier.forward_port()
-    village = BenchCouncil(10, addresses=[f"/ip4/{home.ip}/tcp/{NODE_PORT}" for home in computers.values()])
+    addresses = [f"/ip4/{home.ip}/tcp/{NODE_PORT}" for home in computers.values()]
+    village = BenchCouncil(10, addresses=addresses, rules=FIRST_RULES)  # The earlier release lacks the newest rules.
     start_members(village, computers)
     for author in (8, 9, 0):
         spread_comment(lab, village, computers, author)
