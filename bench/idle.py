@@ -46,9 +46,9 @@ def run(quick: bool) -> dict[str, Any]:
         client = Client(load_config(ana.home))
         assert client.get("/v1/node", NodeAnswer).connected == 1
         assert client.get("/v1/joining", list[JoinAnswer]) == []
-        time.sleep(5 if quick else 15)  # Let the node finish the work from the last command.
+        time.sleep(1 if quick else 15)  # Let the node finish the work from the last command.
         before, start = ana.cpu(), time.monotonic()
-        time.sleep(10 if quick else 60)
+        time.sleep(1 if quick else 60)
         seconds = time.monotonic() - start
         return {
             "councils": councils,
