@@ -66,7 +66,7 @@ async def test_the_cache_of_another_version_is_not_used(
     home.start()
     caplog.set_level("INFO")
     monkeypatch.setattr(state_cache, "_hash_rules", lambda: b"newer")
-    monkeypatch.setattr(state_cache, "unpack_state", None)
+    monkeypatch.setattr(state_cache, "_StateUnpickler", None)
     assert has_same_state(home.start(), world)
     assert "another version of this program" in caplog.text
 
@@ -76,6 +76,9 @@ async def test_the_cache_of_another_version_is_not_used(
     ("change", "words"),
     [
         (lambda data: data[:-9] + bytes([data[-9] ^ 1]) + data[-8:], "damaged"),
+        (lambda data: bytes([data[0] ^ 1]) + data[1:], "damaged"),
+        (lambda data: data + b"\0", "damaged"),
+        (lambda data: data[:-1], "damaged"),
         (lambda data: data[:200], "damaged"),
         (lambda data: data[:70], "damaged"),
         (lambda data: b"", "another version"),

@@ -16,7 +16,7 @@ from babel.messages.pofile import write_po
 from markupsafe import Markup
 
 from node.api.messages import status
-from node.api.messages.paper_votes import is_paper_vote_comment
+from node.api.messages.paper_votes import ON_PAPER, is_paper_vote_comment
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
 from node.cli.terminal.reader_language import terminal_language
@@ -384,3 +384,7 @@ def test_comments_on_paper_votes_in_existing_logs_are_recognised() -> None:
 def test_isolating_a_value_keeps_html_as_html_and_text_as_text() -> None:
     values = load_language("ar").isolate_values({"html": Markup("<b>Yard</b>"), "text": "<b>"})
     assert Markup("%(html)s %(text)s") % values == "\u2068<b>Yard</b>\u2069 \u2068&lt;b&gt;\u2069"
+
+
+def test_list_translations_equals_the_catalogues() -> None:
+    assert languages.list_translations(ON_PAPER) == [load_language(code).gettext(ON_PAPER) for code in list_languages()]
