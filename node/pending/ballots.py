@@ -9,8 +9,8 @@ from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.proxies import is_barred, list_represented_voters
 from node.api.queries.seat_votes import build_seat_vote
-from node.api.queries.strongly_affected import list_unseen_annotations
-from node.api.queries.votes import list_revoked_devices
+from node.api.queries.strongly_affected import map_unseen_annotations
+from node.api.queries.votes import list_revoked_devices, map_own_votes
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
 from node.parsing.ballot_question import describe_answer_format
@@ -19,7 +19,6 @@ from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
-from protocol.tellers.ballot_close import choose_casts
 
 _UNOPENED_NOTICE_MS: Final = 7 * 86_400_000
 """The time for which the member who asked for a vote sees that it was not opened, in ms."""
@@ -76,8 +75,9 @@ def _get_voter_statuses(
     roll, statuses = ballot.roll, dict[bytes, _VoterStatus]()
     revoked = list_revoked_devices(council, ballot) if ballot.casts else set()
     represented = list_represented_voters(council, ballot) if isinstance(ballot, ItemBallot) else set[Membership]()
-    for who in voters:
-        voter, casts = roll.get(Membership(who)), ballot.own(Membership(who))
+    unseen = map_unseen_annotations(council, ballot)
+    for who, casts in map_own_votes(ballot, map(Membership, voters)).items():
+        voter = roll.get(who)
         if voter is None:
             continue
         if ballot.secret and is_barred(ballot, who):
@@ -97,14 +97,14 @@ def _get_voter_statuses(
             else:
                 statuses[who] = _VoterStatus(None, can_change and seat.delegate is not None and seat.says is None)
             continue
-        valid = choose_casts([cast for cast in casts if (cast.voter, cast.device) not in revoked])
+        valid = [cast for cast in casts if (cast.voter, cast.device) not in revoked]
         if not valid and who in represented:
             statuses[who] = _VoterStatus(None)
         elif not valid and is_barred(ballot, who):
             statuses[who] = _VoterStatus(ActionRequest("vote", [who], says=_BARRED))
         elif not valid:
             statuses[who] = _VoterStatus(ActionRequest("vote-again" if casts else "vote", [who]))
-        elif can_change and (annotations := list_unseen_annotations(council, ballot, Membership(who))):
+        elif can_change and (annotations := unseen.get(who)):
             statuses[who] = _VoterStatus(ActionRequest("touched", [who], by=annotations[-1].author))
         else:
             statuses[who] = _VoterStatus(None, can_change)
@@ -132,7 +132,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         voters = _get_voter_statuses(service, council, ballot, *asked)
         requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
         first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
-        others = [request for who, request in requests.items() if who not in first_time_voters]
+        others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
         yield PendingItem(
             format_operation_id(ballot.id),
             tuple(

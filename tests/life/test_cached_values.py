@@ -17,6 +17,7 @@ from node.api.queries.decisions import list_decisions
 from node.api.queries.operations import resolve_operation
 from node.api.queries.signed_operations import build_signed_operations
 from node.api.queries.tellers import has_abandoned_teller
+from node.api.queries.votes import map_own_votes
 from node.features.accounts import derived_values as of_book
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.queries import list_app_entries
@@ -54,6 +55,7 @@ def compute_page_values(service: Any, council: Council) -> dict[Any, Any]:
         "decided": list_decisions(service, council),
         "latest": list_decisions(service, council, most=3),
         "running": ballots.list_running_ballots(service, council),
+        "ballots": {id: ballots.build_ballot_answer(service, council, one) for id, one in council.box.ballots.items()},
         "texts": [one.id for one in proposals.list_open_proposals(council)],
         "done": list_assigned_decisions(council),
         "called": [resolve_operation(service, council, what) for what in ("last", "a", "the")],
@@ -67,6 +69,8 @@ def compute_page_values(service: Any, council: Council) -> dict[Any, Any]:
             get_period_sums(service, council, names, unit, None) for unit in council.book.units() if is_money(unit)
         ],
     }
+    for ballot in council.box.ballots.values():
+        assert map_own_votes(ballot, ballot.roll) == {who: ballot.own(who) for who in ballot.roll}
     owed = [one._replace(words=one.words()) for one in list_debts(service, council)]
     for me in council.head.members:
         values[me] = [view(service, council, names, me) for view in (build_hours, build_money, build_common_fund)]

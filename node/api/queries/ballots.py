@@ -176,7 +176,7 @@ def _includes_changes(current: object, old: object, new: object) -> bool:
     return new in (old, current)
 
 
-def _describe_status(service: CouncilSource, council: Council, ballot: Ballot, state: State) -> str:
+def _describe_status(service: CouncilSource, council: Council, ballot: Ballot, state: State, voted: int) -> str:
     """Describe the status of a ballot, without a full stop, such as `open: 4 of 9 have voted`.
 
     Programs read these texts in JSON, so they are final. Word a new state only in `messages/ballot_status.py`.
@@ -211,7 +211,7 @@ def _describe_status(service: CouncilSource, council: Council, ballot: Ballot, s
     if state == "waiting":
         accepted = len({teller for teller, _ in ballot.accepts.values()})
         return f"waiting for the tellers: {accepted} of the {ballot.profile.q} needed have accepted it"
-    turnout = f"{count_voters(council, ballot)} of {people} have {'answered' if ballot.endorsing else 'voted'}"
+    turnout = f"{voted} of {people} have {'answered' if ballot.endorsing else 'voted'}"
     if (withdrawal := describe_withdrawal(PeopleNames(service, council), ballot)) is not None:
         turnout = f"{turnout}; {withdrawal}"
     if state == "open":
@@ -230,7 +230,7 @@ def _describe_status(service: CouncilSource, council: Council, ballot: Ballot, s
 
 def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ballot: Ballot) -> BallotHead:
     now = service.earliest_clock()
-    state = _get_state(ballot, now)
+    state, voted = _get_state(ballot, now), count_voters(council, ballot)
     return BallotHead(
         ballot=format_operation_id(ballot.id),
         title=find_ballot_title(service, council, ballot),
@@ -245,8 +245,8 @@ def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ba
         committee=ballot.body.committee,
         void=_find_void_reason(service, council, ballot),
         people=len(ballot.roll),
-        voted=count_voters(council, ballot),
-        words=_describe_status(service, council, ballot, state),
+        voted=voted,
+        words=_describe_status(service, council, ballot, state, voted),
         brief=build_result_line(council, names, ballot),
         withdrawn=describe_withdrawal(names, ballot),
         counting=len(ballot.counting),
@@ -506,7 +506,7 @@ def build_vote_draft(service: CouncilSource, council: Council, ballot: Ballot, v
             f"This vote is over. To see the result: moot ballot show {format_operation_id(ballot.id)[:15]}",
         )
     if state == "declined":
-        status = _describe_status(service, council, ballot, state)
+        status = _describe_status(service, council, ballot, state, count_voters(council, ballot))
         raise Refused("ballot-declined", f"You cannot vote here, because this vote has no effect: {status}.")
     if ballot.drawn:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
@@ -567,7 +567,7 @@ def encode_certificate(service: CouncilSource, council: Council, ballot: Ballot,
     certified = find_certificate(ballot)
     if certified is None:
         state = _get_state(ballot, service.earliest_clock())
-        status = _describe_status(service, council, ballot, state)
+        status = _describe_status(service, council, ballot, state, count_voters(council, ballot))
         raise Refused("ballot-uncertified", f"This vote has no certificate yet: {status}.")
 
     def load(operation: bytes) -> Envelope:

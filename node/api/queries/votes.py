@@ -1,7 +1,8 @@
 """Votes as the API shows them: who voted what, the state of each vote, and who signed two contradictory things."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterable, Iterator
 from typing import Any, Literal
+from weakref import WeakKeyDictionary
 
 from node.api.messages.attachments import attachment_text
 from node.api.messages.paper_votes import find_helper
@@ -10,7 +11,7 @@ from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballot_results import build_ballot_result, find_counted_votes
 from node.api.queries.proxies import list_represented_voters
 from node.api.queries.seat_votes import build_seat_vote, find_delegate_key
-from node.api.queries.strongly_affected import list_unseen_annotations
+from node.api.queries.strongly_affected import map_unseen_annotations
 from node.api.schemas.ballots import State, VoterAnswer
 from node.api.schemas.votes import CastAnswer, EquivocationAnswer
 from node.councils.visitor_view import CouncilSource
@@ -23,8 +24,11 @@ from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id
-from protocol.log.operation import Envelope
 from protocol.tellers.ballot_close import CastVote, choose_casts
+from protocol.tellers.ballot_question import BallotQuestion
+
+_REASON_INDEXES: "WeakKeyDictionary[Council, dict[bytes, int | None]]" = WeakKeyDictionary()
+"""Vote -> the index of the attachment with its reason, if it has one. The text is not cached: it can be erased."""
 
 
 def list_votes(
@@ -44,38 +48,47 @@ def list_votes(
     class_of = {} if ballot.drawn else {id: name for name, members in ballot.division.items() for id in members}
     revoked = list_revoked_devices(council, ballot)
     answers, by_voter = [], {cast.voter: cast for cast in (counted or {}).values() if cast.id in proxy_votes}
-    for membership in (id for id in ballot.roll if only in (None, id)):
-        casts = ballot.own(membership)
+    suffix = ", final" if result is not None and result.beyond_recall else ""
+    certified = None if result is None else f"{result.certified}{suffix}"
+    roll, question = ballot.roll, build_shown_question(names, ballot)
+    own_votes = map_own_votes(ballot, [id for id in roll if only in (None, id)])
+    unseen = map_unseen_annotations(council, ballot) if state == "open" else {}
+    for membership, casts in own_votes.items():
         valid = [cast for cast in casts if (cast.voter, cast.device) not in revoked]
-        seat = ballot.roll[membership].seat
-        shown = next((counted[cast.id] for cast in casts if counted is not None and cast.id in counted), None)
-        shown = shown or by_voter.get(ballot.now(membership))  # At an assembly, a proxy may have cast it.
+        seat, place, shown = roll[membership].seat, ballot.place(membership), None
+        if counted is not None:
+            shown = next((counted[cast.id] for cast in casts if cast.id in counted), None)
+            shown = shown or by_voter.get(ballot.now(membership))  # At an assembly, a proxy may have cast it.
         if shown is None:
-            delegate_key = None if seat is None else find_delegate_key(council, ballot, membership)
-            shown = next(
-                iter(choose_casts(cast for cast in valid or casts if seat is None or cast.device == delegate_key)), None
-            )
-        suffix = ", final" if result is not None and result.beyond_recall else ""
-        certified = None if result is None else f"{result.certified}{suffix}"
+            candidates = valid or casts
+            if seat is not None:
+                delegate_key = find_delegate_key(council, ballot, membership)
+                candidates = [cast for cast in candidates if cast.device == delegate_key]
+            shown = next(iter(choose_casts(candidates) if len(candidates) > 1 else candidates), None)
         answers.append(
             VoterAnswer(
                 voter=names.person(membership),
-                in_class=class_of.get(ballot.place(membership)),
-                weight=str(ballot.weight(ballot.place(membership))),
+                in_class=class_of.get(place),
+                weight=str(ballot.weight(place)),
                 cast=None
                 if shown is None
-                else _build_vote(service, council, names, ballot, shown, state, counted, certified, revoked),
+                else _build_vote(service, council, names, ballot, question, shown, state, counted, certified, revoked),
                 earlier=max(0, len(casts) - 1),
                 seat=None if seat is None else build_seat_vote(service, council, ballot, membership),
-                unheard=[
-                    names.person(annotation.author)
-                    for annotation in list_unseen_annotations(council, ballot, membership)
-                ]
-                if state == "open"
-                else [],
+                unheard=[names.person(annotation.author) for annotation in unseen.get(membership, ())],
             )
         )
     return sorted(answers, key=lambda vote: (vote.voter.name.casefold(), vote.voter.membership or ""))
+
+
+def map_own_votes(ballot: Ballot, members: Iterable[Membership]) -> dict[Membership, list[CastVote]]:
+    """Return `ballot.own(member)` for each of `members`, in one pass over the votes."""
+    by_voter: dict[bytes, list[CastVote]] = {}
+    for cast in ballot.casts.values():
+        by_voter.setdefault(cast.voter, []).append(cast)
+    if ballot.comings is None:
+        return {who: by_voter.get(who, []) for who in members}
+    return {who: next(filter(None, map(by_voter.get, ballot.comings.memberships(who))), []) for who in members}
 
 
 def _build_vote(
@@ -83,6 +96,7 @@ def _build_vote(
     council: Council,
     names: PeopleNames,
     ballot: Ballot,
+    question: BallotQuestion,
     cast: CastVote,
     state: State,
     counted: dict[bytes, CastVote] | None,
@@ -90,17 +104,15 @@ def _build_vote(
     revoked: Container[tuple[bytes, bytes]],
 ) -> CastAnswer:
     is_revoked = (cast.voter, cast.device) in revoked
-    question = build_shown_question(names, ballot)
     choice: Any = ballot.opened.get(cast.id) if ballot.body.hidden else cast.choice
-    envelope = service.find_envelope(council.id, cast.id)
     helper = find_helper(service, council, cast.id, cast.voter)
     return CastAnswer(
         cast=format_operation_id(cast.id),
-        time=0 if envelope is None else envelope.operation.time,
+        time=council.time_of(cast.id),
         revision=cast.revision,
         choice=choice,
         words=None if choice is None else format_choice(question, choice),
-        reason=None if envelope is None else _get_reason(service, council, envelope),
+        reason=_find_reason(service, council, cast.id),
         seen=len(ballot.seen.get(cast.id, ())),
         counted=None if counted is None else cast.id in counted,
         stands=_describe_vote_state(ballot, cast, state, counted, certified, is_revoked=is_revoked),
@@ -112,12 +124,18 @@ def _build_vote(
     )
 
 
-def _get_reason(service: CouncilSource, council: Council, envelope: Envelope) -> str | None:
-    try:
-        body = parse_body(envelope.operation)
-    except Malformed:
-        return None
-    return attachment_text(service, council, envelope.operation.id, body.reason) if isinstance(body, CastBody) else None
+def _find_reason(service: CouncilSource, council: Council, cast: bytes) -> str | None:
+    indexes = _REASON_INDEXES.setdefault(council, {})
+    if cast not in indexes:
+        envelope = service.find_envelope(council.id, cast)
+        if envelope is None:
+            return None
+        try:
+            body = parse_body(envelope.operation)
+        except Malformed:
+            return None
+        indexes[cast] = body.reason if isinstance(body, CastBody) else None
+    return attachment_text(service, council, cast, indexes[cast])
 
 
 def list_revoked_devices(council: Council, ballot: Ballot) -> set[tuple[bytes, bytes]]:
@@ -127,12 +145,12 @@ def list_revoked_devices(council: Council, ballot: Ballot) -> set[tuple[bytes, b
     """
     pairs = {(cast.voter, cast.device) for cast in ballot.casts.values()}
     # Members who returned with their own recovery words keep their earlier vote.
-    departed = {voter for voter, _ in pairs if ballot.now(Membership(voter)) not in council.head.members}
+    former = {voter for voter, _ in pairs}.difference(council.head.members)
+    departed = {voter for voter in former if ballot.now(Membership(voter)) not in council.head.members}
     absent = departed if ballot.charter.behaviour.tellers_omit_former_voters else set()
     departures = {voter: ids for voter, ids in council.gone().items() if voter in absent} if absent else {}
-    revoked = {
-        pair for pair in pairs if any(_is_before_deadline(council, ballot, id) for id in departures.get(pair[0], ()))
-    }
+    left = {voter for voter, ids in departures.items() if any(_is_before_deadline(council, ballot, id) for id in ids)}
+    revoked = {pair for pair in pairs if pair[0] in left} if left else set()
     rekeyed = council.box.rekeyed if ballot.charter.behaviour.tellers_omit_former_voters else {}
     if not council.box.revocations and not rekeyed:
         return revoked
@@ -157,9 +175,11 @@ def _is_before_deadline(council: Council, ballot: Ballot, operation: bytes) -> b
 
 def count_voters(council: Council, ballot: Ballot) -> int:
     """Return how many of those who are asked have voted. Member councils that have decided how to vote count too."""
-    compliance, revoked = ballot.obedience(), list_revoked_devices(council, ballot)
-    casts = (cast for cast in ballot.casts.values() if (cast.voter, cast.device) not in revoked)
-    voters = {ballot.now(Membership(cast.voter)) for cast in casts} & ballot.roll.keys() - compliance.keys()
+    compliance = ballot.obedience() if ballot.standpoints.told else {}
+    revoked = list_revoked_devices(council, ballot)
+    signers = {Membership(cast.voter) for cast in ballot.casts.values() if (cast.voter, cast.device) not in revoked}
+    former = signers.difference(council.head.members)
+    voters = (signers - former | set(map(ballot.now, former))) & ballot.roll.keys() - compliance.keys()
     if isinstance(ballot, ItemBallot):
         voters |= {ballot.now(id) for id in list_represented_voters(council, ballot)} & ballot.roll.keys()
     return len(voters) + sum(
