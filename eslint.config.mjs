@@ -24,7 +24,7 @@ export default [
     // What members write must stay text, so no page may run text as code.
     rules: { "no-eval": "error", "no-implied-eval": "error", "no-new-func": "error", "no-script-url": "error" },
   },
-  { files: ["node/web/static/worker.js"], languageOptions: { globals: globals.serviceworker } },
+  { files: ["node/web/static/pages/worker.js"], languageOptions: { globals: globals.serviceworker } },
   { files: ["tests/pages/**"], languageOptions: { globals: { ...globals.browser, arguments: false, axe: false } } },
   { files: ["scripts/**", "bench/**", "tests/**/*.mjs", "*.mjs"], languageOptions: { globals: globals.node } },
 ];

@@ -14,7 +14,7 @@ from typing import Final, get_type_hints
 
 import node.web
 from node.client.signer import ID_TYPES
-from node.web.static_files import find_static_file
+from node.web.static_files import find_static_file, list_scripts, read_script
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 from protocol.log.operation import PART
 from scripts.typescript_types import generate_types
@@ -45,11 +45,11 @@ def assemble(folder: Path) -> None:
     (folder / "kinds.js").write_text(
         f"// The fields that `Program.sign` converts, for each kind.\nexport const FIELDS = {fields};\n"
     )
-    todo = ["index.js", "program.js"]
+    todo, paths = ["index.js", "program.js"], {path.name: path for path in list_scripts()}
     while todo:
         for used in _IMPORT.findall((folder / todo.pop()).read_text()):
             if not (folder / used).exists():
-                shutil.copy(_STATIC / used, folder / used)
+                (folder / used).write_text(read_script(paths.get(used, _STATIC / used)), encoding="utf-8")
                 todo.append(used)
 
 

@@ -65,9 +65,9 @@ def find_buttons(html: str, address: str) -> list[Button]:
 def signs() -> Mapping[str, frozenset[str]]:
     """Return the kinds of operations that each action of a page's form (`data-act`) signs, according to the scripts."""
     static, kinds, calls = Path(static_files.__file__).parent / "static", dict[str, set[str]](), dict[str, set[str]]()
-    features, actions_file = feature_files("*.js"), static / "form_actions.js"
-    for path in [*static.glob("*.js"), *features]:
-        text = _COMMENT.sub("", path.read_text("utf-8"))
+    features, actions_file = feature_files("*.js"), static / "pages" / "form_actions.js"
+    for path in static_files.list_scripts():
+        text = _COMMENT.sub("", static_files.read_script(path))
         imported = {
             name: f"{module}.{name}" for names, module in _IMPORT.findall(text) for name in _IDENTIFIER.findall(names)
         }
@@ -81,7 +81,7 @@ def signs() -> Mapping[str, frozenset[str]]:
             }
     action_modules = {
         "form_actions",
-        *_REEXPORT.findall(actions_file.read_text("utf-8")),
+        *_REEXPORT.findall(static_files.read_script(actions_file)),
         *(path.stem for path in features),
     }
     kinds_by_action = defaultdict[str, frozenset[str]](frozenset)

@@ -73,7 +73,7 @@ class Phone:
 
 @cache
 def _bundle_scripts() -> str:
-    scripts = {path.name: path.read_text() for path in (Path(static_files.__file__).parent / "static").glob("*.js")}
+    scripts = {path.name: static_files.read_script(path) for path in static_files.list_scripts()}
     # The bundler only knows the pages' scripts, so the import of Node's own module stays outside.
     source = Path(__file__).with_suffix(".mjs").read_text()
     own_import, rest = source.split('from "node:readline";\n')

@@ -36,7 +36,7 @@ def check_files(folder: Path, files: Iterable[bytes], seals: str = "") -> list[s
     texts = {
         name: unescape(text) for name, text in re.findall(r'data-(\w+)="\{\{ _\("(.*?)"\) \}\}"', form.read_text())
     }
-    scripts = {path.name: path.read_text() for path in (Path(static_files.__file__).parent / "static").glob("*.js")}
+    scripts = {path.name: static_files.read_script(path) for path in static_files.list_scripts()}
     (folder / "check.mjs").write_text(bundle_script("runner.js", {**scripts, "runner.js": _RUNNER}))
     payload = json.dumps(
         {"texts": {**texts, "language": "en-GB"}, "seals": seals, "files": [file.hex() for file in files]}

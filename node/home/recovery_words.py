@@ -1,6 +1,6 @@
 """Convert a person's key to 24 recovery words (BIP 39), which contain the 32-byte seed and a checksum, and back.
 
-`node/web/static/recovery_words.js` does the same for the pages.
+`node/web/static/keys/recovery_words.js` does the same for the pages.
 """
 
 import re

@@ -1,4 +1,4 @@
-"""Find the texts that the pages' scripts translate, and build their translations for `static/phone_words.js`."""
+"""Find the texts that the pages' scripts translate, and build their translations for `static/base/phone_words.js`."""
 
 import json
 import re

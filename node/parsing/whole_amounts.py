@@ -1,6 +1,6 @@
 """Parse whole amounts of euros, hours or other things: how much a group needs, and how much each member can give.
 
-`static/amounts.js` reads them in the same way.
+`static/base/amounts.js` reads them in the same way.
 """
 
 import re

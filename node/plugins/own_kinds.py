@@ -1,6 +1,6 @@
 """Name and encode operations of *own kinds*: those that a plug-in or a program defines, and that decide nothing.
 
-Chapter 5 of docs/protocol.md has the format. `static/own_kinds.js` encodes it in the same way.
+Chapter 5 of docs/protocol.md has the format. `static/base/own_kinds.js` encodes it in the same way.
 """
 
 import re

@@ -1,4 +1,4 @@
-"""Build the replies from which a phone keeps its copy of a council's log (`static/council_copy.js`).
+"""Build the replies from which a phone keeps its copy of a council's log (`static/copy/council_copy.js`).
 
 A phone gets new operations in the order in which this node stored them, and older ones in reverse. The order is only a
 shortcut: the phone notices by itself what it lacks, from the heads and from each operation's deps. Replies are CBOR.

@@ -1,4 +1,4 @@
-"""Answer the requests with which a phone delivers its copy and signs a replacement (`static/rescue_client.js`).
+"""Answer the requests with which a phone delivers its copy and signs a replacement (`static/rescue/rescue_client.js`).
 
 Each request is signed by a device, and no cookie counts. Requests and replies are CBOR.
 """

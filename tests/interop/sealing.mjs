@@ -11,7 +11,7 @@ performance.now = () => (now += 137 * ++readings);
 globalThis.setTimeout = (callback, delay) => (wakeTimes.push((now += delay)), queueMicrotask(callback));
 
 const load = (name) => import(pathToFileURL(join(process.argv[2], name)));
-const [{ seal }, { hex }] = [await load("secret_vote.js"), await load("ids.js")];
+const [{ seal }, { hex }] = [await load("voting/secret_vote.js"), await load("base/ids.js")];
 const answers = [];
 for (const [choice, asked] of JSON.parse(readFileSync(0, "utf8"))) {
   const start = now + 137 * (readings + 1);

@@ -75,7 +75,7 @@ class Guest:
         context: the values for the template.
 
         Search engines may list the page only if the council allows that. The response header `readers` tells a member's
-        browser that signing in would give it the members' version (`static/worker.js`).
+        browser that signing in would give it the members' version (`static/pages/worker.js`).
         """
         response: Response[Any] = render_guest_page(
             self.hall,

@@ -92,7 +92,7 @@ def test_the_browser_script_strips_videos_like_the_command(tmp_path: Path) -> No
           try {{ console.log(isFilm(new Uint8Array(film)), Buffer.from(withoutPlace(new Uint8Array(film))).toString("hex")); }}
           catch ({{ message }}) {{ console.log(message); }}
         }}"""
-    (tmp_path / "films.mjs").write_text((STATIC / "video_metadata.js").read_text())
+    (tmp_path / "films.mjs").write_text((STATIC / "talk" / "video_metadata.js").read_text())
     (tmp_path / "tried.mjs").write_text(program)
     done = subprocess.run([node, tmp_path / "tried.mjs"], capture_output=True, text=True, check=True)
     assert done.stdout.split("\n") == [*(f"true {strip_location(one).hex()}" for one in films[:3]), "film", ""]

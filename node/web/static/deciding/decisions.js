@@ -1,0 +1,63 @@
+// Ask before signing a change of who decides, in words that the phone takes from what it is about to sign. Nothing here
+// reads the page. That helps against a faulty page, and against markup that a member got into one, but not against the
+// server, which sends this script.
+import { listChanges } from "../words/charter_words.js";
+import { decode } from "../base/codec.js";
+import { useChecks } from "../sending/deciding_kinds.js";
+import { describeEffect } from "../words/effect_words.js";
+import { operationText } from "../base/ids.js";
+import { insistMatches } from "../base/mismatch.js";
+import { ask } from "../frame/moved_buttons.js";
+import { findEffect, formatFields } from "../words/operation_words.js";
+import { create, createLine } from "../base/own_lines.js";
+import { gettext, language } from "../base/phone_words.js";
+import { isSame, readPart } from "../proofs/proof_signatures.js";
+import { choices, recordsOf } from "../voting/signed_ballots.js";
+
+const ASKED_FIRST = ["charter", "rekey", "remove", "shares", "tellers"];
+
+// Return whether an effect only replaces the rules of a group's first day by the usual ones, which the founder's phone
+// proposes without a press (node/councils/founding_rules.py).
+async function setsUsualRules(effect, records) {
+  const before = effect?.kind === "charter" && (await records.findCharter(effect.replaces));
+  if (!before || !isSame(before.thresholds.admission, ["at_least", 1, 12])) return false;
+  const usual = { ...before, size: { ...before.size, max: 50 }, thresholds: { ...before.thresholds, admission: ["more_than", 1, 2] }, limits: { ...before.limits, storage: 10 * 2 ** 20 } };
+  return !listChanges(usual, effect.charter).length;
+}
+
+// Return the effects to which an operation says yes.
+async function listBacked({ kind, body, parts }, records) {
+  const offer = kind === "replacement.sign" && (await records.find(body.offer));
+  if (kind.startsWith("replacement.")) return decode(offer ? readPart(offer, offer.body.record) : parts[body.record]).effects;
+  const saysYes = ["motion.move", "motion.assent"].includes(kind) || ["yes", "agree"].includes(choices.get(body));
+  return saysYes ? [await findEffect(records, { body })] : [];
+}
+
+// Show a sheet, and return whether the member agrees.
+function showSheet([[first, ...rest], ...details]) {
+  const button = (value, className, label) => create("button", { className, onclick: () => sheet.close(value) }, label);
+  const yes = button("yes", "do", gettext("Yes, I agree")), title = gettext("Do you agree?");
+  const sheet = create("dialog", { className: "begins signing", ariaLabel: title },
+    create("h2", { tabIndex: -1, autofocus: true }, title), createLine(first.toLocaleUpperCase(language) + rest.join(""), "lead"), ...details.map((line) => createLine(line)),
+    create("div", { className: "duo" }, yes, button("", "do quiet", gettext("Back"))));
+  document.body.append(sheet);
+  sheet.showModal();
+  ask(yes);
+  return new Promise((resolve) => (sheet.onclose = () => resolve(sheet.returnValue === "yes"))).finally(() => sheet.remove());
+}
+
+// One press may sign the same change several times, and asks only once.
+const confirmed = new Set();
+addEventListener("submit", () => confirmed.clear(), true);
+
+async function checkDecision(operation) {
+  const { council, kind, body, at } = operation, records = recordsOf(council), subject = kind.startsWith("motion.") && (body.motion ?? body.assent);
+  insistMatches(!at || !subject || at.deps.includes(operationText(subject)));  // it would have no effect
+  for (const effect of await listBacked(operation, records)) {
+    if (!ASKED_FIRST.includes(effect?.kind) || (await setsUsualRules(effect, records))) continue;
+    const lines = await describeEffect(effect, records).catch(() => [formatFields(effect)]), key = lines.join("\n");
+    if (!confirmed.has(key) && !(await showSheet(lines))) throw new Error("");  // going back needs no message
+    confirmed.add(key);
+  }
+}
+useChecks(checkDecision);

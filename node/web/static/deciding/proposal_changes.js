@@ -1,0 +1,97 @@
+// The actions that sign talks, proposals, versions and suggestions. form_actions.js passes them on to the pages.
+import { agree } from "./agreement.js";
+import { readFields, readPreview, showPreview, toOneLine } from "../talk/editor.js";
+import { attached, chosen, publishFileNames } from "../talk/files.js";
+import { hex, parseOperation } from "../base/ids.js";
+import { hash } from "../base/operation.js";
+import { call } from "../sending/submit_operation.js";
+
+const MAX_TITLE = 200;  // characters
+
+// Return the fields and the attachments for those of `texts` that are not empty.
+function packTexts(texts) {
+  const present = Object.entries(texts).filter(([, text]) => text);
+  return [Object.fromEntries(present.map(([name], index) => [name, index])), present.map(([, text]) => text)];
+}
+
+// Open a talk or a proposal, and return its id. fields: further fields of its body.
+function publishOpening({ say }, kind, { title, text, files }, fields, needs = []) {
+  const [indexes, texts] = packTexts({ title, text: text === title ? "" : text });
+  return say(kind, { ...fields, ...indexes, ...attached(texts, files) }, { needs, texts, files: files.map(({ data }) => data) });
+}
+
+const readForm = async (form) => ({ ...readFields(form), files: await chosen(form, form.dataset.large) });
+const previewFirst = (form) => showPreview(form).then(() => ({ stay: true }));
+
+export async function openTalk(context, _, __, form) {
+  const written = await readForm(form), talk = await publishOpening(context, "talk.open", written);
+  await publishFileNames(context, talk, written.files);
+  return { go: `${context.path}/t/${talk}` };
+}
+
+// Open a proposal, and agree to it or share it as a draft. Without a text, the title is used as the text.
+// sources: the ids of the operations from which the form was filled in, so that their page can link to the result.
+// talk: the id of the talk from which it is made, which then gets `link` as a comment (node/api/queries/talks.py).
+// view: missing in the forms of features, which have no preview.
+export async function propose(context, { sources = "", talk, link, view }, formData, form, button) {
+  const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";
+  if (!written) return previewFirst(form);
+  if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
+  const proposal = await publishOpening(context, "proposal.open", written, { text: 0 }, sources.split(" ").filter(Boolean));
+  const annotate = (kind, fields) => context.say(kind, { on: parseOperation(proposal), ...fields }, { needs: [proposal] });
+  if (isDraft) await annotate("talk.draft", { draft: true });
+  if (formData.has("rule")) await annotate("talk.rule", { rule: formData.get("rule") === "yes" });
+  await publishFileNames(context, proposal, written.files);
+  if (!isDraft) await agree(context, { what: proposal, matter: formData.get("matter") });
+  if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
+  return { go: `${context.path}/p/${proposal}` };
+}
+
+async function suggest(context, data, note, form) {
+  const { text, title: typed } = (await readPreview(form)) ?? readFields(form), { matter } = form.elements;
+  if (form.querySelector("[name=added]:checked, [name=keep]:not(:checked)") || (matter && matter.value !== matter.dataset.before)) throw new Error("files");
+  const first = toOneLine(text.trim().split("\n")[0]), wanted = data.titled && first.length <= MAX_TITLE ? first : typed;
+  const title = wanted === data.title ? "" : wanted;
+  if (!title && !data.merged && text.trim() === form.elements.text.defaultValue.trim()) throw new Error("idle");
+  const [fields, texts] = packTexts({ text, title, note });
+  const suggestion = await context.say("proposal.suggest", { on: parseOperation(data.on), ...fields }, { needs: [data.on], texts, shown: note || text });
+  return { go: `${data.address}/s/${suggestion}` };
+}
+
+// Sign the version in the preview, and agree to it unless it stays a draft. If someone has proposed the same, only
+// agree to that.
+export async function amend(context, data, formData, form, button) {
+  const { proposal, on, holds, address } = data, note = formData.get("note").trim(), matter = formData.get("matter");
+  if (button.value === "suggest") return suggest(context, data, note, form);
+  const written = await readPreview(form), agrees = button.value !== "draft" && !data.reserved;
+  if (!written) return previewFirst(form);
+  if (button.value === "draft" && matter) throw new Error("subject");
+  const { title, text, files } = written, contents = files.map(({ data }) => data);
+  const parts = await Promise.all([new TextEncoder().encode(text), ...contents].map(async (bytes) => hex(await hash(bytes))));
+  const check = await call(`${address}/draft`, { base: on, title, parts, matter });
+  if (!data.signed && (check.is_outdated || (button.value === "draft" && !check.is_draft))) return previewFirst(form);
+  const isIdle = check.is_idle && !data.signed;
+  if (isIdle && !(check.is_draft && agrees)) throw new Error("idle");  // everyone who agreed would be asked again
+  let what = isIdle ? on : check.same;
+  if (!what || (data.signed && files.length)) {  // the files' names may still be missing
+    const [fields, texts] = packTexts({ text, title, note });
+    const body = { proposal: parseOperation(proposal), replaces: parseOperation(on), ...fields, ...attached(texts, files) };
+    data.signed = "yes";  // if the connection breaks, the next press must not mistake this version for news
+    what = await context.say("proposal.amend", body, { needs: [proposal, on], texts, files: contents });
+    await publishFileNames(context, what, files);
+  }
+  if (agrees) await agree(context, { what, holds, instead: check.instead.split(" ").filter((id) => id !== what).join(" "), matter });
+  return { go: data.proposer ? address : `${address}?text=${what.split(" ")[0]}` };
+}
+
+// Erase a version. Suggestions contain copies of its text, which only their authors or a decision can erase.
+export async function eraseVersion({ say }, { operation, attachments, own, others }, formData) {
+  const erase = (id, indexes) => say("talk.erase", { operation: parseOperation(id), attachments: indexes.map(Number) }, { needs: [id] });
+  const listCopies = (copies) => (formData.has("copies") ? copies.split(" ").filter(Boolean).map((copy) => copy.split(":")) : []);
+  if (attachments) await erase(operation, attachments.split(" "));
+  for (const [id, index] of listCopies(own)) await erase(id, [index]);
+  for (const [id, index] of listCopies(others)) {
+    await say("motion.move", { effect: { kind: "erase", operation: parseOperation(id), attachment: Number(index) } }, { needs: [id] });
+  }
+  return { go: location.pathname };
+}

@@ -1,0 +1,37 @@
+// Decisions about the councils that have a seat in this one. form_actions.js passes these functions on to the pages.
+import { parseOperation, unhex } from "../base/ids.js";
+import { call } from "../sending/submit_operation.js";
+
+// Ask the councils that have a seat in this one to endorse a decision.
+export async function askBelow({ path, say }, { subject, pinned, question, title, span }) {
+  const isText = pinned !== undefined;
+  const endorses = isText ? parseOperation(subject) : unhex(subject);
+  const body = (at) => ({ epoch: unhex(at.epoch_digest), question: JSON.parse(question), title: 0, deadline: at.now + Number(span), endorses, ...(isText && { pins: [endorses] }) });
+  await say("ballot.open", body, { needs: isText ? [subject] : [], texts: [title] });
+  return { go: isText ? `${path}/below/${subject}` : path };
+}
+
+// Give another council a seat here. The first member who agrees publishes its application for the others.
+export async function letIn({ path, say }, { child }) {
+  const { application, motions, founding, epochs } = await call(`${path}/communes/${child}`, {});
+  let applicationId = application;
+  if (!applicationId) {
+    const [first, ...rest] = epochs.map(unhex);
+    let last = (applicationId = await say("seat.apply", { founding: 0, epochs: 1 }, { parts: [unhex(founding), first] }));
+    for (const part of rest) {
+      last = await say("seat.carry", { seat: parseOperation(applicationId), epochs: 0, after: parseOperation(last) }, { needs: [last], parts: [part] });
+    }
+  }
+  for (const motion of motions) await say("motion.assent", { motion: parseOperation(motion) }, { needs: [motion] });
+  if (!motions.length) await say("motion.move", { effect: { kind: "seat", application: parseOperation(applicationId) } }, { needs: [applicationId] });
+}
+
+export const bringApplication = async ({ path }, _, formData) => {
+  await call(`${path}/communes`, new Uint8Array(await formData.get("file").arrayBuffer()), "application/cbor");
+};
+
+export async function copy(_, { from, copied }, __, form) {
+  await navigator.clipboard.writeText(document.getElementById(from).value);
+  form.querySelector("[role=status]").textContent = copied;
+  return { stay: true };
+}

@@ -1,0 +1,60 @@
+// Decide together with others in a parent council. form_actions.js passes these functions on to the pages.
+import { consent, mandate } from "./parent_council.js";
+import { decode } from "../base/codec.js";
+import { keep, kept } from "../base/browser_storage.js";
+import { operationText, parseOperation, unhex } from "../base/ids.js";
+import { envelope } from "../base/operation.js";
+import { person } from "../keys/person_key.js";
+import { leaving, proofs } from "../keys/proofs.js";
+import { Away, call, checkAll, place } from "../sending/submit_operation.js";
+
+// Ask the members two things that they answer with one press: whether we belong to the other council, and who would
+// represent us there.
+export async function together(context, { parent, way, reason, ...terms }, formData) {
+  const ownConsent = formData.get("speak") === "me" ? await consent(context, { parent, ...terms }, formData.get("words")) : null;
+  const { path, council, device, say } = context;
+  const joining = ["motion.move", { effect: { kind: "join", parent: parseOperation(parent) }, ...(reason && { reason: 0 }) }, { texts: reason ? [reason] : [] }];
+  await checkAll(device, council, [joining]);
+  // This council's nodes read the other council's address from this comment in their own log.
+  await say("comment.write", { on: parseOperation(council), text: 0 }, { needs: [council], texts: [way] });
+  await say(...joining);
+  if (ownConsent) await mandate(context, { parent, ...terms }, [ownConsent]);
+  return { go: `${path}/together/${parent}` };
+}
+
+export async function part({ path, say }, { parent }) {
+  const motion = await say("motion.move", { effect: { kind: "part", parent: parseOperation(parent) } });
+  return { go: `${path}/m/${motion}` };
+}
+
+// Open an invitation that was pasted or scanned with the camera.
+export const invited = async (_, __, formData) => ({ go: `${location.pathname}?${new URLSearchParams({ text: formData.get("text").trim() })}` });
+
+// Found a parent council. The member who does so leaves it once communes have seats there: both operations are signed
+// now, while the person key is available. If the response is lost, the next press sends the same founding operation.
+let pending = null;
+export async function foundAbove({ path, council, device }, { me }, formData) {
+  if (!pending) {
+    const personKey = await person(formData.get("words"));
+    const draft = await call(`${path}/above/draft`, { name: formData.get("name"), purpose: formData.get("purpose") });
+    const { grant } = await proofs(personKey, device, unhex(draft.nonce));
+    const body = { ...decode(unhex(draft.body)), person: personKey.publicKey, grant, name: 0 };
+    const time = Date.now() + (await place(council)).ahead;
+    pending = await envelope({ council: new Uint8Array(), author: device, depth: 0, deps: [], kind: "council.found", body, texts: [me], time });
+    await keep(`leave ${operationText(pending.id)}`, await leaving(personKey, pending.id, pending.id));
+  }
+  try {
+    const { council: founded } = await call(`${path}/above/found`, pending.bytes, "application/cbor");
+    return { go: `/c/${founded}/communes` };
+  } catch (error) {
+    if (!(error instanceof Away)) pending = null;
+    throw error;
+  }
+}
+
+// The founder leaves the parent council, so that only the communes remain in it.
+export async function leaveToThem({ council, say }, { membership }, formData) {
+  const grant = (await kept(`leave ${council}`)) ?? (await leaving(await person(formData.get("words")), parseOperation(council), parseOperation(membership)));
+  await say("member.leave", { grant });
+  return { go: `/?c=${council}` };  // the member may now be in that council as a commune's delegate
+}

@@ -1,0 +1,118 @@
+// The page for people without a session: a member, whose key signs in; someone with an invitation; or a user of this
+// computer, for whom 'moot hall' is waiting.
+import { encode } from "../base/codec.js";
+import { kept, ownDevice } from "../base/browser_storage.js";
+import { sign } from "../base/key.js";
+import { hex, parseOperation, parsePerson, personText } from "../base/ids.js";
+import { busy, onSubmit } from "../frame/form_submit.js";
+import { Away, call, inWords, signIn } from "../sending/submit_operation.js";
+import { come, people } from "../keys/pin_lock.js";
+import { tellForgetful } from "../frame/storage_warning.js";
+import { founded } from "../keys/founding_keys.js";
+import { answerable } from "../rescue/restored_backup.js";
+import { arrived, go, home, show, wait } from "./admission_pending.js";
+import { adviseBrowser } from "../frame/app_browser.js";
+import "../frame/page_loaded.js";
+
+const [errorLine, codeForm, knockForm, pinForm, waitingLine] = ["said", "letter", "knock", "shared", "asked"].map((id) => document.getElementById(id));
+
+async function openCode(text, scanned = false) {
+  if (codeForm.getAttribute("aria-busy") === "true") return;
+  const device = await kept("device"), end = busy(codeForm, codeForm.querySelector("button"));
+  try {
+    const reply = await call("/open", { text });
+    if (reply.name !== null) return await knock(text, reply);
+    const refusal = device && (await signIn(device).then(() => null, (error) => error));  // a member who can sign in gets their own pages
+    // A hosted council is the only one at its address, so this phone's pending request must be for the same council.
+    if (refusal?.rule === "asked" && "only" in codeForm.dataset) {
+      end();
+      return await wait(device, waitingLine, codeForm.dataset.asked);
+    }
+    await go("/hello");
+  } catch (error) {
+    end();
+    // Applicants open their invitation again to check their request and later to sign in, even after it has expired.
+    const isUsedUp = ["ticket-used", "ticket-crowded"].includes(error.rule);
+    const isRevisit = isUsedUp || (scanned && error.rule === "stranger");
+    if (device && isRevisit && !(await wait(device, waitingLine, codeForm.dataset.asked))) return;
+    show();
+    errorLine.textContent = error instanceof Away || isUsedUp || error.rule === "tries" ? inWords(codeForm, error) : codeForm.dataset.wrong;
+  }
+}
+
+// Prove this browser's key for each membership. The waiting command has the person key, and asks for its passphrase.
+async function knock(digits, { name, person, memberships }) {
+  const sendProofs = async (device) => {
+    const proofs = {};
+    for (const membership of memberships) {
+      const message = encode([parseOperation(membership), parsePerson(person), device.publicKey]);
+      proofs[membership] = hex(await sign(device, "possession", message));
+    }
+    return call("/knock", { digits, device: personText(device.publicKey), proofs });
+  };
+  const stored = await kept("device");
+  const refusal = stored && (await signIn(stored).then(() => null, (error) => error));
+  if (stored && !refusal) {
+    await sendProofs(stored);
+    return home();
+  }
+  let isRevoked = refusal?.rule === "standing";  // a revoked key can never be used again, so a new one is created
+  const question = document.getElementById("awaited");
+  question.textContent = question.dataset.you.replace("{name}", () => name);
+  for (const part of document.querySelectorAll("main > header, #letter, #already")) part.hidden = part.id !== "welcome";
+  knockForm.hidden = false;
+  show();
+  onSubmit(knockForm, async (statusLine) => {
+    const device = await ownDevice(isRevoked);
+    isRevoked = false;
+    await sendProofs(device);
+    await wait(device, statusLine, knockForm.dataset.sign);
+  });
+  knockForm.querySelector("button").disabled = false;
+}
+
+// On a shared computer, ask for the name and the PIN.
+async function offerPinSignIn() {
+  const known = (await people()).sort((a, b) => a.called.localeCompare(b.called));
+  if (!known.length) return;
+  const [who, button] = ["select", "button"].map((selector) => pinForm.querySelector(selector));
+  who.replaceChildren(...known.map(({ name, called }) => new Option(called, name)));
+  onSubmit(pinForm, async (statusLine) => {
+    const formData = new FormData(pinForm);
+    const device = await come(formData.get("who"), formData.get("figures"));
+    statusLine.textContent = "";
+    await wait(device, statusLine, codeForm.dataset.asked);
+  });
+  button.disabled = false;
+  pinForm.hidden = false;
+}
+
+answerable();
+// This phone has moved to another server, of which this one may know nothing. If this fails, the next visit tries again.
+kept("moved").then((moved) => moved && import("../rescue/rescue_move.js").then(({ offerReplacement }) => offerReplacement())).catch(() => {});
+// A browser that was redirected with a cookie and is here again has lost the cookie.
+const redirectedTo = arrived();
+if (codeForm && redirectedTo !== null) waitingLine.textContent = document.body.dataset.cookies;
+async function begin() {
+  tellForgetful();
+  await adviseBrowser();
+  codeForm.addEventListener("submit", (event) => {
+    event.preventDefault();
+    openCode(new FormData(codeForm).get("digits"));
+  });
+  if (await founded().catch(() => false)) return home();
+  // Only an invitation has digits after the #. Elsewhere, that is the name of a part of a page.
+  const [device, scanned] = [await kept("device"), location.pathname === "/open" && location.hash.slice(1)];
+  addEventListener("hashchange", () => location.reload());  // another invitation, in the same window
+  codeForm.querySelector("button").disabled = false;
+  if (!device || device.shut) await offerPinSignIn();  // someone else may use this computer while the first one waits to be admitted
+  if (scanned) await openCode(scanned, true);
+  else if (device && redirectedTo === null) await wait(device, waitingLine, codeForm.dataset.asked);
+  else show();
+}
+if (codeForm) {
+  await begin().catch((error) => {
+    show();
+    errorLine.textContent = inWords(codeForm, error);
+  });
+}

@@ -1,0 +1,16 @@
+// The people whom this phone helps to vote on paper. A locked key of each of them is stored here.
+import { hex } from "../base/ids.js";
+import { listed } from "./pin_lock.js";
+
+export const PREFIX = "paper ";
+
+export const helped = async (council) => (await listed(PREFIX)).filter((one) => one.council === council);
+
+// Return the voter on paper who owns a key, or undefined. A phone whose storage fails has none.
+export const findHelped = async (council, key) => (await helped(council).catch(() => [])).find(({ publicKey }) => hex(publicKey) === hex(key.publicKey));
+
+export async function keyFor(council, membership) {
+  const found = (await helped(council)).find((one) => one.membership === membership);
+  if (!found) throw new Error("unknown");
+  return found;
+}

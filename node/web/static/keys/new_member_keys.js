@@ -1,0 +1,24 @@
+// The keys of a person who founds a council on this computer, or asks to join one from it. They are reused if an
+// earlier attempt got no response. On a shared computer, `by` identifies what the keys were created for.
+import { keep, kept, ownDevice } from "../base/browser_storage.js";
+import { keyOf } from "../base/key.js";
+import { askFigures, sharedDevice } from "./pin_lock.js";
+
+export const nameIn = (form) => form.elements.name.value.trim().replace(/\s+/g, " ");
+
+// Throw an error in a private window, where the keys would be lost. Firefox and Safari give such a window no storage
+// directory (MDN, StorageManager.getDirectory). Chromium does, so the page also has a written warning.
+export async function lasting() {
+  await navigator.storage?.getDirectory?.().catch(() => {
+    throw new Error("private");
+  });
+}
+
+export async function newKeys(form, by) {
+  const newSeed = crypto.getRandomValues(new Uint8Array(32)), pin = form.elements.figures?.value.trim();
+  if (form.elements.figures) await askFigures(form);
+  const device = pin ? await sharedDevice(pin, nameIn(form), by, { words: newSeed }) : await ownDevice();
+  const seed = (await kept("words")) ?? newSeed;
+  await keep("words", seed);
+  return { device, person: await keyOf(seed) };
+}

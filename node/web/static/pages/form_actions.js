@@ -1,0 +1,90 @@
+// The actions of forms: one function for each `data-act`. Its arguments are the context (path, council, device, say),
+// the form's `data-` attributes, its FormData, the form and the button. It signs operations, and returns {go: address}
+// if another page follows. The exports of the scripts in node/features/ are added when this file is served
+// (node/web/static_files.py).
+import { disagree } from "../deciding/agreement.js";
+import { writeComment } from "../talk/messages.js";
+import { cast, ready } from "../voting/cast_vote.js";
+import { choiceOf, drafted, leave, prepare, voted, wait, words } from "../voting/ballot_choice.js";
+import { createInvitation } from "../keys/invitations.js";
+import { parseOperation, unhex } from "../base/ids.js";
+import { call, sayAll } from "../sending/submit_operation.js";
+
+export * from "../federation/parent_council.js";
+export * from "../deciding/absence.js";
+export * from "../deciding/agreement.js";
+export * from "../frame/chat.js";
+export * from "../deciding/first_evening.js";
+export * from "../federation/endorsement.js";
+export * from "../deciding/paper_votes.js";
+export * from "../deciding/tellers.js";
+export * from "../federation/matters.js";
+export * from "../deciding/motions.js";
+export * from "../deciding/new_pledge_round.js";
+export * from "../deciding/new_ballot_or_proposal.js";
+export * from "../deciding/proposal_changes.js";
+export * from "../talk/comments.js";
+export * from "../talk/messages.js";
+export * from "../talk/paragraphs.js";
+export * from "../federation/join_parent_council.js";
+export * from "../frame/notifications.js";
+export * from "./group_chat.js";
+export * from "./guest_settings.js";
+
+export const markTextRead = ({ path }, { version }) => call(`${path}/read/${version}`, {});
+
+// A refusal is a comment that begins with this sign (node/api/messages/objections.py).
+// earlier: the earlier texts to which the member agrees, and may no longer want to.
+export async function refuse(context, { on, holds, earlier }, formData) {
+  if (formData.get("earlier") === "withdraw") await disagree(context, { what: earlier, holds });
+  await writeComment(context, on, `✗ ${formData.get("text").trim()}`.trim());
+}
+
+export async function vote(context, { ballot }, formData, form) {
+  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choiceOf(form), words(form), formData.get("reason"));
+  if (came.state === "refused" || came.without_effect) {
+    await prepare(context.device, context.council, ballot);  // the next vote follows the one that counts, and not this one
+    throw new Error(came.message ?? came.without_effect);
+  }
+  await voted(form, next);
+  if (came.state === "waiting") return wait(form, words(form), full);
+  leave(form);
+  return { go: `${context.path}/b/${ballot}` };
+}
+
+// Vote on a yes-or-no question from the home page.
+export async function voteHere({ council, device }, { ballot, choice, words: description }, _, form) {
+  const { came } = await cast(device, await ready(device, council, ballot), choice, description);
+  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+  if (came.state === "waiting") form.closest("[data-item]").querySelector("[data-voted]").hidden = false;
+  return { stay: came.state === "waiting" };
+}
+
+// Dismiss a pending item that the owner of this browser cannot act on.
+export const putAway = ({ path }, { item }) => call(`${path}/put-away`, { item }).then(() => ({}));
+export const markRead = ({ path }, { row, time }) => call(`${path}/news/read`, { row: Number(row), time: Number(time) }).then(() => ({}));
+
+export const askNoMore = ({ say }, { ballot }) => say("ballot.withdraw", { ballot: parseOperation(ballot) }, { needs: [ballot] }).then(() => ({}));
+
+// Create an invitation. One that is shared in a chat may be copied, forwarded and found later, so it is only valid for
+// one day.
+export async function invite(context, _, formData, __, button) {
+  return { go: `${context.path}/letters/${await createInvitation(context, formData.get("uses"), button.value || 14, formData.get("whom").trim())}` };
+}
+
+export const uninvite = ({ say }, { invitation }) => say("council.uninvite", { invitation: parseOperation(invitation) }, { needs: [invitation] });
+
+export async function print() {
+  globalThis.print();
+}
+
+// Add a neighbour's new phone. It has signed the proofs, and the log accepts them from any member. The same press
+// revokes a lost phone.
+export const phone = ({ council, device: signer }, { membership, device, grant, possession, lost }) => {
+  const membershipId = unhex(membership);
+  const revocations = JSON.parse(lost).map(([lostDevice, lostGrant]) => ["device.revoke", { membership: membershipId, device: unhex(lostDevice), grant: unhex(lostGrant) }]);
+  const enrolled = { membership: membershipId, device: unhex(device), grant: unhex(grant), possession: unhex(possession) };
+  return sayAll(signer, council, [...revocations, ["device.enrol", enrolled]]);
+};
+
+export const doubtPhone = ({ path }, { device }) => call(`${path}/phones/doubt`, { device }).then(() => ({}));

@@ -1,0 +1,82 @@
+// Find out which kind of proof a file is, and check it.
+import { decode } from "../base/codec.js";
+import { hex, operationText, personText } from "../base/ids.js";
+import { verify } from "../base/key.js";
+import { checkAssembly, checkCertificate, isAdopted } from "./proof_certificate.js";
+import { isTickedElection, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { checkSeals } from "./proof_seal.js";
+import { Invalid, insist, readText } from "./proof_signatures.js";
+import { checkTrace } from "./proof_trace.js";
+
+export const MAX_BYTES = 64 * 1024 * 1024;
+const CBOR_MAP = 5;  // the major type with which all proofs begin
+const decodeText = (bytes) => new TextDecoder().decode(bytes);
+const compact = (text) => text?.replace(/[\s\p{Cc}]/gu, "") ?? null;
+
+// Return pairs of what the readable part of a JSON certificate says, and what its signed part proves. Sentences that
+// explain the count are not among them.
+function listClaims(reads, vote) {
+  const { record, opening, file } = vote, { question, deadline, text } = opening.body, options = question.options ?? [];
+  // Only files of earlier versions name the option for no one as the winner of an election by ticks.
+  const isNoOne = (option) => isTickedElection(opening.body) && option === options.length - 1 && !reads.elected.length;
+  const elected = options.length ? (record.result?.elected ?? []).filter((option) => !isNoOne(option)).map((option) => options[option]) : [];
+  const signers = file.signatures.map(([key]) => hex(key)), answers = record.result?.rounds?.[0]?.answers;
+  const choices = file.casts?.map((envelope) => decode(decode(envelope)[0])[7].choice ?? null) ?? null;
+  const claims = [
+    [[reads.council, reads.ballot, reads.record], [operationText(record.council), operationText(record.ballot), hex(vote.digest)]],
+    [[reads.title, reads.text].map(compact), [vote.title, readText(opening, text)].map(compact)],
+    [[reads.question.rule, reads.question.options, reads.deadline], [question.rule, options, Number(deadline)]],
+    [[reads.outcome, reads.people, reads.voted, reads.elected], [record.outcome, record.people, record.voted, elected]],
+    [reads.tellers.map(({ key, signed }) => [key, signed]), vote.tellers.map((key) => [personText(key), signers.includes(hex(key))])],
+    [reads.casts?.map(({ choice }) => choice) ?? null, choices],
+  ];
+  // The sentence about an endorsement only describes the votes by weight. So do files of earlier versions.
+  if (!winsOnlyByChosenWeights(vote)) claims.push([reads.words.startsWith("Adopted"), Boolean(answers && (opening.body.endorses ? record.result.elected.length : isAdopted(vote)))]);
+  if (answers) {
+    const totals = Object.fromEntries(answers);
+    claims.push([reads.figures.split(",")[0], `${totals.yes ?? totals.agree}-${totals.no ?? totals.disagree}`]);
+  }
+  if (/^(Chosen|Drawn|Elected): /.test(reads.words)) claims.push([reads.words.replace(/^\w+: /, ""), `${elected.join(", ")}.`]);
+  if (reads.words === "No one is elected.") claims.push([elected, []]);
+  return claims;
+}
+
+async function checkReadable(text) {
+  insist(text.includes("folkmoot certificate, readable"), "other");
+  const { format, reads, cbor } = JSON.parse(text);
+  insist(format === "folkmoot certificate, readable");
+  const vote = await checkCertificate(Uint8Array.from(atob(cbor), (letter) => letter.charCodeAt(0)));
+  insist(listClaims(reads, vote).every(([claimed, proven]) => JSON.stringify(claimed) === JSON.stringify(proven)), "edited");
+  return { votes: [vote], isReadable: true };
+}
+
+async function checkAnyKind(data) {
+  const beginning = decodeText(data.subarray(0, 200));
+  if (beginning.trimStart().startsWith("{")) return checkReadable(decodeText(data));
+  insist(!beginning.startsWith("PK\x03\x04"), "zip");
+  insist(data[0] >> 5 === CBOR_MAP, "other");
+  const file = decode(data);
+  if (file.sort === "folkmoot trace") return checkTrace(file);
+  if (file.sort === "folkmoot assembly") return { votes: await checkAssembly(file), isAssembly: true };
+  insist(file.sort === "folkmoot certificate", "other");
+  return { votes: [await checkCertificate(data)] };
+}
+
+// Throw `Invalid` if this browser cannot verify signatures.
+export async function checkBrowser() {
+  await verify(new Uint8Array(32), "operation", new Uint8Array(), new Uint8Array(64)).catch((cause) => {
+    throw new Invalid("old", { cause });
+  });
+}
+
+// Return what a file proves: `votes`, or the `steps` of a trace. Throw `Invalid` with the reason if it proves nothing.
+// seals: what the reader typed as the council's seal. The result has `isSealed` if the file matches that.
+export async function checkFile(data, seals = "") {
+  await checkBrowser();
+  const proof = await checkAnyKind(data).catch((cause) => {
+    // A missing field, or one of the wrong type, throws a built-in error such as TypeError.
+    throw cause instanceof Invalid ? cause : new Invalid("damaged", { cause });
+  });
+  const votes = proof.votes ?? [proof.steps[0].vote];
+  return { ...proof, isSealed: await checkSeals(votes.map(({ record }) => record), seals) };
+}

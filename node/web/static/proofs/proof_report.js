@@ -1,0 +1,257 @@
+// Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
+import { hex, operationText, personText } from "../base/ids.js";
+import { isAdopted } from "./proof_certificate.js";
+import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { readText } from "./proof_signatures.js";
+
+const DAY = 86400000;
+const LAST_TIME = 8.64e15;  // the latest that browsers can show, ms
+const UNENDED = "unended";  // a doubt that is no warning, since an assembly may leave a seat free
+const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
+const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
+const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
+
+// texts: the page's sentences by name, and its `language`.
+export class Report {
+  constructor(texts) {
+    this.texts = texts;
+  }
+
+  say(name, values = {}) {
+    return this.texts[name].replace(/{(\w+)}/g, (_, key) => values[key]);
+  }
+
+  formatList(items) {
+    return new Intl.ListFormat(this.texts.language, { type: "unit" }).format(items);
+  }
+
+  formatDate(time, options) {
+    return new Intl.DateTimeFormat(this.texts.language, { dateStyle: "long", ...options }).format(Math.min(Number(time), LAST_TIME));
+  }
+
+  // --- one vote ---
+
+  // Return the sentences about a round of pledges, or nothing if the question is something else.
+  describePledges({ options = [], settings: { budget, costs } = {} }, { rounds }) {
+    const needs = [budget].flat(), sums = rounds?.[0]?.sums;
+    if (!sums || costs?.length !== options.length || options.length !== 3 * needs.length || !options.every((option) => PLEDGE_OPTIONS.test(option))) return [];
+    return needs.map((needed, index) => {
+      const totals = [1, 2, 3].map((count) => sums.slice(3 * index, 3 * index + count).reduce((sum, amount) => sum + Number(amount), 0) * Number(costs[3 * index]));
+      const name = options[3 * index].replace(PLEDGE_OPTIONS, "$1");
+      return name + this.say("pledged", { needed, pledged: totals.find((total) => total >= needed) ?? totals[2] });
+    });
+  }
+
+  describeFigures({ options = [] }, { rounds, elected }) {
+    const { answers, sums, medians } = rounds?.[0] ?? {}, pair = (numbers) => this.formatList(options.map((name, option) => `${name} ${numbers[option] ?? 0}`));
+    if (answers) return this.say(answers[0][0] === "yes" ? "figures" : "consent", { ...Object.fromEntries(answers), rest: Object.fromEntries(answers).abstain });
+    if (sums || medians) return this.say(sums ? "sums" : "medians", { list: pair(sums ?? medians) });
+    return elected.length ? this.say("chosen", { names: this.formatList(elected.map((option) => options[option])) }) : this.say("nothing");
+  }
+
+  describeDecision(vote) {
+    const { result } = vote.record, { question: { rule, options = [], seats = 1 }, effect } = vote.opening.body, { outcome, sums, medians } = result.rounds?.[0] ?? {};
+    if (vote.lapsed) return [this.say("lapsed"), Object.hasOwn(LAPSES, vote.lapsed) && this.say(LAPSES[vote.lapsed])].filter(Boolean).join(" ");
+    if (winsOnlyByChosenWeights(vote)) return this.say("unequal");
+    if (!options.length) return this.say(isAdopted(vote) ? "adopted" : { "no quorum": "few", blocked: "blocked", referred: "referred" }[outcome] ?? "rejected");
+    if ((medians || (sums && rule === "score/1")) && seats >= options.length && !effect) return "";  // only grades were asked for
+    // An election has an option for no one, whose candidate is null.
+    const isElection = Boolean(effect?.candidates), chosen = result.elected.filter((option) => !isElection || effect.candidates[option]);
+    const names = this.formatList(chosen.filter((option) => !listUnseated(vote).includes(option)).map((option) => options[option]));
+    if (!names) return this.say(isElection ? "nobody" : "nothing");
+    return this.say(rule === "sortition/1" ? "drawn" : isElection ? "elected" : "chosen", { names });
+  }
+
+  *describeTicks({ options }, result) {
+    for (const { option, yes, no } of listTicks(result)) yield this.say("candidate", { name: options[option], yes, no });
+    const lot = result.ties?.lots.findLast(({ purpose }) => purpose === "elect");
+    if (lot) yield this.say("tied", { names: this.formatList(lot.among.map((option) => options[option])) });
+  }
+
+  *describeOutcome(vote) {
+    const { outcome, result, equal, shares, classes = [] } = vote.record, { question } = vote.opening.body;
+    if (!result || result.refused) return yield this.say(vote.isWithdrawn ? "withdrawn" : outcome === "no quorum" ? "few" : "void");
+    const pledges = this.describePledges(question, result);
+    if (pledges.length) return yield* pledges;
+    yield this.describeDecision(vote);
+    if (isTickedElection(vote.opening.body)) yield* this.describeTicks(question, result);
+    const { answers, sums, medians, threshold, whole } = result.rounds?.[0] ?? {}, figures = (tally) => this.describeFigures(question, tally);
+    const [byWeight, byHeads] = (shares?.[1] ?? "heads") === "heads" ? ["weighted", "equal"] : ["shares", "heads"];
+    if (equal) yield `${this.say(byWeight)} ${figures(result)} ${this.say(byHeads)} ${figures(equal)}`;
+    else if (answers || sums || medians) yield figures(result);
+    if (answers && !vote.lapsed) yield this.say(threshold.strict ? "above" : "least", { share: threshold.share, whole });
+    if (answers && !vote.lapsed && shares?.[1] === "both") yield this.say("both");
+    if (classes.length) yield this.say("classes");
+    for (const [name, , , own] of classes) yield `${name}: ${figures(own)}`;
+  }
+
+  describeTurnout({ record: { voted, people }, item }) {
+    const { people: needed, shares, all } = item?.needed ?? {};
+    const members = this.say(!item || (shares && needed <= 1) ? "voted" : "turnout", { voted, people, needed });
+    return shares ? `${members} ${this.say("stakes", { needed: shares, all })}` : members;
+  }
+
+  // The opener chooses the names of the options, so only the ids show who is elected.
+  *identifyWinners({ record, opening: { body: { question, effect } } }) {
+    for (const option of record.result?.elected ?? []) {
+      const candidate = effect?.candidates?.[option];
+      if (candidate) yield* [["note", this.say("stands", { name: question.options[option] })], ["key", candidate.person ? personText(candidate.person) : operationText(candidate)]];
+    }
+  }
+
+  // isApplied: whether the file has an epoch that applied the result, or let it lapse.
+  describeVote(vote, isApplied = vote.effect && vote.effect.kind !== "referred" && !vote.effect.referred) {
+    const { record: { voted, committee, instance }, opening: { body }, item } = vote;
+    const turnout = body.question.rule !== "sortition/1" && this.describeTurnout(vote);
+    const notes = [
+      body.secret && this.say("secret"),
+      body.endorses && this.say("endorses"),
+      item?.isChanged && this.say("changed"),
+      body.again && this.say("again"),
+      instance && this.say("extended"),
+      vote.proxies && this.say("proxies", { number: vote.proxies }),
+      vote.hasVotes && voted && this.say("listed"),
+      vote.isAddedUp && this.say("counted"),
+      this.say("signed", { number: vote.signed, all: vote.tellers.length }),
+    ];
+    const unseated = listUnseated(vote).map((option) => body.question.options[option]);
+    return [
+      ["result", [...this.describeOutcome(vote)].filter(Boolean).join(" ")],
+      ...(unseated.length ? [["warning", this.say("unseated", { names: this.formatList(unseated) })]] : []),
+      ...(turnout ? [["plain", turnout]] : []),
+      ...(vote.record.result && !isApplied ? [["result", this.say("unproved")]] : []),
+      ...this.identifyWinners(vote),
+      ...(committee ? [["plain", this.say("committee", { name: committee[0], task: committee[1] })]] : []),
+      ...(WEIGHTY_EFFECTS.includes(body.effect?.kind) && isAdopted(vote) ? [["plain", this.say("weighty")]] : []),
+      ...(vote.doubts ?? []).map((name) => [name === UNENDED ? "plain" : "warning", this.say(name)]),
+      ["note", notes.filter(Boolean).join(" ")],
+    ];
+  }
+
+  // --- whole files ---
+
+  // Anyone can use a council's name, so it is only a claim until the file matches a seal.
+  describeCouncil({ votes, steps, isSealed }) {
+    const { name, record } = votes?.[0] ?? { name: steps[0].name, record: steps[0].vote.record };
+    if (isSealed) return [["plain", this.say("sealed")], ["council", name]];
+    return [
+      ["title", this.say("claimed", { name })],
+      ["plain", this.say("size", { number: record.people })],
+      ["key", operationText(record.council)],
+    ];
+  }
+
+  describeDeadline({ opening }) {
+    return ["plain", this.say("deadline", { time: this.formatDate(opening.body.deadline, { timeStyle: "short" }) })];
+  }
+
+  describeBallot(vote) {
+    const text = readText(vote.opening, vote.opening.body.text);
+    return [
+      ["title", vote.title ?? this.say("missing")],
+      ...(text ? [["text", text]] : []),
+      this.describeDeadline(vote),
+      ...this.describeVote(vote),
+    ];
+  }
+
+  // The file knows members only by their ids.
+  *describeTerms({ seats, ends, barred }) {
+    if (seats) yield ["plain", this.say("seats", { number: seats })];
+    for (const [name, people] of Object.entries({ ends, barred })) {
+      if (people) yield* [["plain", this.say(name, { number: people.length })], ...people.map((member) => ["key", operationText(member)])];
+    }
+  }
+
+  // isWhole: whether the file is that of the whole assembly, so that items without a vote are listed too.
+  *describeAssembly(votes, isWhole) {
+    const [{ item: { call }, file }] = votes, begins = Number(call.body.begins), known = Math.max(...votes.map(({ item }) => item.known));
+    // The rules may leave an hour for the start of summer time (node/documents/assembly_notice.py).
+    const hour = DAY / 24, clockChange = (file.charter.assembly.notice * 1000 + hour) % DAY ? 0 : hour;
+    const notice = this.say("notice", { date: this.formatDate(known), days: Math.floor((begins - known + clockChange) / DAY) });
+    yield ["title", this.say("when", { time: this.formatDate(begins, { timeStyle: "short" }) })];
+    yield ["plain", `${notice} ${this.say("required", { days: Math.ceil((file.charter.assembly.notice * 1000) / DAY) })}`];
+    for (const [number, index] of call.body.titles.entries()) {
+      const itemVotes = votes.filter(({ item }) => item.number === number);
+      if (itemVotes.length || isWhole) yield ["heading", this.say("item", { number: number + 1, title: readText(call, index) ?? this.say("missing") })];
+      if (!itemVotes.length && isWhole) yield ["plain", this.say("unvoted")];
+      if (itemVotes.length) yield* this.describeTerms(itemVotes[0].item.terms);
+      for (const vote of itemVotes) {
+        const step = vote.effect?.step, hasOthers = itemVotes.length > 1;
+        if (hasOthers && (!vote.record.result || (vote.lapsed && step === undefined))) yield ["result", this.say("attempt")];
+        else if (vote.item.hasRounds && (step || (step === 0 && hasOthers))) yield ["result", this.say("round", { number: step + 1 })];
+        else if (vote !== itemVotes[0]) yield ["result", this.say("next")];
+        yield* [this.describeDeadline(vote), ...this.describeVote(vote)];
+      }
+    }
+  }
+
+  // step: the step of a trace in which the choice was counted.
+  describeChoice(choice, step) {
+    const options = step.vote?.opening.body.question.options ?? [];
+    if (choice === null) return this.say("hidden");
+    if (typeof choice === "string") return this.say(choice);
+    const rule = step.vote.opening.body.question.rule, isGraded = ["score/1", "majority-judgement/1"].includes(rule);
+    const name = (part, index) => {
+      if (isGraded) return `${options[index]} ${part ?? 0}`;
+      return rule.startsWith("equal-shares") ? `${options[part[0]]} ${part[1]}` : [part].flat().map((option) => options[option]).join(" = ");
+    };
+    return this.formatList(choice.map(name)) || this.say("abstain");
+  }
+
+  *describeTrace({ steps, own }) {
+    for (const [index, { name, vote, seat, voices }] of steps.entries()) {
+      const above = steps[index - 1];
+      if (index) yield ["heading", name];
+      if (seat) {
+        const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
+        yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", { council: above.name, choice: this.formatList(parts) })];
+      }
+      if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
+      else yield ["result", this.say("assents", { number: voices.length })];
+    }
+    if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, steps.at(-1)) })];
+  }
+
+  // Return the names of the sentences about what was not checked.
+  listLimits({ votes, steps, isReadable, isAssembly, isSealed }) {
+    if (steps) return ["founded", "absent", "honest", "later"];
+    const any = (has) => votes.some(has), isCounted = ({ hasVotes, record }) => hasVotes && record.result;
+    const limits = {
+      whose: !isSealed,
+      sentences: isReadable,
+      absent: any(({ hasVotes, record }) => !hasVotes && record.voted),
+      shuffled: any(({ record }) => record.votes),
+      rule: any((vote) => isCounted(vote) && vote.record.voted),
+      lot: any(({ record, opening }) => record.result && (record.result.ties?.lots.length || opening.body.question.rule === "sortition/1")),
+      allowed: any(({ hasVotes }) => hasVotes),
+      members: any(({ hasVotes }) => hasVotes),
+      names: any(({ opening: { body } }) => body.effect?.candidates),
+      rounds: !isAssembly && any(({ item }) => item?.hasRounds),
+      unread: any(({ item }) => item),
+      replaced: any(({ item }) => item?.isNoticedByOthers),
+      wording: any(({ opening: { body } }) => body.pins?.length || body.endorses || body.effect?.kind === "adopt"),
+      others: isAssembly,
+      later: true,
+    };
+    return Object.keys(limits).filter((name) => limits[name]);
+  }
+
+  // Return the lines of the report about a file.
+  // proof: what `checkFile` returned for it.
+  describe(proof) {
+    const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some(({ doubts }) => doubts?.some((name) => name !== UNENDED));
+    const lines = steps ? this.describeTrace(proof) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
+    const keys = new Map(votes?.flatMap(({ tellers }) => tellers.map((key) => [hex(key), personText(key)])));
+    const addresses = steps?.flatMap(({ name, council }) => [["note", name], ["key", operationText(council)]]) ?? [...keys.values()].map((key) => ["key", key]);
+    return [
+      hasWarnings ? ["warning", this.say("doubtful")] : ["verdict", this.say(isReadable ? "readable" : "good")],
+      ...this.describeCouncil(proof),
+      ...lines,
+      ["heading", this.say("limits")],
+      ...this.listLimits(proof).map((name) => ["limit", this.say(name)]),
+      ["heading", this.say(steps ? "ids" : "keys")],
+      ...addresses,
+    ];
+  }
+}

@@ -1,0 +1,90 @@
+// The operations that this phone has signed in the last two weeks. A hall that was restored from a backup lacks
+// everything after the backup, and gets it back from here (node/web/repeated_operations.py).
+import { decode, encode } from "../base/codec.js";
+import { keep, kept } from "../base/browser_storage.js";
+import { hex, operationText, parseOperation } from "../base/ids.js";
+import * as rules from "./offline_rules.js";
+import { envelope, hash } from "../base/operation.js";
+import { OWN_KIND } from "../base/own_kinds.js";
+import { meansSame } from "./repeated_decisions.js";
+import { noteSent } from "./sent_operations.js";
+
+const TWO_WEEKS = 14 * 86400000, HOUR = 3600000;
+const MAX_OPERATIONS = 200, MAX_OPERATION_BYTES = 100000, MAX_BATCH_BYTES = 900000;  // operations, and bytes
+// Votes are left out: a restored hall has to ask for them again. Departures and revocations are in revoked_access.js.
+const REPEATED = /^(app|book|comment|list|meet|motion|order|proposal|quick|rota|talk|topic)\./;
+const COMPARED = /^(motion|proposal)\./;
+const readHeader = (bytes) => decode(decode(bytes)[0]);
+const storageKey = (council) => `signed ${council}`;
+
+// Store operations that the hall has accepted, unless several people use this browser.
+export async function note(council, signed) {
+  await noteSent(signed);
+  const device = await kept("device");
+  if (!device || device.until) return;
+  const decoded = signed.filter(({ length }) => length < MAX_OPERATION_BYTES).map((bytes) => ({ bytes, header: readHeader(bytes) }));
+  const fresh = decoded.filter(({ header }) => REPEATED.test(header[6]) || OWN_KIND.test(header[6])).map(({ bytes, header }) => ({ bytes, at: header[5] }));
+  if (!fresh.length) return;
+  const all = [...((await kept(storageKey(council))) ?? []), ...fresh], latest = fresh.at(-1).at;
+  await keep(storageKey(council), all.filter(({ at }) => latest - at < TWO_WEEKS).slice(-MAX_OPERATIONS));
+}
+
+// Resend the operations that a restored hall may lack, and return whether it has gained any.
+// backupTime: when the backup was made, or when the rescue began.
+// post: sends data to the hall.
+// draft: returns the position of a new operation in the log.
+export async function repeat({ path, council, device }, backupTime, post, draft, mayBeLost = ({ at }) => at > backupTime - HOUR) {
+  const all = (await kept(storageKey(council))) ?? [];
+  const isOwn = (bytes) => hex(readHeader(bytes)[2]) === hex(device.publicKey);  // not a voter's on paper
+  let hasGained = false;
+  for (let hasProgress = true; hasProgress; ) {
+    hasProgress = false;
+    let room = MAX_BATCH_BYTES;
+    const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && isOwn(bytes) && (room -= bytes.length) > 0);
+    if (!batch.length) break;
+    const outcomes = await post(`${path}/again`, encode(batch.map(({ bytes }) => bytes)));
+    for (const [index, { state, named }] of outcomes.entries()) {
+      const item = batch[index];
+      if (state === "later") continue;
+      if (state === "sign") {
+        item.ids = [...(item.ids ?? []), hex(await hash(decode(item.bytes)[0]))];
+        if (!isWithdrawn(item, all)) item.bytes = await signAgain({ path, council, device }, item.bytes, named, post, draft);
+      }
+      Object.assign(item, { done: backupTime });
+      hasProgress = true;
+      hasGained ||= state !== "ended";
+    }
+    await keep(storageKey(council), all);
+  }
+  return hasGained;
+}
+
+// A server could ask for an agreement again, and leave out its withdrawal. ids: all that it has had.
+const isWithdrawn = ({ ids }, all) => all.map(({ bytes }) => readHeader(bytes)).some(([, , , , , , kind, body]) => kind === "motion.withdraw" && ids.includes(hex(body.assent)));
+
+// Return the new operation, or the old one if the new ids would change what it decides. Texts keep their salts, so that
+// other phones can tell from the two headers that they are the same.
+async function signAgain({ path, council, device }, bytes, named, post, draft) {
+  const [header, , contents] = decode(bytes), [, , , , , time, kind, body] = decode(header);
+  const { deps, depth } = await draft(council, [...new Set(Object.values(named))]);
+  const texts = contents.filter(([salt]) => salt.length), parts = contents.filter(([salt]) => !salt.length).map(([, data]) => data);
+  const fields = { council: parseOperation(council), author: device, depth, deps: deps.map(parseOperation), time, kind, body: sortIds(kind, replaceIds(body, named)), texts, parts };
+  if (COMPARED.test(kind) && !(await meansSame(council, body, fields.body))) return bytes;
+  const operation = await envelope(fields);
+  await post(`${path}/again/signed`, encode([bytes, operation.bytes]));
+  return operation.bytes;
+}
+
+function replaceIds(value, named) {
+  if (value instanceof Uint8Array) return value.length === 32 && named[operationText(value)] ? parseOperation(named[operationText(value)]) : value;
+  if (Array.isArray(value)) return value.map((item) => replaceIds(item, named));
+  return value && typeof value === "object" ? Object.fromEntries(Object.entries(value).map(([name, item]) => [name, replaceIds(item, named)])) : value;
+}
+
+// Some lists are signed in the order of their ids, so they have to be sorted again after the ids have changed.
+const idOf = (item) => hex(Array.isArray(item) ? item[0] : item);
+const sortIds = (kind, body) => {
+  const { sortedLists = [] } = Object.values(rules).find(({ group }) => group === kind.split(".")[0]) ?? {};
+  for (const list of sortedLists.map((name) => body[name])) if (Array.isArray(list)) list.sort((a, b) => (idOf(a) < idOf(b) ? -1 : 1));
+  return body;
+};

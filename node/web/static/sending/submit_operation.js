@@ -1,0 +1,167 @@
+// Build and sign operations here. The node only provides their position in the log.
+import { encode } from "../base/codec.js";
+import { keep, kept } from "../base/browser_storage.js";
+import { checkBeforeSigning } from "./deciding_kinds.js";
+import { sign } from "../base/key.js";
+import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
+import { envelope, hash } from "../base/operation.js";
+import { note } from "./repeated_operations.js";
+
+// Sign the hall's challenge, which proves that this browser has the key. The origin is signed too, so that no other
+// hall can use the signature.
+export async function answer(key) {
+  const { challenge } = await call("/challenge", {});
+  return { challenge, signature: hex(await sign(key, "session", encode([location.origin, unhex(challenge)]))) };
+}
+
+export async function signIn(device) {
+  const reply = await call("/session", { key: personText(device.publicKey), brief: Boolean(device.until), waits: true, ...(await answer(device)) });
+  if (reply.rule) throw Object.assign(new Error(reply.message), { status: 403, rule: reply.rule, returns: reply.returns });
+  if (!device.until) await noteCouncils(personText(device.publicKey), reply.councils ?? []).catch(() => {});  // full storage must not lock anyone out
+  return reply;
+}
+
+// Record every council in which a key has acted at this address, since it must not move away with only one of them
+// (rescue_move.js). A new server may know only some.
+async function noteCouncils(key, councils) {
+  const known = (await kept(`councils ${key}`)) ?? [], added = councils.filter((council) => !known.includes(council));
+  if (added.length) await keep(`councils ${key}`, [...known, ...added]);
+}
+
+// There is no connection to the hall.
+export class Away extends Error {}
+
+// This includes scripts that could not be loaded. Each browser has its own message for that.
+const isAway = (error) => error instanceof Away || (error instanceof TypeError && /fetch|load|import/i.test(error.message));
+
+// Errors are shown in the page's language: an error's message names a sentence in the `data-` attributes of the form or
+// the page. Its `sentences` can name several, with the values to fill in (recovery_words.js).
+const formatSentence = ([name, values = {}]) => document.body.dataset[name].replace(/\{(\w+)\}/g, (_, key) => values[key]);
+export function inWords(form, error) {
+  if (isAway(error)) return document.body.dataset.away;
+  return error.sentences?.map(formatSentence).join(" ") ?? form.dataset[error.message] ?? document.body.dataset[error.message] ?? error.message;
+}
+
+const SESSIONLESS_PATHS = ["/challenge", "/session", "/open", "/who", "/phones", "/knock", "/called"];
+
+export async function call(path, body, type = "application/json", method = "POST", mayRetry = true) {
+  const response = await fetch(path, {
+    method,
+    headers: { "content-type": type },
+    body: type === "application/json" ? JSON.stringify(body) : body,
+  }).catch(() => {
+    throw new Away();
+  });
+  const reply = await response.json().catch(() => {
+    throw new Away();  // the connection broke while the response arrived
+  });
+  if (response.ok) return reply;
+  // If the session ended while the page was open, sign in again without asking the user.
+  const device = response.status === 403 && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
+  if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule });
+  await signIn(device);
+  return call(path, body, type, method, false);
+}
+
+// Return the position of a new operation in the log. needs: the ids that its body names.
+export async function place(council, needs = []) {
+  const at = await call(`/c/${council}/draft`, { needs });
+  // Some phones' clocks are years off, so operations are dated by the hall's clock, using this offset.
+  return { ...at, ahead: at.now - Date.now() };
+}
+
+const signAt = (device, council, kind, body, at, { texts = [], files = [], parts = [] } = {}) =>
+  envelope({ council: parseOperation(council), author: device, depth: at.depth, deps: at.deps.map(parseOperation), time: Date.now() + at.ahead, kind, body, texts, files, parts });
+
+// Return an operation of a member, signed but not sent.
+export async function prepared(device, council, kind, body, at, contents = {}) {
+  await checkBeforeSigning({ ...contents, device, council, kind, body, at });
+  return signAt(device, council, kind, body, at, contents);
+}
+
+// Throw unless all of these operations may be signed. drafts: [kind, body, {needs, texts}] for each.
+export async function checkAll(device, council, drafts) {
+  for (const [kind, body, contents] of drafts) await checkBeforeSigning({ ...contents, device, council, kind, body });
+}
+
+// Publish one operation of a member: the node provides its position, and it is built, signed and sent here. body: the
+// body, or a function that builds one for that position.
+export async function say(device, council, kind, body, { needs = [], ...contents } = {}) {
+  const at = await place(council, needs);
+  return sayAt(device, council, kind, typeof body === "function" ? body(at) : body, at, contents);
+}
+
+export const sayAt = async (device, council, kind, body, at, contents = {}) => handIn(council, await prepared(device, council, kind, body, at, contents));
+
+export async function handIn(council, operation) {
+  const outcome = await call("/operations", operation.bytes, "application/cbor");
+  if (!["accepted", "known"].includes(outcome.state) || outcome.without_effect) throw Object.assign(new Error(outcome.message ?? outcome.without_effect ?? outcome.state), { rule: outcome.rule, id: outcome.id });
+  const id = operationText(operation.id);
+  await note(council, [operation.bytes]).catch(() => {});  // a phone may refuse to store anything
+  await sendLater(council, id, operation.later);
+  return id;
+}
+
+// Send the attachments of an operation that were too large for its envelope.
+export async function sendLater(council, id, later) {
+  for (const [index, content] of later) await call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
+}
+
+// Return the functions with which a page publishes operations. An operation may have arrived although the connection
+// broke, so the next press sends the same signed bytes again, and nothing is posted twice. Call `done` after everything
+// was sent, to discard those bytes.
+// shown: what the page shows while an operation without a text is queued.
+// names: those of its files, which can only be queued with them.
+export function voice(device, council) {
+  let signed = [];
+  async function publish(kind, body, { needs = [], shown, names, ...contents } = {}) {
+    const { texts = [], files = [] } = contents;
+    const bodyAt = (at) => (typeof body === "function" ? body(at) : body);
+    const checksum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all(files.map(hash))])));
+    for (const attempt of signed) {
+      if (attempt.sum !== (await checksum(attempt.at))) continue;
+      try {
+        return { id: await handIn(council, attempt.made), depth: attempt.at.depth };
+      } catch (error) {
+        if (error instanceof Away) throw error;
+        signed = signed.filter((other) => other !== attempt);  // it is too old by now, and is signed again
+      }
+    }
+    // Without a connection, the page may queue the operation (offline.js). It needs both the contents and the signed
+    // bytes, since those may have arrived.
+    const unsaid = typeof body === "function" || (files.length && !names) ? null : { kind, body, needs, texts, files, names, shown };
+    const rethrow = (error) => {
+      throw Object.assign(error, error instanceof Away && { unsaid });
+    };
+    const at = await place(council, needs).catch(rethrow);
+    const operation = await prepared(device, council, kind, bodyAt(at), at, contents);
+    signed.push({ at, made: operation, sum: await checksum(at) });
+    if (unsaid) Object.assign(unsaid, { bytes: operation.bytes, later: operation.later });
+    return { id: await handIn(council, operation).catch(rethrow), depth: at.depth };
+  }
+  return { said: publish, say: async (...args) => (await publish(...args)).id, done: () => (signed = []) };
+}
+
+// Return several operations of a member, each depending on the one before, signed but not sent.
+// drafts: [kind, body, {needs, texts}] for each.
+export async function preparedAll(device, council, drafts) {
+  await checkAll(device, council, drafts);
+  const at = await place(council, [...new Set(drafts.flatMap(([, , { needs = [] } = {}]) => needs))]);
+  let [deps, depth] = [at.deps, at.depth];
+  const signed = [];
+  for (const [kind, body, { needs = [], ...contents } = {}] of drafts) {
+    const operation = await signAt(device, council, kind, body, { ...at, depth, deps: [...new Set([...deps, ...needs])] }, contents);
+    signed.push(operation);
+    [deps, depth] = [[operationText(operation.id)], depth + 1];
+  }
+  return signed;
+}
+export const signAll = async (device, council, drafts) => (await preparedAll(device, council, drafts)).map(({ bytes }) => bytes);
+
+// Send signed operations in one request, so that the teller receives them at the same time.
+export async function handInAll(council, signed) {
+  const outcome = await call(`/c/${council}/operations`, encode(signed), "application/cbor");
+  await note(council, signed).catch(() => {});
+  return outcome;
+}
+export const sayAll = async (device, council, drafts) => handInAll(council, await signAll(device, council, drafts));

@@ -1,0 +1,83 @@
+// Attached files. Pictures are scaled down in the browser, which also removes their location data. Location data is
+// removed from videos too.
+import { isFilm, withoutPlace } from "./video_metadata.js";
+import { kept as here } from "../base/browser_storage.js";
+import { parseOperation } from "../base/ids.js";
+import { signIn } from "../sending/submit_operation.js";
+
+const MAX_SIDE = 1600;
+const MAX_BYTES = 16 << 20;  // bytes, the largest attachment
+
+const PICTURE = /\.(?:avif|dng|hei[cf]|jpe?g|png|tiff?|webp)$/i;  // some phones do not state the type of a file
+// The magic bytes of picture formats. They are checked because a motion photo may have a different extension.
+const MAGIC_BYTES = /^(?:\xff\xd8\xff|\x89PNG|II\*\0|MM\0\*|RIFF[^]{4}WEBP|[^]{4}(?:JXL |ftyp(?:hei|hev|mif1|msf1|avi[fs])))/;
+
+const isPicture = async (file) =>
+  file.type.startsWith("image/") || PICTURE.test(file.name) || MAGIC_BYTES.test(String.fromCharCode(...new Uint8Array(await file.slice(0, 12).arrayBuffer())));
+
+export async function small(file) {
+  if (file.type === "image/svg+xml" || !(await isPicture(file))) return null;
+  // Every browser rotates an image element upright. createImageBitmap ignores the orientation (Safari before 17).
+  const image = new Image();
+  image.src = URL.createObjectURL(file);
+  try {
+    await image.decode();
+    return await scaleDown(image, file.name);
+  } catch {
+    throw new Error("picture");  // the browser cannot decode it, so its location data could not be removed
+  } finally {
+    URL.revokeObjectURL(image.src);
+  }
+}
+
+async function scaleDown(image, name) {
+  const [width, height] = [image.naturalWidth, image.naturalHeight], scale = Math.min(1, MAX_SIDE / Math.max(width, height));
+  const canvas = Object.assign(document.createElement("canvas"), { width: Math.round(width * scale), height: Math.round(height * scale) });
+  const context = canvas.getContext("2d");
+  context.fillStyle = "white";  // for transparent parts
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  context.drawImage(image, 0, 0, canvas.width, canvas.height);
+  const blob = await new Promise((resolve) => canvas.toBlob(resolve, "image/jpeg", 0.8));
+  return { name: name.replace(/\.[^.]*$/, "") + ".jpg", data: blob };
+}
+
+// Fetch a file. If the session has ended meanwhile, sign in again without asking the user.
+export async function fetchFile(address, mayRetry = true) {
+  const response = await fetch(address);
+  if (response.ok) return response;
+  if (response.status !== 403 || !mayRetry) throw new Error((await response.json()).message);
+  await signIn(await here("device"));
+  return fetchFile(address, false);
+}
+
+// Fetch an existing attachment, such as a file of the previous version, as a blob.
+export const earlier = async (address) => (await fetchFile(address)).blob();
+
+const stripLocation = (data) => (isFilm(data) ? withoutPlace(data) : data);
+
+// Return the chosen files as bytes, with their names.
+// tooLarge: the error message for a file that is too large.
+export async function chosen(form, tooLarge) {
+  const files = [...form.querySelectorAll("[type=file], [name=added]:checked")].flatMap((input) => input.file ?? [...input.files]);
+  const kept = [...form.querySelectorAll("[name=keep]:checked")].map(async ({ value, dataset }) => ({ name: dataset.name, data: await earlier(value) }));
+  const all = await Promise.all([...kept, ...files.map(async (file) => (await small(file)) ?? { name: file.name, data: file })]);
+  if (all.some(({ data }) => data.size > MAX_BYTES)) throw new Error(tooLarge);
+  return Promise.all(all.map(async ({ name, data }) => ({ name: name.replace(/\s+/g, " ").slice(0, 200), data: stripLocation(new Uint8Array(await data.arrayBuffer())) })));
+}
+
+// Files come after the texts, and their names are in an operation of their own.
+export const attached = (texts, files) => (files.length ? { files: files.map((_, index) => texts.length + index) } : {});
+export const publishFileNames = async ({ say }, on, files) =>
+  files.length && say("talk.names", { on: parseOperation(on), names: 0 }, { needs: [on], texts: [files.map((file) => file.name).join("\n")] });
+
+// Return a table or a statement unchanged. The hall reads it and does not store it. The messages for errors are in the
+// form's `data-large` and `data-changed`.
+const MAX_IMPORT_BYTES = 4_000_000;  // bytes
+export async function bytesOf({ dataset, elements }) {
+  const [file] = elements.file.files;
+  if (file.size > MAX_IMPORT_BYTES) throw new Error(dataset.large);
+  const data = await file.arrayBuffer().catch(() => {
+    throw new Error(dataset.changed);  // browsers do not read a file that was saved again after it was chosen
+  });
+  return new Uint8Array(data);
+}
