@@ -56,6 +56,11 @@ def pass_at_once(world, people, motion):
         world.assent(person, motion, deps=deps)
 
 
+def pass_in_turn(world, people, motion):
+    for person in people[1 : len(people) // 2 + 1]:
+        world.assent(person, motion)
+
+
 def parallel_motions(count):
     world, _, start = found(3)
     move_in_parallel(world, count)
@@ -107,11 +112,11 @@ def votes_after_an_idle_act(count):
     return simultaneous_votes(count, after_idle_act=True)
 
 
-def simultaneous_admissions(count):
+def simultaneous_admissions(count, agree=pass_at_once):
     """Thirty members admit `count` applicants, each by a bare majority."""
     world, people, start = found(30)
     for motion in [move_admission(world, Person(f"New {number}")) for number in range(count)]:
-        pass_at_once(world, people, motion)
+        agree(world, people, motion)
     world.epoch()
     assert len(world.council.head.members) == 30 + count
     return world, start
