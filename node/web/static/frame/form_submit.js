@@ -37,14 +37,15 @@ export const labelOf = (button) => labels.get(button) ?? button.textContent;
 // Show on a button that its form is being sent. It keeps the focus, which a disabled button would lose. Return the
 // function that ends this.
 export function busy(form, button) {
-  const label = button.textContent, { sending } = document.body.dataset;
+  const label = button.textContent, sending = document.createElement("span");  // a translator may change its words
+  sending.textContent = document.body.dataset.sending;
   labels.set(button, label);
   form.setAttribute("aria-busy", "true");
   const ignored = new Set([button, ...form.querySelectorAll("button:not([type])")]);
   for (const one of ignored) one.setAttribute("aria-disabled", "true");
-  if (!button.querySelector("svg") && !["chat", "print", "markItem"].includes(form.dataset.act)) button.textContent = sending;
+  if (!button.querySelector("svg") && !["chat", "print", "markItem"].includes(form.dataset.act)) button.replaceChildren(sending);
   return () => {
-    if (button.textContent === sending) button.textContent = label;
+    if (button.contains(sending)) button.textContent = label;
     labels.delete(button);
     form.removeAttribute("aria-busy");
     for (const one of ignored) if (!("late" in one.dataset)) one.removeAttribute("aria-disabled");  // moved_buttons.js still holds it

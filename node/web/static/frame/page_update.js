@@ -19,8 +19,16 @@ export const begun = (part) =>
   [...part.querySelectorAll("select")].some(isChanged) ||
   [...part.querySelectorAll("textarea, input")].some((input) => ["checkbox", "radio"].includes(input.type) ? input.checked !== input.defaultChecked : input.value !== input.defaultValue);
 
+// A section keeps the key that it had first, since a browser may translate its summary.
+const sectionKeys = new WeakMap();
+function getKey(section) {
+  if (!sectionKeys.has(section)) sectionKeys.set(section, section.id || `${section.closest("[id]").id} ${section.firstElementChild.textContent}`);
+  return sectionKeys.get(section);
+}
+document.querySelectorAll("[id] details").forEach(getKey);
+
 // Return the collapsible sections of a part as [key, element], so that open ones can stay open after an update.
-const listSections = (part) => [part, ...part.querySelectorAll("details")].filter((element) => element.matches("details")).map((section) => [section.id || `${section.closest("[id]").id} ${section.firstElementChild.textContent}`, section]);
+const listSections = (part) => [part, ...part.querySelectorAll("details")].filter((element) => element.matches("details")).map((section) => [getKey(section), section]);
 function keepSectionsOpen(part, next) {
   const open = new Set(listSections(part).filter(([, section]) => section.open).map(([name]) => name));
   // One pending item is open at a time. After it is answered, the next one opens.

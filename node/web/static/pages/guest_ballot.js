@@ -15,7 +15,7 @@ form?.addEventListener("submit", async (event) => {
     const response = await fetch(proof).catch(() => {
       throw new Away();
     });
-    const title = document.getElementById("question").textContent;
+    const { title } = document.getElementById("question").dataset;  // a browser may have translated the heading
     const result = response.ok && (await checkProof(new Uint8Array(await response.arrayBuffer()), { ballot, record, title }).catch(() => null));
     statusLine.textContent = result ? right.replace("{signed}", result.signed).replace("{all}", result.tellers) : wrong;
   }).catch((error) => (statusLine.textContent = inWords(form, error)));
