@@ -8,7 +8,6 @@ import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import IO, Final, NamedTuple
 
 from node.councils.orphaned_operations import move_bundles
@@ -49,7 +48,7 @@ def restore_log(config: Config, file: Path) -> RestoredLog:
     """
     config.prepare()
     try:
-        with _open_log(file) as stream, TemporaryDirectory(dir=config.home) as folder:
+        with _open_log(file) as stream, private_files.open_temporary_folder(config.home) as folder:
             result = check_log(stream)
             if result.unknown_rules:
                 message = f"The council uses rules that this version of Folkmoot does not know ({result.unknown_rules}). Install the latest version, and try again."

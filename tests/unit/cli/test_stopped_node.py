@@ -1,6 +1,8 @@
 """Commands while the node is stopped, or while its settings are wrong."""
 
 import shutil
+import subprocess
+import sys
 
 import pytest
 
@@ -66,6 +68,29 @@ def test_the_node_starts_while_a_command_reads(stopped):
     with open_offline_node(home.config, snapshot=True) as client, run_in_thread(home.path) as running:
         assert running.node.teller.restored_at is None
         assert [line["name"] for line in client.get("/v1/councils", list)] == ["Mill"]
+
+
+READ_AND_DIE = """
+import os, pathlib, sys
+from node.home.config import load_config
+from node.home.snapshot import create_snapshot_folder, write_snapshot
+config = load_config(pathlib.Path(sys.argv[1]))
+with create_snapshot_folder(config) as folder:
+    write_snapshot(config, load_config(pathlib.Path(folder)))
+    os._exit(0)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_earlier_release", [False, True])
+def test_the_node_deletes_the_copy_that_a_killed_command_left(stopped, is_earlier_release):
+    home, _ = stopped
+    subprocess.run([sys.executable, "-c", READ_AND_DIE, home.path], check=True)
+    (copy,) = home.path.glob("*/folkmoot.db")
+    if is_earlier_release:
+        copy.parent.rename(home.path / "reading-k3x_9abc")
+    with run_in_thread(home.path):
+        assert list(home.path.glob("*/folkmoot.db")) == []
 
 
 @pytest.mark.long
