@@ -11,7 +11,17 @@ import pytest
 from playwright.sync_api import Browser, Playwright, expect
 
 from node.web.notifications.web_push import encrypt_message
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, launch_firefox
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    Phones,
+    RunningHall,
+    find_barriers,
+    launch_firefox,
+    set_page_hidden,
+    wait_until_interactive,
+)
 from tests.pages.push_service import PushService
 
 RECORD_SUBSCRIPTIONS = """
@@ -54,8 +64,9 @@ WAIT_FOR_NOTIFICATIONS = """async () => {
 CLICK_NOTIFICATION = """(data) => {
   const pressed = Object.assign(new Event("notificationclick"), { notification: { data, close() {} }, waitUntil() {} });
   const opened = new Promise((done) => (clients.openWindow = done));
+  const focused = new Promise((done) => (WindowClient.prototype.focus = async () => done('focused')));  // it needs a real press
   dispatchEvent(pressed);
-  return opened;
+  return Promise.race([opened, focused]);
 }"""
 
 
@@ -125,6 +136,26 @@ def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, ha
         ben.goto(hall.path)
         ben.wait_for_function("() => said.length")
         assert ben.evaluate("said[0].address") == "https://fcm.googleapis.com/fcm/send/ben"
+
+
+@pytest.mark.long
+def test_notification_leads_to_its_message_in_a_page_that_is_still_open(phones: Phones, hall: RunningHall) -> None:
+    address = hall.proposes(
+        ADA, "Sweeping", "\n\n".join(f"Staircase {number} is swept weekly." for number in range(40))
+    )
+    ben = phones.of(BEN, service_workers="allow")
+    ben.wait_for_function("() => navigator.serviceWorker.controller")
+    ben.goto(address)
+    wait_until_interactive(ben)
+    set_page_hidden(ben, away=True)
+    proposal = address.rpartition("/")[2]
+    body = {"on": parse_operation_id(proposal), "text": 0}
+    id = format_operation_id(
+        hall.node.say(ADA, hall.world.council.id, "comment.write", body, ["Number 4?"], [proposal])
+    )
+    set_page_hidden(ben, away=False)
+    assert ben.context.service_workers[-1].evaluate(CLICK_NOTIFICATION, f"{address}#{id}") == "focused"
+    expect(ben.locator(f"#{id}")).to_be_in_viewport()
 
 
 @pytest.mark.long

@@ -22,6 +22,8 @@ _RECORD_BYTES: Final = 4096
 """The size of an encrypted message that every push service has to accept, in bytes (RFC 8030, 7.2)."""
 _SIGNATURE_SECONDS: Final = 12 * 3600
 """How long a signature is valid, in seconds. Push services accept a day at most."""
+_RENEWAL_SECONDS: Final = 2 * 3600
+"""How long a signature is used again, in seconds. Apple asks for at most one new signature an hour."""
 _NO_CONTACT: Final = "mailto:noreply@example.com"
 """The contact of a web server that has no public address. Apple refuses all messages without one."""
 _PRIVATE_CONTACT: Final = re.compile(
@@ -79,6 +81,7 @@ class PushSender:
         self._key: Final = ec.derive_private_key(seed % (_CURVE_ORDER - 1) + 1, _CURVE)
         self.public_key: Final = _encode_base64(_encode_public_key(self._key.public_key()))
         """The key that a browser is given when it subscribes, so that no one else can send to it."""
+        self._headers: dict[tuple[str, str], tuple[float, str]] = {}  # (service, contact) -> (when signed, header)
 
     def sign_header(self, address: str, contact: str, now: float) -> str:
         """Return the `Authorization` header that proves to a push service that this web server sent a notification.
@@ -89,7 +92,14 @@ class PushSender:
         """
         url = urlsplit(address)
         subject = contact if contact and not _PRIVATE_CONTACT.search(contact) else _NO_CONTACT
-        claims = {"aud": f"{url.scheme}://{url.netloc}", "exp": int(now) + _SIGNATURE_SECONDS, "sub": subject}
+        key = f"{url.scheme}://{url.netloc}", subject
+        self._headers = {other: kept for other, kept in self._headers.items() if 0 <= now - kept[0] < _RENEWAL_SECONDS}
+        if key not in self._headers:
+            self._headers[key] = now, self._sign(*key, now)
+        return self._headers[key][1]
+
+    def _sign(self, service: str, subject: str, now: float) -> str:
+        claims = {"aud": service, "exp": int(now) + _SIGNATURE_SECONDS, "sub": subject}
         parts = [
             _encode_base64(json.dumps(part, separators=(",", ":")).encode())
             for part in ({"typ": "JWT", "alg": "ES256"}, claims)

@@ -90,6 +90,16 @@ def test_vapid_token_is_valid_for_one_service_and_12_hours() -> None:
     key.verify(proof, f"{head}.{claims}".encode(), ec.ECDSA(hashes.SHA256()))  # Raises if the signature is invalid.
 
 
+def test_vapid_token_is_used_again_for_two_hours() -> None:
+    sender, apple = PushSender(b"seed"), "https://web.push.apple.com"
+    first = sender.sign_header(f"{apple}/ana", "", 10_000)
+    assert sender.sign_header("https://fcm.googleapis.com/ana", "", 10_000) != first
+    assert sender.sign_header(f"{apple}/ben", "", 17_199) == first
+    second = sender.sign_header(f"{apple}/ben", "", 17_200)
+    after_a_clock_correction = sender.sign_header(f"{apple}/ben", "", 5_000)
+    assert len({first, second, after_a_clock_correction}) == 3
+
+
 def test_vapid_token_always_has_a_contact_that_apple_accepts() -> None:
     def read_subject(contact: str) -> str:
         header = PushSender(b"seed").sign_header("https://web.push.apple.com/abc", contact, 0)
