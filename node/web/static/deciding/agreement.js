@@ -15,8 +15,9 @@ const isWithdrawal = ([kind]) => kind === "motion.withdraw";
 // effect, or a new motion if there is none.
 // holds: the text that was in force when the page was loaded.
 // voter: the person who agrees, if not the owner of this phone.
-// matter: the subject that the text's author chose for it, or that the page shows.
-async function planAgreement({ path, council }, { what, holds = null, voter = null, matter = null }) {
+// matter: the subject that the text's author chose for it, or that the page shows. Without one, the text must have none.
+async function planAgreement({ path, council }, { what, holds = null, voter = null, matter }) {
+  matter ??= "";
   const { assent, effect, needs, back } = await call(`${path}/agree/${what}`, { holds, voter, matter });
   const steps = [
     ...back.map(toWithdrawal),
@@ -24,7 +25,7 @@ async function planAgreement({ path, council }, { what, holds = null, voter = nu
   ];
   const moved = Object.entries(effect ?? {}).map(([name, value]) => [name, ID_FIELDS.includes(name) && value ? unhex(value) : value]);
   if (effect) steps.push(["motion.move", { effect: Object.fromEntries(moved) }, { needs }]);
-  const subject = await findSubject(council, what), terms = { ...(holds !== null && { replaces: holds && parseOperation(holds) }), ...(matter !== null && { matter }) };
+  const subject = await findSubject(council, what), terms = { ...(holds !== null && { replaces: holds && parseOperation(holds) }), matter };
   await checkPlan(council, steps, subject.version && operationText(subject.version) === what ? { ...subject, ...terms } : subject);
   return steps;
 }

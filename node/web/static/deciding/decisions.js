@@ -6,6 +6,7 @@ import { decode } from "../base/codec.js";
 import { useChecks } from "../sending/deciding_kinds.js";
 import { describeEffect } from "../words/effect_words.js";
 import { operationText } from "../base/ids.js";
+import { labelOf } from "../frame/form_submit.js";
 import { insistMatches } from "../base/mismatch.js";
 import { ask } from "../frame/moved_buttons.js";
 import { findEffect, formatFields } from "../words/operation_words.js";
@@ -15,6 +16,14 @@ import { isSame, readPart } from "../proofs/proof_signatures.js";
 import { choices, recordsOf } from "../voting/signed_ballots.js";
 
 const ASKED_FIRST = ["charter", "rekey", "remove", "shares", "tellers"];
+
+// One press may sign the same change several times, and asks only once.
+const confirmed = new Set();
+let pressed = null;
+addEventListener("submit", ({ submitter }) => {
+  confirmed.clear();
+  pressed = submitter;
+}, true);
 
 // Return whether an effect only replaces the rules of a group's first day by the usual ones, which the founder's phone
 // proposes without a press (node/councils/founding_rules.py).
@@ -40,21 +49,23 @@ function showSheet([[first, ...rest], ...details]) {
   const sheet = create("dialog", { className: "begins signing", ariaLabel: title },
     create("h2", { tabIndex: -1, autofocus: true }, title), createLine(first.toLocaleUpperCase(language) + rest.join(""), "lead"), ...details.map((line) => createLine(line)),
     create("div", { className: "duo" }, yes, button("", "do quiet", gettext("Back"))));
+  // Nothing is being sent yet, so the pressed button has its label back meanwhile.
+  const busyNodes = [...(pressed?.childNodes ?? [])];
+  pressed?.replaceChildren(labelOf(pressed));
   document.body.append(sheet);
   sheet.showModal();
   ask(yes);
-  return new Promise((resolve) => (sheet.onclose = () => resolve(sheet.returnValue === "yes"))).finally(() => sheet.remove());
+  return new Promise((resolve) => (sheet.onclose = () => resolve(sheet.returnValue === "yes"))).finally(() => {
+    sheet.remove();
+    pressed?.replaceChildren(...busyNodes);
+  });
 }
-
-// One press may sign the same change several times, and asks only once.
-const confirmed = new Set();
-addEventListener("submit", () => confirmed.clear(), true);
 
 async function checkDecision(operation) {
   const { council, kind, body, at } = operation, records = recordsOf(council), subject = kind.startsWith("motion.") && (body.motion ?? body.assent);
   insistMatches(!at || !subject || at.deps.includes(operationText(subject)));  // it would have no effect
   for (const effect of await listBacked(operation, records)) {
-    if (!ASKED_FIRST.includes(effect?.kind) || (await setsUsualRules(effect, records))) continue;
+    if (!ASKED_FIRST.includes(effect?.kind) || (await setsUsualRules(effect, records).catch(() => false))) continue;
     const lines = await describeEffect(effect, records).catch(() => [formatFields(effect)]), key = lines.join("\n");
     if (!confirmed.has(key) && !(await showSheet(lines))) throw new Error("");  // going back needs no message
     confirmed.add(key);

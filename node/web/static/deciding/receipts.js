@@ -1,65 +1,102 @@
 // Say what this phone has just signed, from the signed bytes. A receipt never delays or prevents a press.
-import { decode, encode } from "../base/codec.js";
-import { parseEnvelope } from "../proofs/copy_epochs.js";
+import { decode } from "../base/codec.js";
 import { isDeciding } from "../sending/deciding_kinds.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { change, still } from "../frame/moved_buttons.js";
-import { DECIDING, findEffect } from "../words/operation_words.js";
-import { create, createLine } from "../base/own_lines.js";
+import { hash } from "../base/operation.js";
+import { DECIDING, findEffect, formatFields } from "../words/operation_words.js";
+import { create, createLine, revealOverrides } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
 import { readText } from "../proofs/proof_signatures.js";
 import { recordsOf } from "../voting/signed_ballots.js";
 
 const STORED = "receipt", MAX_AGE_MS = 60000;
-let operations = [], shown = null, queue = Promise.resolve();
-const enqueue = (work) => (queue = queue.then(work).catch(() => {}));  // a browser may refuse to store anything
+const member = document.querySelector(".me")?.dataset.member;
+const receipt = create("section", { id: "signed", className: "screen", ariaLive: "polite", ariaLabel: gettext("Signed on this phone") });
+// The headers of the operations since the last press, in hexadecimal. That of a sealed vote does not have its answer.
+let headers = [];
+// The ids of the elements around the form that was pressed, from the inside out.
+let surroundings = [];
 
 // Return a sentence that leads to the page on which a vote can be changed or an agreement withdrawn. The versions of
 // a text usually share their title, so their words can be unfolded.
-async function describe(operation) {
-  const { id, kind, body } = operation, council = operationText(unhex(operation.council)), records = recordsOf(council);
-  const copy = { ...records, getState: () => ({ roll: [] }), findOperations: (ids) => Promise.all(ids.map((one) => records.find(unhex(one)))) };
+async function buildSentence(council, operation) {
+  const { id, kind, body } = operation, records = recordsOf(council);
+  const copy = { ...records, isBrief: true, getState: () => ({ roll: [] }), findOperations: (ids) => Promise.all(ids.map((one) => records.find(unhex(one)))) };
   const effect = ["motion.move", "motion.assent"].includes(kind) && (await findEffect(copy, operation));
   const page = effect?.kind === "adopt" ? `p/${operationText(effect.proposal)}?text=${operationText(effect.version)}`
-    : effect ? `m/${operationText(body.motion ?? unhex(id))}` : body.ballot && `b/${operationText(body.ballot)}`;
-  const line = createLine(await DECIDING.get(kind)(copy, operation, new Map())), row = create("div", {}, page ? create("a", { href: `/c/${council}/${page}` }, line) : line);
+    : effect ? `m/${operationText(body.motion ?? unhex(id))}` : kind.endsWith(".cast") && `b/${operationText(body.ballot)}`;
+  const words = revealOverrides(await DECIDING.get(kind)(copy, operation, new Map()));
+  const sentence = create("span", { dir: "auto" }, page ? create("a", { href: `/c/${council}/${page}` }, words) : words, " ");
   const version = effect?.kind === "adopt" && (await records.find(effect.version)), text = version && readText(version, version.body.text);
-  const unfold = ({ target }) => target.replaceWith(createLine(text, "said"));
-  if (text) row.append(create("button", { className: "plain", onclick: unfold }, gettext("Read the text")));
-  return [`${line.textContent} ${text}`, row];
+  const unfold = ({ currentTarget }) => currentTarget.replaceWith(createLine(text, "said"));
+  if (text) sentence.append(create("button", { className: "plain", onclick: unfold }, gettext("Read the text")));
+  return { sentence, text };
 }
 
-async function show(element) {
-  await still();
-  change(() => {
-    shown?.remove();
-    shown = element;
-    if (element) document.getElementById("main").before(element);
-  });
+// Return a key and a sentence. Of those with one key, the last is shown: twins get one, and so does a changed vote.
+async function describe(header) {
+  const [, council, author, , , , kind, body] = decode(header), operation = { id: hex(await hash(header)), kind, body };
+  const { sentence, text } = await buildSentence(operationText(council), operation).catch(() => ({ sentence: createLine(`${kind} ${formatFields(body)}`) }));
+  return [kind.endsWith(".cast") ? hex(body.ballot) + hex(body.for ?? author) : `${sentence.textContent} ${text}`, sentence];
+}
+
+// Put the receipt above the page. If the reader has scrolled away from there, put it below the part that was pressed.
+function place() {
+  const main = document.getElementById("main");
+  const hasRoom = (part) => part?.offsetHeight && !part.matches("li, [data-rows] > *") && getComputedStyle(part.parentElement).display === "block";
+  const part = main.getBoundingClientRect().top < 0 && surroundings.map((id) => document.getElementById(id)).find(hasRoom);
+  if (part) part.after(receipt);
+  else main.before(receipt);
 }
 
 async function draw() {
-  const signed = operations, rows = new Map(await Promise.all(signed.map((one) => describe(one).catch(() => [one.id, createLine(one.kind)]))));  // twins get one row
-  const close = create("button", { className: "plain", onclick: () => show(null) }, gettext("Close"));
-  const receipt = create("aside", { id: "signed", className: "screen", ariaLive: "polite", ariaLabel: gettext("Signed on this phone") }, create("div", {}, create("b", {}, gettext("Signed on this phone")), ...rows.values()), close);
-  if (signed === operations) await show(receipt);
+  const signed = headers;
+  if (!receipt.isConnected) place();  // screen readers only announce changes to what is there already
+  const sentences = new Map(await Promise.all(signed.map((header) => describe(unhex(header)))));
+  await still();
+  if (signed === headers) change(() => receipt.replaceChildren(...sentences.values()));
 }
 
-// Many presses lead to another page, which then shows the receipt. The body of a sealed vote does not have its answer.
-addEventListener("accepted", ({ detail }) => enqueue(async () => {
-  const signed = (await Promise.all(detail.map(parseEnvelope))).filter(({ kind }) => isDeciding(kind) && DECIDING.has(kind));
+// Replace the stored receipt by what `update` returns. This does not wait, so that no reload can overtake it.
+function store(update) {
+  try {
+    const stored = update(JSON.parse(sessionStorage.getItem(STORED)));
+    if (stored) sessionStorage.setItem(STORED, JSON.stringify(stored));
+    else sessionStorage.removeItem(STORED);
+  } catch {
+    // A browser that refuses to store anything shows a receipt only on the page of the press.
+  }
+}
+
+addEventListener("accepted", ({ detail }) => {
+  const signed = detail.map((bytes) => decode(bytes)[0]).filter((header) => isDeciding(decode(header)[6]));
   if (!signed.length) return;
-  operations = [...operations, ...signed.map(({ id, council, kind, body }) => ({ id, council, kind, body }))];
-  draw();
-  sessionStorage.setItem(STORED, hex(encode([Date.now(), operations])));
-}));
-enqueue(() => {
-  if (!sessionStorage.getItem(STORED)) return;
-  const [time, signed] = decode(unhex(sessionStorage.getItem(STORED)));
-  sessionStorage.removeItem(STORED);
-  if (Date.now() - time > MAX_AGE_MS) return;
-  operations = signed;
+  if (!headers.length && receipt.isConnected) change(() => receipt.remove());
+  if (!headers.length) receipt.replaceChildren();
+  headers = [...headers, ...signed.map(hex)];
+  store(() => ({ member, headers, time: Date.now() }));
   draw();
 });
-addEventListener("submit", () => (operations = []), true);
-addEventListener("click", ({ target }) => target.closest("a, button:not([aria-disabled])") && enqueue(() => sessionStorage.removeItem(STORED)), true);
+addEventListener("submit", ({ target }) => {
+  [headers, surroundings] = [[], []];
+  for (let part = target; (part = part.parentElement.closest("#main [id]")); ) surroundings.push(part.id);
+}, true);
+addEventListener("click", ({ target }) => target.closest("a, button:not([aria-disabled])") && store(() => null), true);
+
+// An update compares the page with the server's, which has no receipt.
+document.addEventListener("renewing", () => receipt.closest("#main") && receipt.remove());
+document.addEventListener("renewed", () => {
+  if (headers.length && !receipt.isConnected) place();
+  store((stored) => stored && { ...stored, hasArrived: true });
+});
+
+// Many presses lead to another page, which then shows the receipt. After that it only outlasts reloads, which pages do
+// by themselves.
+store((stored) => {
+  const isReload = performance.getEntriesByType("navigation")[0]?.type === "reload";
+  if (!stored || stored.member !== member || Date.now() - stored.time > MAX_AGE_MS || (stored.hasArrived && !isReload)) return null;
+  ({ headers } = stored);
+  return { ...stored, hasArrived: true };
+});
+if (headers.length) draw();

@@ -7,6 +7,7 @@ import { parseOperation, unhex } from "../base/ids.js";
 import { hash } from "../base/operation.js";
 import { readPart } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
+import { checkMotion } from "./signing_plans.js";
 import { call, checkAll, handIn, prepared } from "../sending/submit_operation.js";
 
 // Return the operation that publishes the epoch of a signing step, signed but not sent.
@@ -52,6 +53,7 @@ export async function letCount(context, { from = "computers" }) {
   const { motion, profile, replaces, addresses, ...keys } = await call(`${context.path}/${from}`, {});
   const teller = { ...Object.fromEntries(Object.entries(keys).map(([name, value]) => [name, unhex(value)])), ...(addresses.length && { addresses }) };
   const effect = { kind: "tellers", profile, tellers: [teller], replaces: unhex(replaces) };
+  if (motion) await checkMotion(context.council, motion, { kind: "tellers" });
   const what = motion || (await context.say("motion.move", { effect }));
   await agreeThatItCounts(context, { what });
   return { go: `${context.path}/m/${what}` };

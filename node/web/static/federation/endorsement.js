@@ -1,5 +1,9 @@
 // Decisions about the councils that have a seat in this one. form_actions.js passes these functions on to the pages.
-import { parseOperation, unhex } from "../base/ids.js";
+import { parseEnvelope } from "../proofs/copy_epochs.js";
+import { hex, parseOperation, unhex } from "../base/ids.js";
+import { insistMatches } from "../base/mismatch.js";
+import { readPart } from "../proofs/proof_signatures.js";
+import { findRecord } from "../copy/signed_records.js";
 import { call } from "../sending/submit_operation.js";
 
 // Ask the councils that have a seat in this one to endorse a decision.
@@ -12,8 +16,16 @@ export async function askBelow({ path, say }, { subject, pinned, question, title
 }
 
 // Give another council a seat here. The first member who agrees publishes its application for the others.
-export async function letIn({ path, say }, { child }) {
+export async function letIn({ path, council, say }, { child }) {
   const { application, motions, founding, epochs } = await call(`${path}/communes/${child}`, {});
+  const readFounding = (id) => findRecord(council, id).then((record) => readPart(record, record.body.founding));
+  const insistIsChild = async (bytes) => insistMatches((await parseEnvelope(bytes)).id === hex(parseOperation(child)));
+  await insistIsChild(application ? await readFounding(parseOperation(application)) : unhex(founding));
+  for (const motion of motions) {
+    const { effect } = (await findRecord(council, parseOperation(motion))).body;
+    insistMatches(effect?.kind === "seat");
+    await insistIsChild(await readFounding(effect.application));
+  }
   let applicationId = application;
   if (!applicationId) {
     const [first, ...rest] = epochs.map(unhex);

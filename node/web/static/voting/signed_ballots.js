@@ -2,8 +2,9 @@
 import { loadSealing } from "./ballot_keys.js";
 import { openCopy } from "../copy/copy_requests.js";
 import { describeEffect } from "../words/effect_words.js";
-import { withForeign } from "../copy/foreign_records.js";
+import { findForeign, findValue } from "../copy/foreign_records.js";
 import { hex, parseOperation } from "../base/ids.js";
+import { formatFields } from "../words/operation_words.js";
 import { gettext } from "../base/phone_words.js";
 import { insistMatches } from "../base/mismatch.js";
 import { fetchCharter } from "../copy/signed_charters.js";
@@ -18,14 +19,15 @@ const readCopy = (council, name) => openCopy(council).store.get([name]).then(([v
 export const recordsOf = (council) => ({
   find: (id) => findRecord(council, id),
   findCharter: (digest) => fetchCharter(council, digest).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
-  findForeign: (id) => withForeign({}, council).findForeign(id).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
+  findForeign: (id) => findForeign(council, id).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
+  findValue: (digest) => findValue(council, digest),
   findMembership: async (person) => (await readCopy(council, "state"))?.roll?.find((row) => hex(row[1]) === hex(person))?.[0],
 });
 
 // Return the lines in which the phone says what a ballot decides. Pages show texts and candidates themselves.
 async function describeDecision({ effect }, records) {
   if (!effect || effect.kind === "elect" || (effect.kind === "adopt" && !effect.matter)) return [];
-  const [words, ...details] = await describeEffect(effect, records);
+  const [words, ...details] = await describeEffect(effect, records).catch((error) => (error instanceof Away ? Promise.reject(error) : [formatFields(effect)]));
   return [gettext("If this vote passes, the decision is: %(words)s.", { words }), ...details];
 }
 

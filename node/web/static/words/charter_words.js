@@ -57,7 +57,7 @@ const formatReaders = (value) => new Map([
 ]).get(value) ?? null;
 
 // Field -> [the format of its values, its sentence].
-export const FIELD_WORDS = {
+const FIELD_WORDS = {
   "thresholds.adoption": [formatShare, (values) => gettext("Needed to approve a proposal: %(after)s. Before: %(before)s.", values)],
   "thresholds.admission": [formatShare, (values) => gettext("Needed to let someone in: %(after)s. Before: %(before)s.", values)],
   "thresholds.removal": [formatShare, (values) => gettext("Needed to ask someone to leave: %(after)s. Before: %(before)s.", values)],

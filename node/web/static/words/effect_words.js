@@ -19,7 +19,7 @@ export async function nameMember(membership, records) {
   insist(["council.found", "council.request", "council.accept"].includes(kind));
   return shortenName(readText(joining, body.name) ?? "") || shortenKey(body.person);
 }
-export const nameMembers = async (members, records) => formatList(await Promise.all(members.map((member) => nameMember(member, records))));
+const nameMembers = async (members, records) => formatList(await Promise.all(members.map((member) => nameMember(member, records))));
 
 async function quoteTitle(id, records) {
   const operation = await records.find(id), { title, replaces } = operation.body;
@@ -28,7 +28,7 @@ async function quoteTitle(id, records) {
 
 // Return a line with a code for what words cannot say, such as keys (node/api/messages/signed_terms.py). A motion and
 // a replacement for the same tellers have the same code.
-export async function formatCode(effect) {
+async function formatCode(effect) {
   const terms = effect.kind === "tellers" ? [effect.profile, effect.tellers.map(({ key, node }) => hex(key) + hex(node)).sort()] : effect;
   return gettext("Code: %(code)s", { code: hex(await digestOf(terms)).match(/.{4}/g).slice(0, 4).join("-") });
 }
@@ -39,8 +39,8 @@ async function describeOffice({ office, members }, words) {
   return people ? gettext("give the role “%(office)s” to %(people)s", { office, people }) : gettext("give the role “%(office)s” to no one", { office });
 }
 
-function describeTellers({ tellers }, words) {
-  const computers = words.unsigned(formatList(tellers.map(({ key }) => gettext("the computer %(id)s", { id: shortenKey(key) }))));
+function describeTellers({ tellers }) {
+  const computers = formatList(tellers.map(({ key }) => gettext("the computer %(id)s", { id: shortenKey(key) })));
   return tellers.length === 1 ? gettext("make %(computers)s the counting computer", { computers })
     : ngettext("Should %(computers)s do the counting for us?", "Should %(computers)s do the counting for us?", tellers.length, { computers });
 }
@@ -55,7 +55,7 @@ async function describeCommittee({ kind, committee: name, remit, members }, word
 
 async function describeShares({ shares }, words) {
   const each = await Promise.all(shares.map(async ([member, number]) => `${await words.names([member])} ${number}`));
-  return gettext("change the shares of our votes: %(shares)s", { shares: words.list(each) });
+  return gettext("change the shares of our votes: %(shares)s", { shares: formatList(each) });
 }
 
 async function describeAdoption({ version, matter }, words) {
@@ -63,16 +63,16 @@ async function describeAdoption({ version, matter }, words) {
   return gettext("approve %(text)s", { text: matter ? gettext("%(text)s about “%(matter)s”", { text, matter }) : text });
 }
 
-// Kind -> [the fields that need no line of their own, its phrase]. `words` formats names, lists and titles.
+// Kind -> [the fields that need no line of their own, its phrase]. `words` formats names and titles.
 // A false `replaces` only makes an effect lapse.
-export const PHRASES = {
+const PHRASES = {
   admit: ["request", async ({ request }, words) => gettext("let %(name)s in", { name: await words.names([request]) })],
   remove: ["membership", async ({ membership }, words) => gettext("ask %(name)s to leave", { name: await words.names([membership]) })],
   rekey: ["membership person device grant possession replaces", async ({ membership }, words) => gettext("give %(name)s new keys", { name: await words.names([membership]) })],
   charter: ["charter replaces", () => gettext("change our rules")],
   tellers: ["profile tellers replaces by", describeTellers],
   adopt: ["proposal version replaces matter", describeAdoption],
-  erase: ["operation attachment", (_, words) => gettext("delete something %(name)s wrote", { name: words.unsigned(gettext("someone")) })],
+  erase: ["operation attachment", () => gettext("delete something %(name)s wrote", { name: gettext("someone") })],
   office: ["office members", describeOffice],
   shares: ["shares", describeShares],
   form: ["committee remit members", describeCommittee],
@@ -80,7 +80,7 @@ export const PHRASES = {
   dissolve: ["committee", describeCommittee],
   overrule: ["ballot", async ({ ballot }, words) => gettext("overturn what a committee decided in %(vote)s", { vote: await words.title(ballot) })],
 };
-export const CODED_KINDS = ["erase", "overrule", "rekey", "tellers"];
+const CODED_KINDS = ["erase", "overrule", "rekey", "tellers"];
 
 // Kind -> a function like `describeEffect`, for the effects that other scripts describe.
 export const EFFECT_WORDS = {};
@@ -96,7 +96,7 @@ export async function describeEffect(effect, records) {
   const { kind, ...fields } = effect;
   if (Object.hasOwn(EFFECT_WORDS, kind)) return EFFECT_WORDS[kind](effect, records);
   const [covered, describe] = Object.hasOwn(PHRASES, kind) ? PHRASES[kind] : ["", () => `${kind}`];
-  const words = { names: (members) => nameMembers(members, records), list: formatList, title: (id) => quoteTitle(id, records), unsigned: (text) => text };
+  const words = { names: (members) => nameMembers(members, records), title: (id) => quoteTitle(id, records) };
   return [
     await describe(effect, words),
     ...(kind === "charter" ? await describeCharter(effect, records) : []),

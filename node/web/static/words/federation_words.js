@@ -7,41 +7,41 @@ import { gettext, ngettext } from "../base/phone_words.js";
 import { readText } from "../proofs/proof_signatures.js";
 
 const DAY = 86400000, ENDLESS_DAYS = 36500;
-export const shortenId = (id) => `${operationText(id).slice(0, 12)}…${operationText(id).slice(-4)}`;
-export const toOneLine = (text) => text.trim().replace(/\s+/g, " ").replace(/\.+$/, "");
-export const formatEpochCode = (digest) => hex(digest.slice(0, 10)).match(/.{4}/g).join("-");
-export const joinInOrder = (names) => names.reduce((before, after) => gettext("%(before)s, then %(after)s", { before, after }));
-export const countDays = ({ since, until }) => (Number(until) - Number(since)) / DAY;
+const shortenId = (id) => `${operationText(id).slice(0, 12)}…${operationText(id).slice(-4)}`;
+const toOneLine = (text) => text.trim().replace(/\s+/g, " ").replace(/\.+$/, "");
+const formatEpochCode = (digest) => hex(digest.slice(0, 10)).match(/.{4}/g).join("-");
+const joinInOrder = (names) => names.reduce((before, after) => gettext("%(before)s, then %(after)s", { before, after }));
+const countDays = ({ since, until }) => (Number(until) - Number(since)) / DAY;
 
-export function formatDays(days) {
+function formatDays(days) {
   const number = Math.max(1, Math.round(days));
   return days >= ENDLESS_DAYS ? gettext("with no end date") : gettext("for %(time)s", { time: ngettext("%(days)s day", "%(days)s days", number, { days: number }) });
 }
 
 // Return the line with the first day of a term, in UTC.
-export const formatStart = ({ since }) => gettext("Since %(date)s.", { date: new Date(Math.min(Number(since), Date.UTC(9999, 0))).toISOString().slice(0, 10) });
+const formatStart = ({ since }) => gettext("Since %(date)s.", { date: new Date(Math.min(Number(since), Date.UTC(9999, 0))).toISOString().slice(0, 10) });
 
 // Return the name with which a council above was founded, or null.
-export async function findCouncilName(id, records) {
+async function findCouncilName(id, records) {
   const founding = await records.findForeign?.(id);
   return founding?.kind === "council.found" ? founding.body.charter.name.trim() : null;
 }
 
 // Return the name with which the person with this key joined, or null.
-export async function findPersonName(person, records) {
+async function findPersonName(person, records) {
   const membership = await records.findMembership?.(person);
   return membership ? nameMember(membership, records) : null;
 }
 
 // Return the title of a ballot or a version, or null. find: looks up an operation, and may return null.
-export async function findTitle(id, find) {
+async function findTitle(id, find) {
   const operation = await find?.(id), { title, replaces } = operation?.body ?? {};
   if (Number.isInteger(title)) return readText(operation, title)?.trim().replace(/\s+/g, " ") || null;
   return replaces ? findTitle(replaces, find) : null;
 }
 
 // Return the line with an instruction's choices as they are signed.
-export const formatSignedAnswer = ({ split, allowed }) => formatField(allowed?.length ? { field: "allowed", after: allowed } : { field: "split", after: split ?? [] });
+const formatSignedAnswer = ({ split, allowed }) => formatField(allowed?.length ? { field: "allowed", after: allowed } : { field: "split", after: split ?? [] });
 
 export const labelAnswer = (choice) => new Map([
   ["yes", gettext("Yes")], ["no", gettext("No")], ["abstain", gettext("Either is fine")],
@@ -49,7 +49,7 @@ export const labelAnswer = (choice) => new Map([
 ]).get(choice);
 
 // Return the choices of an instruction, or null if it divides the vote.
-export function listWholeChoices({ split = [], allowed = [] }) {
+function listWholeChoices({ split = [], allowed = [] }) {
   if (!split.length) return allowed.length ? allowed : null;
   return split.length === 1 && split[0].length === 3 && split[0][0] === split[0][1] && !allowed.length ? [split[0][2]] : null;
 }
@@ -81,10 +81,10 @@ const PHRASES = {
   stay: async ({ subject, text }, words, council) => gettext("have %(council)s reconsider %(text)s: “%(why)s”", { council, text: await words.subject(subject), why: text.trim() }),
   answer: async (effect, words) => gettext("answer “%(question)s” with “%(answer)s”", { question: await words.question(effect), answer: effect.text.trim() }),
 };
-export const FEDERATION_KINDS = Object.keys(PHRASES);
+const FEDERATION_KINDS = Object.keys(PHRASES);
 
 // The names and titles in these phrases, as they are signed.
-export class SignedNames {
+class SignedNames {
   constructor(records) {
     this.records = records;
   }

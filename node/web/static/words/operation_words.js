@@ -1,8 +1,9 @@
 // Say what an operation decides, from signed records alone. Receipts and the second opinion use the same sentences.
-// copy: the `records` of effect_words.js, with `findOperations` and `getState` as in council_copy.js.
+// copy: the `records` of effect_words.js, with `findOperations` and `getState` as in council_copy.js. With
+// `isBrief`, the details of effects are left out.
 import { describeEffect, nameMember, shortenKey } from "./effect_words.js";
 import { labelAnswer } from "./federation_words.js";
-import { hex, operationText } from "../base/ids.js";
+import { hex, operationText, unhex } from "../base/ids.js";
 import { formatList, gettext, language } from "../base/phone_words.js";
 import { isTickedElection, isTicks } from "../proofs/proof_elections.js";
 import { isSame, readText } from "../proofs/proof_signatures.js";
@@ -30,6 +31,7 @@ export async function findTitle(copy, id) {
   const [operation] = await copy.findOperations([id]), { title, motion, effect, replaces, call, item } = operation?.body ?? {};
   const [agenda] = call ? await copy.findOperations([hex(call)]) : [];
   if (agenda) return readText(agenda, agenda.body.titles[item]);
+  if (operation?.body.titles) return gettext("General assembly");
   if (Number.isInteger(title)) return readText(operation, title);
   const source = motion ?? replaces ?? (effect?.kind === "adopt" && effect.version);
   if (source) return findTitle(copy, hex(source));
@@ -51,7 +53,7 @@ export function formatChoice({ kind, body }, choice) {
 
 export const formatFields = (value) => JSON.stringify(value, (_, item) => (item instanceof Uint8Array ? `${hex(item.subarray(0, 4))}…` : typeof item === "bigint" ? `${item}` : item));
 export const readTitle = async (copy, id) => (await findTitle(copy, hex(id)).catch(() => null)) ?? gettext("(the title is missing)");
-export const formatEffect = async (copy, effect) => (await describeEffect(effect, copy).catch(() => null))?.join(" · ") ?? formatFields(effect);
+export const formatEffect = async (copy, effect) => (await describeEffect(effect, copy).catch(() => null))?.slice(0, copy.isBrief ? 1 : undefined).join(" · ") ?? formatFields(effect);
 export const findEffect = async (copy, { body }) => body.effect ?? (await copy.find(body.motion ?? body.ballot)).body.effect;
 const formatMotion = async (copy, id) => formatEffect(copy, await findEffect(copy, await copy.find(id)));
 
@@ -67,6 +69,8 @@ async function describeCast(copy, { id, body }, results) {
 }
 
 const describeOpening = async (copy, { id }) => gettext("Started the vote “%(title)s”.", { title: (await findTitle(copy, id)) ?? "…" });
+const describeCall = () => gettext("Called an assembly.");
+const describeSeatRecords = async (copy, { id, body }) => gettext("Passed on the records of %(council)s.", { council: await nameMember(body.seat ?? unhex(id), copy) });
 export const describeReplacement = () => gettext("Agreed to replace the counting computers.");
 const describeInvitation = () => gettext("Invited someone.");
 // Kind -> a function that returns its sentence. results: ballot -> its checked result.
@@ -78,6 +82,11 @@ export const DECIDING = new Map(Object.entries({
   "motion.withdraw": async (copy, { body }) => gettext("Withdrew an agreement: %(what)s", { what: await formatMotion(copy, body.assent) }),
   "ballot.open": describeOpening,
   "assembly.open": describeOpening,
+  "assembly.call": describeCall,
+  "assembly.convene": describeCall,
+  "seat.apply": describeSeatRecords,
+  "seat.carry": describeSeatRecords,
+  "seat.tell": describeSeatRecords,
   "ballot.support": async (copy, { body }) => gettext("Asked for a vote on “%(title)s”.", { title: await readTitle(copy, body.proposal) }),
   "ballot.early": async (copy, { body }) => gettext("Asked to end “%(title)s” early.", { title: await readTitle(copy, body.ballot) }),
   "ballot.withdraw": async (copy, { body }) => gettext("Withdrew “%(title)s”.", { title: await readTitle(copy, body.ballot) }),
