@@ -2,6 +2,7 @@
 import { readEnvelope } from "../proofs/copy_epochs.js";
 import { openCopy, readBytes } from "./copy_requests.js";
 import { withinSeconds } from "../base/browser_storage.js";
+import { findEnclosed } from "../base/enclosure.js";
 import { hex, operationText, parseOperation } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { Away } from "../sending/submit_operation.js";
@@ -10,7 +11,7 @@ const COPY_SECONDS = 1;  // a long write can hold up the copy
 const hasTexts = ({ body, contents }) => ["title", "text", "name", "reason"].every((field) => contents[body[field]] !== null);
 
 async function fetchRecord(council, id) {
-  const bytes = await readBytes(`/c/${council}/signed/${operationText(id)}`);
+  const bytes = findEnclosed(hex(id)) ?? (await readBytes(`/c/${council}/signed/${operationText(id)}`));
   const record = await readEnvelope(bytes, hex(parseOperation(council))).catch(() => null);
   insistMatches(record?.id === hex(id));
   return record;

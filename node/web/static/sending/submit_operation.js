@@ -9,13 +9,19 @@ import { note } from "./repeated_operations.js";
 
 // Sign the hall's challenge, which proves that this browser has the key. The origin is signed too, so that no other
 // hall can use the signature.
-export async function answer(key) {
-  const { challenge } = await call("/challenge", {});
+export async function answer(key, offered = null) {
+  const challenge = offered ?? (await call("/challenge", {})).challenge;
   return { challenge, signature: hex(await sign(key, "session", encode([location.origin, unhex(challenge)]))) };
 }
 
-export async function signIn(device) {
-  const reply = await call("/session", { key: personText(device.publicKey), brief: Boolean(device.until), waits: true, ...(await answer(device)) });
+// Return the challenge that came with a refusal (node/web/app.py), or with this page if it is one.
+export const challengeOf = (response) => /challenge;desc=(\w+)/.exec(response.headers.get("server-timing"))?.[1];
+export const findPageChallenge = () => performance.getEntriesByType("navigation")[0]?.serverTiming?.find(({ name }) => name === "challenge")?.description;
+
+// offered: such a challenge, which saves a request unless it has expired.
+export async function signIn(device, offered = null) {
+  const send = async (challenge) => call("/session", { key: personText(device.publicKey), brief: Boolean(device.until), waits: true, ...(await answer(device, challenge)) });
+  const reply = await send(offered).catch((error) => (offered && error.status === 403 ? send(null) : Promise.reject(error)));
   if (reply.rule) throw Object.assign(new Error(reply.message), { status: 403, rule: reply.rule, returns: reply.returns });
   if (!device.until) await noteCouncils(personText(device.publicKey), reply.councils ?? []).catch(() => {});  // full storage must not lock anyone out
   return reply;
@@ -59,13 +65,14 @@ export async function call(path, body, type = "application/json", method = "POST
   // If the session ended while the page was open, sign in again without asking the user.
   const device = response.status === 403 && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
   if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule });
-  await signIn(device);
+  await signIn(device, challengeOf(response));
   return call(path, body, type, method, false);
 }
 
 // Return the position of a new operation in the log. needs: the ids that its body names.
-export async function place(council, needs = []) {
-  const at = await call(`/c/${council}/draft`, { needs });
+// enclosed: the hall's reply, if it came with the page.
+export async function place(council, needs = [], enclosed = null) {
+  const at = enclosed ?? (await call(`/c/${council}/draft`, { needs }));
   // Some phones' clocks are years off, so operations are dated by the hall's clock, using this offset.
   return { ...at, ahead: at.now - Date.now() };
 }

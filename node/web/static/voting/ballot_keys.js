@@ -2,9 +2,17 @@
 import { compare, decode, join } from "../base/codec.js";
 import { followEpoch, readEnvelope, readFounding } from "../proofs/copy_epochs.js";
 import { openCopy, postForBytes } from "../copy/copy_requests.js";
+import { findEnclosed } from "../base/enclosure.js";
 import { hex, parseOperation, personText } from "../base/ids.js";
 import { digestOf, getProfile } from "../proofs/proof_signatures.js";
 import { insistMatches } from "../base/mismatch.js";
+
+// Return `{epochs, rolls}` from the epoch with the number `first` on.
+async function fetchEpochs(council, first) {
+  const bytes = findEnclosed("epochs"), enclosed = bytes && decode(bytes);
+  if (enclosed?.epochs[first - enclosed.first]) return { ...enclosed, epochs: enclosed.epochs.slice(first - enclosed.first) };
+  return decode(await postForBytes(`/c/${council}/copy/epochs`, { first }));
+}
 
 // Return the epoch with this digest. Those that the copy lacks are fetched and verified, but not stored.
 async function findEpoch(council, digest) {
@@ -12,7 +20,7 @@ async function findEpoch(council, digest) {
   let { epoch } = await copy.getState().catch(() => ({}));  // without storage, begin at the founding
   for (let earlier = epoch; earlier; earlier = await copy.findEpoch(earlier.number - 1)) if (earlier.digest === digest) return earlier;
   for (let foundingRoll; ; ) {
-    const { epochs, rolls } = decode(await postForBytes(`/c/${council}/copy/epochs`, { first: epoch?.number ? epoch.number + 1 : 0 }));
+    const { epochs, rolls } = await fetchEpochs(council, epoch?.number ? epoch.number + 1 : 0);
     const known = new Map(await Promise.all(rolls.map(async (roll) => [hex(await digestOf(roll)), roll])));
     if (!epoch?.number) epoch = null;
     for (const operation of await Promise.all(epochs.map((bytes) => readEnvelope(bytes, hex(id))))) {

@@ -54,7 +54,8 @@ export async function isLatestVote(device, council, { time, body }) {
 // sequence: {name, kind, subject, needs}: the name for `noteLatest`, and the ids of the ballot or call, and of other deps.
 // named: the id of the operation to replace according to the server. It may come from a device that this one does not
 //   know, so it is followed unless this phone knows a later one.
-export async function placeNext(device, council, { name, kind, subject, needs = [] }, named) {
+// enclosed: the position after that operation, if it came with the page.
+export async function placeNext(device, council, { name, kind, subject, needs = [] }, named, enclosed = null) {
   const find = (id) => recordsOf(council).find(parseOperation(id)), opening = await find(subject), theirs = named ? await find(named) : null;
   const sent = await findSent(name), { casts, others } = await findCopied(device, council, subject), copied = kind === "ballot.cast" ? casts : [];
   insistMatches(!theirs || (theirs.kind === kind && hex(theirs.body.ballot ?? theirs.body.call) === opening.id && !others.includes(theirs.author)));
@@ -62,7 +63,7 @@ export async function placeNext(device, council, { name, kind, subject, needs = 
   const latest = known.reduce((best, one) => (one.revision > best.revision ? one : best), known[0] ?? null);
   async function follow(last) {
     const replaces = last && operationText(unhex(last.id)), deps = [subject, ...needs, ...(last ? [replaces] : [])], revision = last ? last.revision + 1 : 0;
-    let at = await place(council, deps);
+    let at = await place(council, deps, last === offered ? enclosed : null);
     if (!deps.every((id) => at.deps.includes(id))) {
       const depths = await Promise.all(deps.map(async (id) => (id === replaces && last.depth) || (await find(id)).depth));
       at = { ...at, deps, depth: 1 + Math.max(...depths) };
