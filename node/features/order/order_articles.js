@@ -84,10 +84,6 @@ document.addEventListener("click", ({ target }) => {
   }
 });
 document.addEventListener("input", ({ target }) => target.closest("[data-article]") && updateSummary(target.closest("[data-article]")));
-// Open a closed row before the browser shows an error in it.
-document.addEventListener("invalid", ({ target }) => {
-  for (let fold = target.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-}, true);
 
 // The search above a long list shows only articles whose names contain the typed words, ignoring accents and case.
 // Converting to upper case first makes "ß" equal to "ss", and the Turkish "ı" equal to "i".

@@ -1,5 +1,4 @@
-// Load the scripts that only some pages need (node/web/static_files.py). They arrive before their forms work, so a press
-// never waits for one.
+// Load the parts of page.js: the scripts with actions that only some pages need (node/web/static_files.py).
 export const acts = {};
 let failures = 0;  // browsers remember an address that has failed
 
@@ -13,11 +12,22 @@ export async function importPart(name) {
   }
 }
 
-// Return whether all parts of a page have arrived. If one has not, the other forms still work.
+// Name -> whether it has arrived, for the parts of this page and of all its updates.
+const parts = new Map();
+async function loadPart(name) {
+  Object.assign(acts, await importPart(name));
+  parts.set(name, true);
+  document.dispatchEvent(new Event("part"));
+}
+
+// Return whether all actions are here that an element and its contents name.
+const NAMING = ["data-act", "data-begins", "data-uses-script-of"];
+export const hasActs = (root) => NAMING.every((name) => [root, ...root.querySelectorAll(`[${name}]`)].every((element) => !element.getAttribute(name) || acts[element.getAttribute(name)]));
+
+// Load the parts that a page links, and any that failed before. Return whether that page has all its actions now.
 export async function loadParts(page) {
-  const parts = await Promise.allSettled([...page.querySelectorAll("link[data-part]")].map(({ dataset }) => importPart(dataset.part)));
-  Object.assign(acts, ...parts.map(({ value }) => value));
-  const isComplete = parts.every(({ value }) => value);
-  if (isComplete) document.getElementById("broken")?.remove();
-  return isComplete;
+  for (const { dataset: { part } } of page.querySelectorAll("link[data-part]")) if (!parts.has(part)) parts.set(part, false);
+  await Promise.allSettled([...parts.keys()].filter((name) => !parts.get(name)).map(loadPart));
+  if ([...parts.values()].every(Boolean)) document.getElementById("broken")?.remove();
+  return hasActs(page.body);
 }
