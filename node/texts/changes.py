@@ -2,7 +2,7 @@
 
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import accumulate
 from typing import Final, NamedTuple
@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from node.texts.invisible import build_revealer, differs_only_in_joiners, reveal_invisible, reveal_passage
 from node.texts.pairing import pair_up
 from node.texts.paragraphs import Paragraph, list_paragraphs, list_sentence_spans, normalize_line_breaks
-from node.texts.places import Place, list_places, shorten
+from node.texts.places import Place, is_prose, list_places, shorten
 from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart, align_items, diff_texts
 
 MAX_SHORT_LENGTH: Final = 600
@@ -27,6 +27,7 @@ class Change(NamedTuple):
         sentences between them.
     place: where it is. `after` is empty if the section says enough. Only `compare_texts` sets it.
     origin: where it was, if it has moved.
+    context: the unchanged paragraphs that stand under a changed heading or introduction, one on each line.
     """
 
     old: range
@@ -34,6 +35,7 @@ class Change(NamedTuple):
     parts: list[DiffPart]
     place: Place = Place()
     origin: Place | None = None
+    context: str = ""
 
 
 class Differences(NamedTuple):
@@ -61,9 +63,10 @@ class Differences(NamedTuple):
 
     @property
     def size(self) -> int:
-        """The number of characters in the changed sentences, titles and file names."""
+        """The number of characters in the changed sentences, their context, titles and file names."""
         parts = [*self.title, *(part for change in self.changes for part in change.parts)]
-        return sum(len(text) for _, text in parts) + sum(map(len, (*self.added, *self.removed)))
+        contexts = [change.context for change in self.changes]
+        return sum(len(text) for _, text in parts) + sum(map(len, (*contexts, *self.added, *self.removed)))
 
     @property
     def is_short(self) -> bool:
@@ -92,7 +95,9 @@ def compare_titles(old: str, new: str) -> list[DiffPart]:
 def compare_texts(
     before: str, after: str, old_title: str = "", new_title: str = "", *, longest: int | None = MAX_TEXT_LENGTH
 ) -> Differences:
-    """Return all differences with their places. A paragraph whose place has changed is listed in full, as moved.
+    """Return all differences with their places.
+
+    A paragraph whose place has changed is shown in full: as the context of the change above it, or else as moved.
 
     longest: the most characters of a text that is compared.
     """
@@ -119,7 +124,10 @@ class _Placer:
     def place(self, changes: Sequence[Change]) -> list[Change]:
         """Return the result of `list_changes` with places and moves, in the order of the later text."""
         pairs, kept = self._pair(changes)
-        order = [b for b, a in sorted(pairs.items()) if self._was[a].key == self._now[b].key]
+        by_old = {a: one for one in kept for a in one.old}
+        by_new = {b: one for one in kept for b in one.new}
+        causes = {b: self._list_causes(b, pairs, by_old, by_new) for b in sorted(pairs)}
+        order = [b for b in causes if causes[b] is not None]
         aligned = align_items([str(b) for b in sorted(order, key=pairs.__getitem__)], [str(b) for b in order])
         moved = pairs.keys() - {order[b] for a, b in aligned if a is not None and b is not None}
         found = [self._locate(one) for one in kept if not (one.new and one.new.start in moved)]
@@ -132,7 +140,38 @@ class _Placer:
             else:
                 runs.append([b])
         found += [self._move(range(pairs[run[0]], pairs[run[-1]] + 1), range(run[0], run[-1] + 1)) for run in runs]
+        below = defaultdict[tuple[range, range], list[str]](list)
+        for b, above in causes.items():
+            if above and b not in moved and b not in by_new:
+                below[above[-1].old, above[-1].new].append(reveal_invisible(self._new[b]))
+        found = [one._replace(context="\n".join(below[one.old, one.new])) for one in found]
         return sorted(found, key=lambda one: (one.new.start, bool(one.new)))
+
+    def _list_causes(
+        self, index: int, pairs: Mapping[int, int], by_old: Mapping[int, Change], by_new: Mapping[int, Change]
+    ) -> list[Change] | None:
+        """Return the changes above a paragraph that explain its new place, the nearest last. None if it has moved.
+
+        They reword a heading or introduction, or add or remove prose directly above a list.
+
+        index: that of the paragraph in the later text.
+        by_old, by_new: the change that touches each paragraph of the earlier and the later text, if any does.
+        """
+        was, now = self._was[pairs[index]], self._now[index]
+        if was.key == now.key:
+            return []
+        gone = [a for a in was.parents if a not in map(pairs.get, now.parents)]
+        added = [b for b in now.parents if pairs.get(b) not in was.parents]
+        causes = [by_new[b] for b in now.parents if b in by_new]
+        if not all(map(is_prose, [*(self._old[a] for a in gone), *(self._new[b] for b in added)])):
+            return None
+        if not (gone or added) or (added and not any(b in pairs for b in added)):
+            return causes
+        removal = by_old.get(gone[-1]) if gone else None
+        # Without its introduction, a list may continue an earlier one. Its items have then moved.
+        if removal is None or removal.new or any(pairs.get(b) != removal.old.start - 1 for b in added):
+            return None
+        return [*causes, removal]
 
     def _pair(self, changes: Sequence[Change]) -> tuple[dict[int, int], list[Change]]:
         """Return new index -> old index for the paragraphs that both texts have, and the changes other than moves."""

@@ -26,12 +26,14 @@ class Place(NamedTuple):
     heading, intro: the headings above it, and the lines that introduce its list.
     after: the paragraph before it. If that occurs twice, the nearest one that does not comes first.
     key: equal for paragraphs under the same headings and introducing lines, even if sections were renumbered.
+    parents: the indexes of those headings and lines, in the order of `key`.
     """
 
     heading: str = ""
     intro: str = ""
     after: str = ""
     key: tuple[str, ...] = ()
+    parents: tuple[int, ...] = ()
 
     @property
     def section(self) -> str:
@@ -50,6 +52,7 @@ class _Parent(NamedTuple):
     level: str
     label: str
     key: str
+    position: int
 
 
 def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
@@ -67,12 +70,19 @@ def list_places(paragraphs: Sequence[Paragraph]) -> list[Place]:
             is_listed = not name.endswith(_COLONS) and not any(one.level for one in intros)
             intros = [one for one in intros[:1] if is_listed and one.key.endswith(_COLONS)]
         heading, intro = (" › ".join(one.label for one in parents) for parents in (headings, intros))
-        places.append(Place(heading, intro, after, tuple(one.key for one in (*headings, *intros))))
+        above = [*headings, *intros]
+        keys, positions = tuple(one.key for one in above), tuple(one.position for one in above)
+        places.append(Place(heading, intro, after, keys, positions))
         is_unique = counts[name] == 1
         key = name if is_unique or (style == "heading" and name == words) else paragraph.text.strip()
-        (headings if style == "heading" else intros).append(_Parent(level, label, key))
+        (headings if style == "heading" else intros).append(_Parent(level, label, key, len(places) - 1))
         after, unique = (label, label) if is_unique else (f"{unique} … {label}".lstrip(), unique)
     return places
+
+
+def is_prose(text: str) -> bool:
+    """Return whether a paragraph ends as a sentence does, and is neither a heading nor an item of a list."""
+    return find_style(text)[0] not in ("heading", "item") and text.rstrip().endswith(tuple(".!?。؟"))
 
 
 def _parse(text: str) -> tuple[str, str, str, str, str]:

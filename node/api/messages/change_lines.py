@@ -17,12 +17,14 @@ def format_differences(found: Differences, language: Language, *, marked: bool =
     marked: whether changed words stand out, as `[-20-]` and `{+2000+}`.
     """
     lines = [language.gettext("Title:"), *_format_sides(found.title, language, marked)] if found.title else []
+    unchanged = language.gettext("Unchanged below it:")
     for change in found.changes:
         place = _describe_place(change.place, language)
         if change.origin is not None:
             lines.append(language.gettext("Moved from: %(place)s", place=_describe_place(change.origin, language)))
             place = language.gettext("Moved to: %(place)s", place=place)
         lines += [place, *_format_sides(change.parts, language, marked)]
+        lines += [f"  {unchanged} {line}" for line in change.context.split("\n") if line]
     if not found.is_known:
         lines.append(
             language.gettext("The texts cannot be compared here: one is too long, deleted, or has not arrived yet.")

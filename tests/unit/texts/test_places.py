@@ -36,7 +36,36 @@ def test_an_item_that_changes_sides_is_the_only_change(form):
     ],
 )
 def test_renaming_a_heading_lists_everything_below_it(text):
-    assert list_moves(text, text.replace("Allowed", "Banned"))[0][1] == text.replace("\n\n", "\n").partition("\n")[2]
+    (change,) = compare_texts(text, text.replace("Allowed", "Banned")).changes
+    assert (change.origin, change.context) == (None, text.replace("\n\n", "\n").partition("\n")[2])
+
+
+@pytest.mark.parametrize(
+    "intro",
+    [
+        "We begin at 04:30. Call if you are ill.",
+        "We begin at 04:00.\n\nCall if you are ill.",
+        "We begin at 04:00. Call if you are ill.\n\nBring an apron.",
+        "",
+    ],
+)
+def test_an_edit_above_a_list_is_one_change_with_the_list_as_context(intro):
+    wages = "• Early: 18 €\n• Shop: 16 €"
+    texts = [f"# Shifts\n{one}\n\n{wages}" for one in ("We begin at 04:00. Call if you are ill.", intro)]
+    for found in (compare_texts(*texts), compare_texts(*reversed(texts))):
+        assert [(one.origin, one.context) for one in found.changes] == [(None, wages)]
+        assert format_differences(found, load_language())[-1] == "  Unchanged below it: • Shop: 16 €"
+
+
+def test_a_changed_item_under_a_renamed_heading_is_shown_once():
+    found = compare_texts("# Wages\n- Early: 18\n- Shop: 16", "# Our wages\n- Early: 18\n- Shop: 17")
+    assert [(one.origin, one.context) for one in found.changes] == [(None, "- Early: 18"), (None, "")]
+
+
+def test_items_that_join_another_list_have_moved():
+    text = "These are allowed.\n- dogs\n\n{}- fires"
+    moves = list_moves(text.format("These are banned.\n"), text.format(""))
+    assert moves == [("These are banned.", "- fires", "These are allowed.")]
 
 
 @pytest.mark.parametrize(("between", "shown"), [("", ""), ("It is painted yellow. ", "… ")])
@@ -81,12 +110,13 @@ def read_meanings(lines):
     for line in lines:
         if line[0] != "-":
             heading, intro = (line, "") if line[0] == "#" else (heading, line)
-        meanings[line.strip("#-: ")] = line, heading, intro
+        meanings[line.strip("#-:. ")] = line, heading, intro
     return meanings
 
 
-def test_whatever_is_not_shown_has_kept_its_words_place_and_order():
-    random, forms = Random(1), ["# W{}x", "W{}x:", "- W{}x", "- W{}x", "- W{}x"]
+@pytest.mark.parametrize("intro", ["W{}x:", "W{}x."])
+def test_whatever_is_not_shown_has_kept_its_words_place_and_order(intro):
+    random, forms = Random(1), ["# W{}x", intro, "- W{}x", "- W{}x", "- W{}x"]
     for _ in range(400):
         old = [random.choice(forms).format(number) for number in range(random.randint(4, 12))]
         new = old.copy()
@@ -95,6 +125,6 @@ def test_whatever_is_not_shown_has_kept_its_words_place_and_order():
             at = random.randint(0, len(new))
             new[at:at] = random.choice([taken, taken, [], [random.choice(forms).format(number)]])
         changes = compare_texts("\n\n".join(old), "\n\n".join(new)).changes
-        shown = set(re.findall(r"W\d+x", " ".join(text for one in changes for _, text in one.parts)))
+        shown = set(re.findall(r"W\d+x", str([(one.parts, one.context) for one in changes])))
         before, after = ([one for one in read_meanings(side).items() if one[0] not in shown] for side in (old, new))
         assert before == after, (old, new)
