@@ -16,6 +16,7 @@ from node.api.queries.amendments import Carried
 from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.api.queries.suggestions import list_unanswered_suggestions
+from node.api.queries.text_votes import MAX_VOTE_WAIT_MS, find_deciding_vote, list_open_votes
 from node.i18n.languages import gettext_noop
 from node.pending.ballots import list_allowed_openers
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, MemberSet, PendingItem
@@ -32,9 +33,10 @@ _PROPOSES_COPY: Final = gettext_noop(
     "%(name)s proposed the same text. Agree to it too, so that your yes counts for both."
 )
 _MIN_SUPPORT: Final = 2
-"""The number of members who have to agree to an alternative before the others are asked, and not only told."""
-_MAX_VOTE_WAIT_MS: Final = 31 * 86_400_000
-"""How long before its end a vote on a text takes the place of agreeing. One member could otherwise shelve it for years."""
+"""The number of members who have to agree to an alternative before the others are asked, and not only told.
+
+For a change to a decided text one is enough, since it competes with no open text.
+"""
 _MAX_ASKED: Final = 3
 """The most alternatives of a proposal about which members are asked, one after the other."""
 
@@ -192,7 +194,7 @@ def _build_item(
     council, asked, best = snapshot.council, wordings[0], wordings[0].best
     is_final, is_in_force = _is_final(council, proposal), proposal.id in council.head.adopted
     ballot, answered = statuses.find_ballot(proposal, asked), _list_answered(snapshot, asked)
-    if ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline - _MAX_VOTE_WAIT_MS):
+    if ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline - MAX_VOTE_WAIT_MS):
         ballot = None
     can = {
         "motion.assent": NO_MEMBERS
@@ -226,8 +228,7 @@ def _build_item(
         needed=statuses.get_needed(asked),
         idle=best is not None and best.idle,
     )
-    if ballot is not None:
-        snapshot.has_vote_ended(ballot.current.deadline)
+    if _is_in_vote(snapshot, asked) or (ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline)):
         return item._replace(is_optional=True)  # Everyone is asked to vote instead.
     if is_final or (best is not None and best.met):
         return item._replace(
@@ -244,16 +245,24 @@ def _build_item(
         requests += _ask_about_text(snapshot, statuses, item, proposal, asked)
     if is_text:
         requests += _ask_about_suggestions(snapshot, proposal)
-    requests += [_ask_about_copy(one) for one in wordings if one.split]
+    requests += [_ask_about_copy(one) for one in wordings if one.split and not _is_in_vote(snapshot, one)]
     requests += [
         _ask_about_alternative(snapshot, statuses, proposal, one)._replace(page=_get_page(proposal, one.version))
         for one in statuses.list_open_alternatives(proposal)[:_MAX_ASKED]
-        if not statuses.is_rejected(proposal, one)
+        if not (statuses.is_rejected(proposal, one) or _is_in_vote(snapshot, one))
     ]
     return item._replace(
         requests=tuple(requests),
         is_optional=not any(request.members for request in requests) and (is_stuck or not is_text),
     )
+
+
+def _is_in_vote(snapshot: CouncilSnapshot, wording: Wording) -> bool:
+    """Return whether a vote takes the place of agreeing to a wording. The snapshot expires when that changes."""
+    for ballot in list_open_votes(snapshot.service, snapshot.council, wording.version.id):
+        snapshot.has_vote_ended(ballot.current.deadline - MAX_VOTE_WAIT_MS)
+        snapshot.has_vote_ended(ballot.current.deadline)
+    return find_deciding_vote(snapshot.service, snapshot.council, wording.version.id) is not None
 
 
 def _ask_about_suggestions(snapshot: CouncilSnapshot, proposal: Proposal) -> Iterator[ActionRequest]:
@@ -308,7 +317,7 @@ def _ask_about_copy(wording: Wording) -> ActionRequest:
 def _ask_about_alternative(
     snapshot: CouncilSnapshot, statuses: ProposalStatuses, proposal: Proposal, wording: Wording
 ) -> ActionRequest:
-    """Tell members of an alternative, or ask them about it once it has a second supporter or lacks only one."""
+    """Tell members of an alternative, or ask them about it once it has enough supporters or lacks only one."""
     council, version, count = snapshot.council, wording.version, wording.best
     decides = wording.agree + 1 >= statuses.get_needed(wording)
     awaited = snapshot.voters - _list_answered(snapshot, wording)
@@ -316,9 +325,10 @@ def _ask_about_alternative(
         awaited -= {version.author}
     says = _PROPOSES_CHANGE if proposal.id in council.head.adopted else None
     author = statuses.find_origin(proposal, version).author
-    if wording.agree < _MIN_SUPPORT and not decides:
+    support = 1 if proposal.id in council.head.adopted else _MIN_SUPPORT
+    if wording.agree < support and not decides:
         return ActionRequest("new-alternative", awaited, version.time, author, fresh=True, says=says)
-    times = [] if count is None else sorted(map(council.time_of, count.assents))[:_MIN_SUPPORT]
+    times = [] if count is None else sorted(map(council.time_of, count.assents))[:support]
     return ActionRequest("alternative", awaited, max([version.time, *times]), author, fresh=not decides, says=says)
 
 

@@ -170,7 +170,7 @@ class _Today:
         voted = self._find_today(ballot, [cast.voter for cast in casts])
         if len(voted) < (quorum if ballot.assembly is None else min(2, quorum)):
             return "too few voted"
-        yes = {self._find_signer(cast.id) for cast in casts if cast.choice == "yes"}
+        yes = {self._find_signer(cast.id) for cast in casts if cast.choice in ("yes", "agree")}
         return self._judge_signers(effect, yes & self._voters)
 
     def _judge_signers(self, effect: Mapping[str, Any], yes: Set[bytes]) -> str:

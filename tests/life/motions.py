@@ -21,6 +21,7 @@ from tests.life.proposal_model import (
     find_choice,
     get_proposal,
     is_draft,
+    is_in_vote,
     list_choices,
     read_words,
 )
@@ -287,7 +288,8 @@ class MotionsFeature(Feature):
             alternatives = [one for one in choices if one.role == "alternative"]
             is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)
             for choice in alternatives[:_UNFOLDED] if choices and not is_settled else ():
-                if any(one.final and one.adopts in choice.ids for one in c.council.box.ballots.values()):
+                ballots = c.council.box.ballots.values()
+                if is_in_vote(c, choice.ids[0]) or any(one.final and one.adopts in choice.ids for one in ballots):
                     continue  # a vote has asked everyone
                 if who not in self._list_decided(c, choice) and c.member(who) != choice.versions[0].author:
                     yield ExpectedItem(frozenset({proposal.id}), "an alternative")
@@ -300,7 +302,7 @@ class MotionsFeature(Feature):
             for ballot in c.council.box.running.values()
             if not ballot.refused() and 0 < ballot.current.deadline - c.shelf.clock() <= 31 * DAY
         }
-        return choices if choices and voted.isdisjoint(choices[0].ids) else []
+        return choices if choices and voted.isdisjoint(choices[0].ids) and not is_in_vote(c, choices[0].ids[0]) else []
 
     def _list_decided(self, c: Commune, choice: Choice) -> frozenset[str]:
         """Return the names of those who have answered. If one more agreement from anyone decides, no yes counts."""

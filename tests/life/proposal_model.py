@@ -1,16 +1,17 @@
 """Which version of a proposal is its text, and which others are open, derived from the signed operations alone.
 
-Nothing here asks the product, so that the laws can compare the two.
+Nothing here asks the product, except whether a ballot is open, so that the laws can compare the two.
 """
 
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from node.api.queries.ballots import is_open
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
 from protocol.council.operations.kinds import Adopt
-from tests.life.commune import Commune, ImpossibleAction
+from tests.life.commune import DAY, Commune, ImpossibleAction
 
 __all__ = [
     "Choice",
@@ -22,8 +23,10 @@ __all__ = [
     "get_proposal",
     "get_version",
     "is_draft",
+    "is_in_vote",
     "is_overtaken",
     "list_authors",
+    "list_blockers",
     "list_choices",
     "list_past",
     "list_replaced",
@@ -129,6 +132,37 @@ def is_overtaken(c, version):
     """Return whether another version was adopted after this one was written."""
     adopted, dag = c.council.head.adopted.get(get_proposal(c, version).id), c.council.dag
     return adopted is not None and adopted.version != version and dag.epoch[dag.rows[version]] < adopted.epoch
+
+
+def _list_votes_on(c, version):
+    """List the ballots that would adopt this version, or another with the same words."""
+    words, same = read_words(c, version), {version}
+    if all(words) and not carries_data(c, version):
+        same |= {
+            id for id in get_proposal(c, version).versions if read_words(c, id) == words and not carries_data(c, id)
+        }
+    return [one for one in c.council.box.ballots.values() if one.adopts in same]
+
+
+def is_in_vote(c, version):
+    """Return whether most members are asked to vote on a version's words within a month, instead of agreeing."""
+    return any(
+        is_open(c.shelf, c.council, one)
+        and one.current.deadline - c.shelf.clock() <= 31 * DAY
+        and 2 * len(one.roll) > sum(member.has_vote for member in c.council.head.members.values())
+        for one in _list_votes_on(c, version)
+    )
+
+
+def list_blockers(c, version):
+    """List the members whose last vote on a version's words is a block, and who do not agree to it."""
+    casts = {id for one in _list_votes_on(c, version) for id in one.casts}
+    last = {
+        c.council.membership_of(one.id): one.body["choice"] for one in list_said(c, "ballot.cast") if one.id in casts
+    }
+    choice = find_choice(c, version)
+    asked = c.council.head.members.keys() - (choice.yes if choice else ())
+    return [who for who in asked if last.get(who) == "block"]
 
 
 def list_authors(c, id):

@@ -22,8 +22,10 @@ from tests.life.proposal_model import (
     get_proposal,
     get_version,
     is_draft,
+    is_in_vote,
     is_overtaken,
     list_authors,
+    list_blockers,
     list_choices,
     list_replaced,
     read_words,
@@ -127,7 +129,12 @@ class _PageReader:
                 self.problems.append(f"the button of {where} signs or withdraws other versions than the rules say")
         is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)
         is_asked = any(id in one.ids and self.me not in one.yes for one in list_choices(c, proposal))
-        if is_asked and not (forms or is_settled or is_draft(c, proposal)):
+        if is_asked:
+            self._find_blocks(where, id, answer)
+        if is_asked and is_in_vote(c, id):
+            if forms or "Go to the vote" not in answer.read():
+                self.problems.append(f"{where} offers more or less than the vote on its version")
+        elif is_asked and not (forms or is_settled or is_draft(c, proposal)):
             self.problems.append(f"{where} has no button for an open version")
         return page
 
@@ -147,6 +154,7 @@ class _PageReader:
         for form in self._list_forms(page):
             for version in await self._press(where, form):
                 self._compare_frame(where, version, form.closest("details") or page)
+                self._find_blocks(where, version, page)
                 printed = [text.read() for poster in page.select(".poster") for text in poster.select(".said")]
                 title, text = read_words(self._c, version)
                 if page.select("#papers") and text != title and list_lines(text) not in printed:
@@ -241,6 +249,11 @@ class _PageReader:
             self.problems.append(f"{where} shows a change that the version does not make")
         if where != "Decided" and c.council.head.in_force(proposal.id) and new - old - added - {"None"}:
             self.problems.append(f"{where} does not show all that an amendment changes")
+
+    def _find_blocks(self, where, version, element):
+        for who in list_blockers(self._c, version):
+            if f"{self._c.shown_as(who)} cannot live with it" not in " ".join(element.read()):
+                self.problems.append(f"{where} asks about a version without showing a block")
 
     def _names_author(self, version, element):
         return any(self._c.shown_as(who) in " ".join(element.read()) for who in list_authors(self._c, version))

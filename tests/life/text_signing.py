@@ -11,6 +11,7 @@ from tests.life.proposal_model import (
     find_base,
     find_choice,
     get_proposal,
+    is_in_vote,
     list_choices,
     list_replaced,
     map_support,
@@ -46,6 +47,8 @@ def agree_to_version(c: Commune, who: str, version: bytes) -> None:
     proposal, versions = get_proposal(c, version), list_signed(c, version)
     if not versions or c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id):
         raise ImpossibleAction("it is not open")
+    if is_in_vote(c, version):
+        raise ImpossibleAction("the page only leads to the vote")
     _agree(c, who, versions, list_replaced(c, c.member(who), version))
 
 
@@ -68,6 +71,8 @@ def publish_version(c: Commune, who: str, on: bytes, words: Words, note: str = "
         raise ImpossibleAction("it would change nothing")
     for choice in () if is_proposer else list_choices(c, proposal):
         if read_words(c, choice.ids[0]) == words and not carries_data(c, choice.ids[0]):
+            if is_in_vote(c, choice.ids[0]):
+                raise ImpossibleAction("the page only leads to the vote")
             _agree(c, who, choice.ids if c.council.charter.behaviour.decisions_in_sequence else choice.ids[:1], [])
             return choice.ids[0]
     agreed = [id for id, count in map_support(c, proposal).items() if me in count.yes]
@@ -75,7 +80,7 @@ def publish_version(c: Commune, who: str, on: bytes, words: Words, note: str = "
     texts = {name: text for name, text in (("text", words.text), ("title", words.title), ("note", note)) if text}
     body = {"proposal": proposal.id, "replaces": base.id, **{name: index for index, name in enumerate(texts)}}
     version = c.say(who, "proposal.amend", body, *{proposal.id, base.id}, texts=tuple(texts.values()))
-    if not needs_assembly(c, proposal):
+    if not (needs_assembly(c, proposal) or is_in_vote(c, version)):
         _agree(c, who, [version], own)
     return version
 

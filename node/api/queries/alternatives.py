@@ -240,6 +240,15 @@ def compute_wording_digest(
     return None if title is None else (title, body_digest)
 
 
+def is_same_wording(service: CouncilSource, council: Council, one: bytes, other: bytes) -> bool:
+    """Return whether two versions of a proposal are known to have the same title, text and files, and no other data."""
+    if one == other:
+        return True
+    proposal = council.talk.proposals[council.talk.proposal_of[one]]
+    first, second = (compute_wording_digest(service, council, proposal, proposal.versions[id]) for id in (one, other))
+    return first is not None and first == second and not any(carries_data(service, council, id) for id in (one, other))
+
+
 def carries_data(service: CouncilSource, council: Council, version: bytes) -> bool:
     """Return whether adopting a version puts more than its words into effect, such as a rota or an app."""
     return bool(hooks.find_carried_data.find(service.faults, service, council, version))

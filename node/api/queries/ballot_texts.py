@@ -1,8 +1,11 @@
 """Load the exact versions on which members vote, each with its author and files."""
 
+from typing import Literal
+
 from node.api.messages.attachments import attachment_text, format_version_title, list_attached_files
 from node.api.messages.current_text import find_current_text
 from node.api.messages.people import PeopleNames
+from node.api.queries.alternatives import is_same_wording
 from node.api.schemas.ballots import PinnedText, TextRole
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -17,6 +20,19 @@ def list_ballot_versions(council: Council, ballot: Ballot) -> list[bytes]:
     """
     decided = ballot.adopts or ballot.body.endorses
     return [id for id in dict.fromkeys([decided] if decided else ballot.body.pins) if id in council.talk.proposal_of]
+
+
+def compare_adopted_text(service: CouncilSource, council: Council, ballot: Ballot) -> Literal["same", "other"] | None:
+    """Return whether the text that was adopted since a ballot opened has the wording that the ballot would adopt.
+
+    None if the ballot adopts no text, or if the text that it would replace is still the adopted one.
+    """
+    if ballot.adopts is None or ballot.adopts not in council.talk.proposal_of:
+        return None
+    adopted = council.adopted(council.talk.proposal_of[ballot.adopts])
+    if adopted is None or adopted.epoch <= ballot.epoch or adopted.version not in council.talk.proposal_of:
+        return None
+    return "same" if is_same_wording(service, council, ballot.adopts, adopted.version) else "other"
 
 
 def build_pinned_texts(

@@ -21,7 +21,7 @@ from node.api.messages.waiting_details import describe_asked_effect
 from node.api.messages.waiting_effects import describe_ballot_title, find_asked_effect
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.ballot_results import build_ballot_result, build_result_line, find_certificate
-from node.api.queries.ballot_texts import build_pinned_texts
+from node.api.queries.ballot_texts import build_pinned_texts, compare_adopted_text
 from node.api.queries.doubtful_decisions import describe_ballot_doubt
 from node.api.queries.endorsements import build_ballot_endorsement, find_idle_endorsement_reason
 from node.api.queries.obsolete_motions import find_obsolete_reason
@@ -251,6 +251,7 @@ def _build_head(service: CouncilSource, council: Council, names: PeopleNames, ba
         withdrawn=describe_withdrawal(names, ballot),
         counting=len(ballot.counting),
         secret=ballot.secret,
+        adopted_since=compare_adopted_text(service, council, ballot),
     )
 
 

@@ -6,6 +6,7 @@ from node.api.messages.attachments import attachment_text, find_missing_part, fo
 from node.api.messages.change_lines import NOT_ARRIVED, format_differences
 from node.api.messages.objections import list_objections
 from node.api.messages.people import PeopleNames
+from node.api.queries.proposal_status import trace_version
 from node.api.queries.text_changes import (
     compare_in_thread,
     find_basis,
@@ -15,6 +16,7 @@ from node.api.queries.text_changes import (
     list_effects,
     locate_version,
 )
+from node.api.queries.text_votes import format_blocks
 from node.councils.visitor_view import CouncilSource
 from node.texts.places import shorten
 from protocol.council.council import Council
@@ -49,9 +51,17 @@ async def _describe_version(service: CouncilSource, council: Council, id: bytes,
     for old, heading in headings.items():
         found = await compare_in_thread(service, council, old, id)
         lines += [heading, *(f"    {line}" for line in format_differences(found, names.language, marked=True))]
-    if lines and (note := attachment_text(service, council, id, getattr(version.body, "note", None))):
+    origin, earlier = trace_version(service, council, names, id)
+    if origin is not version:
+        lines.append(f"This is the change by {names.person(origin.author).name}, merged into the text decided since.")
+    if lines and (note := attachment_text(service, council, origin.id, getattr(origin.body, "note", None))):
         lines.append(f"Reason: {shorten(note)}")
     agree = {member for member, _, one in list_assents(council, proposal) if one == (id, "agreed")}
-    if against := [names.person(one).name for one in list_objections(service, council, [id]) if one not in agree]:
+    objectors = list_objections(service, council, [id, *earlier])
+    if against := [names.person(one).name for one in objectors if one not in agree]:
         lines.append(f"Not as it stands: {', '.join(against)}. The reasons are in the comments.")
-    return lines if council.head.is_version_in_force(id) else lines + list_effects(service, council, id)
+    if council.head.is_version_in_force(id):
+        return lines
+    # Member councils read these lines too, but what was said is only for this council's own members.
+    blocks = format_blocks(service, council, names, id, reasons=me is not None)
+    return [*lines, *blocks, *list_effects(service, council, id)]

@@ -345,6 +345,23 @@ class ProposalStatuses:
         return None
 
 
+def trace_version(
+    service: CouncilSource, council: Council, names: PeopleNames, id: bytes
+) -> tuple[Version, tuple[bytes, ...]]:
+    """Return the amendment whose merge the version `id` equals, and the ids of the versions that stood for it before.
+
+    Whoever agrees first signs a merge, but its author, reason and objections are those of the amendment. Any other
+    version is returned itself, without ids.
+    """
+    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    version = proposal.versions[id]
+    if len(proposal.versions) < 4 or proposal.id not in council.head.adopted:  # a text, two amendments, a merge
+        return version, ()
+    statuses = ProposalStatuses(service, council, names)
+    carried = statuses.find_carried(proposal, id)
+    return statuses.find_origin(proposal, version), () if carried is None else carried.ids
+
+
 def is_reserved(council: Council, proposal: bytes) -> bool:
     """Return whether only an assembly can adopt a version of a proposal: one has decided on it, or is about to."""
     return is_text_reserved(council.head, proposal) or bool(list_holding_calls(council.head, proposal))

@@ -10,7 +10,7 @@ from node import hooks
 from node.api.messages.attachments import attachment_text, list_attached_files, proposal_title, version_number
 from node.api.messages.current_text import find_base_version, is_version_erased, list_latest_versions
 from node.api.messages.people import PeopleNames
-from node.api.queries.alternatives import carries_data
+from node.api.queries.alternatives import carries_data, is_same_wording
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.cache import cached_by_texts
 from node.api.queries.comments import list_comments
@@ -21,6 +21,7 @@ from node.api.queries.proposal_status import ProposalStatuses, get_adoption, lis
 from node.api.queries.rules_and_tasks import is_rule
 from node.api.queries.strongly_affected import list_affected_by_proposal
 from node.api.queries.suggestions import build_suggestion_answer, list_suggestions
+from node.api.queries.text_votes import format_vote_warnings, map_version_ballots
 from node.api.queries.twins import group_twins
 from node.api.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.api.schemas.annotations import SummaryAnswer
@@ -140,7 +141,7 @@ def build_proposal_answer(
 
     newest: include only so many of the latest comments, and those that they reply to.
     statuses: to reuse, if the caller has them.
-    brief: whether to leave out the motions, comments and suggestions, which take the most time.
+    brief: whether to leave out the motions, comments, suggestions and warnings, which take the most time.
     texts: the ids of the only versions whose text is read, since a member can write any number of long ones.
     """
     statuses = statuses or ProposalStatuses(service, council, PeopleNames(service, council))
@@ -237,11 +238,26 @@ def build_proposal_answer(
         voting=[
             format_operation_id(one.adopts) for one in statuses.list_endangered_ballots(proposal, None) if one.adopts
         ],
+        vote_warnings={} if brief else _map_vote_warnings(service, council, statuses, proposal),
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)
             for suggestion in (() if brief else list_suggestions(council, proposal))
         ],
     )
+
+
+def _map_vote_warnings(
+    service: CouncilSource, council: Council, statuses: ProposalStatuses, proposal: Proposal
+) -> dict[str, list[str]]:
+    if map_version_ballots(council).keys().isdisjoint(proposal.versions):
+        return {}
+    return {
+        format_operation_id(id): lines
+        for wording in statuses.list_open(proposal)
+        if (lines := format_vote_warnings(service, council, statuses.names, wording.version.id))
+        for id in proposal.versions
+        if is_same_wording(service, council, wording.version.id, id)
+    }
 
 
 def _build_version(

@@ -438,6 +438,8 @@ class ProposalAnswer(Answer, frozen=True):
     """The amendments that were open when another was decided."""
     voting: list[str] = msgspec.field(default_factory=list)
     """The versions that running ballots would adopt. Deciding another version first makes those ballots pointless."""
+    vote_warnings: dict[str, list[str]] = msgspec.field(default_factory=dict)
+    """Each open version -> sentences about the votes and blocks that agreeing to it would overrule, if there are any."""
 
     def get_version(self, version: str) -> VersionAnswer:
         """Return the version with this id."""

@@ -13,7 +13,7 @@ from node.api.messages.change_lines import NOT_ARRIVED
 from node.api.schemas import ProposalAnswer, Resolved, VersionAnswer
 from node.cli.actions.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
 from node.cli.actions.seen_versions import load_seen_versions
-from node.cli.actions.signed_texts import confirm_missing
+from node.cli.actions.signed_texts import OVERRULE, confirm_missing, confirm_overruling
 from node.cli.actions.signing import Signer
 from node.cli.actions.sole_decisions import explain_missing_say
 from node.cli.actions.version_output import (
@@ -143,10 +143,11 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         if proposal.adopted is None and text is not proposal.versions[0]:
             lines += format_version_changes(proposal, text, version)
     lines += format_for_signing(proposal, version)
-    lines += warnings
+    lines = [*(line for line in lines if line not in warnings), *warnings]
     signer.show_summary({})
     if not (chosen.asks and signs):
         print_notes(lines)
+        confirm_overruling(signer, proposal, version.version)
         return confirm_missing(signer, lines)
     if NOT_ARRIVED in lines:
         lines.append(lines.pop(lines.index(NOT_ARRIVED)))  # A long text would push it off the screen.
@@ -164,10 +165,12 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         and not (standing.forming or standing.lacking_classes)
         and len({*version.agree, me}) >= standing.needed
     )
-    return get_consent().set_question("Your agreement decides this. Agree?" if decides else "Agree?")
+    question = OVERRULE if version.version in proposal.vote_warnings else "Agree?"
+    return get_consent().set_question(f"Your agreement decides this. {question}" if decides else question)
 
 
 def _list_warnings(proposal: ProposalAnswer, version: str) -> Iterator[str]:
+    yield from proposal.vote_warnings.get(version, ())
     if set(proposal.voting) - {version}:
         yield "A vote on another version is running. If this one is decided first, that vote has no effect."
     if any(version in one.versions for one in proposal.amendments):

@@ -127,7 +127,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
         "own": own,
         "changed": changed,
         "carried": carried,
-        "has_buttons": is_short and read in (None, fresh) and not has_more,
+        "has_buttons": is_short and read in (None, fresh) and not (has_more or changed.vote),
         "headline": describe_amendment(visit, changed.author.name, changed.total)
         if own.holds and not own.is_again
         else None,

@@ -53,16 +53,15 @@ def build_carried_change(
         return None
     text, base = statuses.arrange(proposal).current.version.id, find_base_version(council, proposal).id
     settled = compare_versions(service, council, carried.base, base)
-    origin = build_quick_change(
-        visit, carried.origin.id, also=[*carried.ids, *(carried.wording.ids if carried.wording else ())]
-    )
+    if carried.wording is not None:
+        change = build_quick_change(visit, version.id, also=carried.wording.ids)
+        return CarriedChange(change._replace(discarded=None), settled)
+    origin = build_quick_change(visit, carried.origin.id, also=carried.ids)
     if carried.text is None:
         differences = compare_versions(service, council, carried.base, carried.origin.id)
         return CarriedChange(origin._replace(differences=differences, discarded=None), settled, overlaps=True)
-    change = build_quick_change(visit, version.id if carried.wording else carried.files.id)
+    change = build_quick_change(visit, carried.files.id)
     change = change._replace(author=origin.author, reason=origin.reason, voices=origin.voices, discarded=None)
-    if carried.wording is not None:
-        return CarriedChange(change, settled)
     words = _compare_merge(
         read_whole_text(service, council, text) or "",
         carried.text,
@@ -75,6 +74,7 @@ def build_carried_change(
         title=carried.title,
         why="in_force",
         lookalike=None,
+        vote=None,
         differences=words._replace(added=files.added, removed=files.removed, basis=files.basis),
         obstacle="long" if len(carried.text) > MAX_TEXT_LENGTH else change.obstacle,
     )

@@ -5,8 +5,11 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import Final, Literal, NamedTuple
 
+from msgspec.structs import replace
+
 from node.api.messages.attachments import attachment_text, find_missing_part, format_version_title, proposal_title
 from node.api.queries.ballot_texts import build_pinned_text
+from node.api.queries.proposal_status import trace_version
 from node.api.queries.text_changes import (
     Basis,
     Why,
@@ -18,6 +21,7 @@ from node.api.queries.text_changes import (
     list_effects,
     locate_version,
 )
+from node.api.queries.text_votes import find_deciding_vote
 from node.api.schemas import PersonAnswer
 from node.api.schemas.ballots import PinnedText
 from node.texts.changes import MAX_SHORT_LENGTH, Differences
@@ -49,6 +53,7 @@ class ChangeView(NamedTuple):
     effects: what adopting it does besides its words and files.
     has_seen_basis: whether this browser is known to have shown `basis`. People can say no to a text that is missing.
     discarded: the differences from a decided version that lacks endorsement, and that this one would replace.
+    vote: the address of the running vote that takes the place of agreeing, if there is one.
     matter: the subject that `effects` names, and that a yes has to sign. None if the page itself takes care of that.
     """
 
@@ -67,6 +72,7 @@ class ChangeView(NamedTuple):
     effects: Sequence[str]
     has_seen_basis: bool
     discarded: Differences | None
+    vote: str | None
     matter: str | None = None
 
     @property
@@ -112,7 +118,8 @@ def build_quick_change(
 ) -> ChangeView:
     """Return the result of `build_change`, but without comparing long texts for the first time."""
     service, council = visit.service, visit.council
-    text = build_pinned_text(service, council, visit.names, id)
+    origin, earlier = trace_version(service, council, visit.names, id)
+    text = replace(build_pinned_text(service, council, visit.names, id), author=visit.names.person(origin.author))
     me, seen = (None, None) if visit.is_for_download else (visit.me, _find_seen(visit, id))
     basis, lookalike = find_basis(service, council, id, me, seen, latest=ballot is not None), None
     if basis is not None and (rule := find_lookalike(service, council, id)) is not None:
@@ -123,23 +130,24 @@ def build_quick_change(
     if found and isinstance(effect, Adopt) and (old := council.coming().in_force(effect.proposal)):
         # A ballot has a subject of its own, whatever the motions on its version name.
         found = found._replace(matters=None if old.matter == effect.matter else (old.matter, effect.matter))
-    decided = find_discarded(council, id)
+    decided, vote = find_discarded(council, id), find_deciding_vote(service, council, id)
     return ChangeView(
         text=text,
         title=proposal_title(service, council, *locate_version(council, id)) or text.title,
-        author=visit.names.person(locate_version(council, id)[1].author),
+        author=text.author,
         address=visit.get_version_path(id),
         basis=None if basis is None else basis.id,
         basis_title="" if basis is None else format_version_title(service, council, basis.id),
         why=None if basis is None else basis.why,
         differences=found,
         lookalike=lookalike,
-        reason=attachment_text(service, council, id, getattr(locate_version(council, id)[1].body, "note", None)),
-        voices=list_voices(visit, id, ballot, also),
+        reason=attachment_text(service, council, origin.id, getattr(origin.body, "note", None)),
+        voices=list_voices(visit, id, ballot, [*also, *earlier]),
         obstacle=_find_obstacle(visit, id, text),
         effects=list_effects(service, council, id),
         has_seen_basis=bool(seen and basis and seen.id == basis.id),
         discarded=compare_versions(service, council, decided, id, quick=True) if decided else None,
+        vote=None if vote is None else visit.get_page_path(vote.id),
     )
 
 

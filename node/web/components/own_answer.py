@@ -7,6 +7,7 @@ from node.api.messages.current_text import find_base_version
 from node.api.messages.objections import list_objections
 from node.api.queries.alternatives import Wording, list_bases
 from node.api.queries.proposal_status import ProposalStatuses, find_proposed_matter
+from node.api.queries.text_votes import find_overruling_warning
 from node.api.schemas import StandingAnswer
 from node.web.components.pending_items import describe_silent_members
 from node.web.rendering import get_reader
@@ -78,6 +79,8 @@ def build_own_answer(
     unheard = describe_silent_members(visit, format_operation_id(proposal.id)) if is_first else None
     if unheard or decides:
         warnings.append(unheard or language.gettext("If you agree, it is decided."))
+    if overrules := find_overruling_warning(visit.service, council, shown.id):
+        warnings.append(language.gettext(overrules))
     if statuses.list_endangered_ballots(proposal, wording):
         warnings.append(
             language.gettext(

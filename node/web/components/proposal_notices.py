@@ -4,9 +4,9 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 
-from node.api.queries.alternatives import Wording
+from node.api.queries.alternatives import Wording, is_same_wording
 from node.api.queries.cache import cached_by_proposals_and_ballots
-from node.api.queries.proposal_status import ProposalStatuses, is_reserved
+from node.api.queries.proposal_status import ProposalStatuses, is_reserved, trace_version
 from node.api.queries.talks import list_talk_proposals
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -33,7 +33,7 @@ def list_notices(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, s
     notices = [*_list_votes(visit, statuses, proposal, shown), *_list_agendas(visit, statuses, proposal, shown)]
     for ballot, version in _map_committee_ballots(visit.council).get(proposal.id, ()):
         if ballot.certified and not ballot.withdrawn():
-            words = language.gettext("A committee has voted on %(text)s.", text=_name(visit, proposal, version, shown))
+            words = language.gettext("A committee has voted on %(text)s.", text=_name(visit, version, shown))
             notices.append(Notice(words, language.gettext("See the count"), visit.get_page_path(ballot.id)))
     for deleted in versions.deleted:
         if deleted.yes != {deleted.version.author}:
@@ -106,7 +106,7 @@ def _list_votes(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
     for ballot, version in sorted(statuses.ballots.get(proposal.id, ()), key=lambda one: one.ballot.current.deadline):
         words = reader.language.gettext(
             "We are voting on %(text)s %(until)s.",
-            text=_name(visit, proposal, version or text.id, shown),
+            text=_name(visit, version or text.id, shown),
             until=reader.language.until(ballot.get_end(ballot.current, visit.service.earliest_clock()), reader.now),
         )
         yield Notice(words, reader.language.gettext("Go to the vote"), visit.get_page_path(ballot.id))
@@ -115,7 +115,7 @@ def _list_votes(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
 def _list_agendas(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> Iterator[Notice]:
     reader = get_reader(visit)
     for assembly, version in sorted(statuses.agendas.get(proposal.id, ()), key=lambda one: one[0].body.begins):
-        date, text = reader.language.date(assembly.body.begins, reader.now), _name(visit, proposal, version, shown)
+        date, text = reader.language.date(assembly.body.begins, reader.now), _name(visit, version, shown)
         words = reader.language.gettext(
             "The assembly on %(date)s is to decide on %(text)s. If enough of us agree here, it is decided without it.",
             date=date,
@@ -130,11 +130,12 @@ def _list_agendas(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, 
             yield Notice(words, reader.language.gettext("Read it"), visit.get_version_path(version))
 
 
-def _name(visit: Visit, proposal: Proposal, version: bytes, shown: Version) -> str:
+def _name(visit: Visit, version: bytes, shown: Version) -> str:
     """Return the words for a version within a sentence on the page of the version `shown`."""
-    language, author = get_reader(visit).language, proposal.versions[version].author
-    if version == shown.id:
+    language = get_reader(visit).language
+    if is_same_wording(visit.service, visit.council, version, shown.id):
         return language.gettext("this text")
+    author = trace_version(visit.service, visit.council, visit.names, version)[0].author
     name = visit.names.person(author).name
     if author == shown.author:
         return language.gettext("another text by %(name)s", name=name)

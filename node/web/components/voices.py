@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from typing import Final, Literal, NamedTuple
 
-from node.api.messages.attachments import attachment_text
 from node.api.messages.comment_texts import comment_text, is_editable
 from node.api.messages.objections import list_objections, parse_objection
 from node.api.queries.alternatives import compute_wording_digest, list_bases
@@ -12,6 +11,7 @@ from node.api.queries.discussions import find_discussion, get_writer, list_contr
 from node.api.queries.hidden_comments import is_hidden
 from node.api.queries.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
 from node.api.queries.text_changes import list_assents, locate_version
+from node.api.queries.text_votes import list_blocks, map_version_ballots, read_vote_reason
 from node.api.schemas import PersonAnswer
 from node.web.components.discussion import MAX_COMMENTS
 from node.web.components.unread_comments import find_muted
@@ -61,7 +61,8 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
         if (words or kind != "message") and member in council.head.members:
             name = format_operation_id(said)
             around = f"{'&' if '?' in page else '?'}around={name}" if len(messages) > MAX_COMMENTS else ""
-            voice = Voice(visit.names.person(member), kind, words, f"{page}{around}#{name}")
+            other = None if vote and said in vote.casts else _find_vote_page(visit, said)
+            voice = Voice(visit.names.person(member), kind, words, f"{other or page + around}#{name}")
             first = found.setdefault(member, voice)
             found[member] = first if first.words or not words else voice._replace(kind=first.kind)
 
@@ -77,25 +78,30 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], len(messages))
 
 
+def _find_vote_page(visit: Visit, id: bytes) -> str | None:
+    """Return the address of the ballot in which the operation `id` is a vote. None if it is anything else."""
+    envelope = None if id in visit.council.talk.remarks else visit.service.find_envelope(visit.council.id, id)
+    if envelope is None or envelope.operation.kind != "ballot.cast":
+        return None
+    return visit.get_page_path(envelope.operation.body["ballot"])
+
+
 def _list_objections(
     visit: Visit, id: bytes, ballot: Ballot | None, also: Sequence[bytes]
 ) -> Iterator[tuple[bytes, Kind, bytes, str | None]]:
-    """Yield `(member, kind, operation, words)`. Hidden and secret votes have no `choice`, so they never appear."""
+    """Yield `(member, kind, operation, words)`. Secret votes never appear, and hidden ones not before the count."""
     service, council = visit.service, visit.council
     for cast in () if ballot is None else ballot.casts.values():
         if ballot and cast.choice in ("block", "disagree") and cast in ballot.latest(Membership(cast.voter)):
-            envelope = service.find_envelope(council.id, cast.id)
-            index = None if envelope is None else envelope.operation.body.get("reason")
-            yield (
-                ballot.now(Membership(cast.voter)),
-                cast.choice,
-                cast.id,
-                attachment_text(service, council, cast.id, index),
-            )
+            yield ballot.now(Membership(cast.voter)), cast.choice, cast.id, read_vote_reason(service, council, cast.id)
     statements = [] if ballot is None else list_affected_by_ballot(service, council, visit.names, ballot)
     if id in council.talk.proposal_of:
         proposal = locate_version(council, id)[0]
         kinds = _map_related(visit, id) | dict.fromkeys(also, "disagree")
+        for block in list_blocks(council, id, [one for one in kinds if kinds[one] == "disagree"]):
+            yield block.member, "block", block.cast, read_vote_reason(service, council, block.cast)
+        for block in list_blocks(council, id, kinds) if "earlier" in kinds.values() else ():
+            yield block.member, "earlier", block.cast, read_vote_reason(service, council, block.cast)
         agree = {member for member, _, basis in list_assents(council, proposal) if basis == (id, "agreed")}
         for member, said in list_objections(service, council, kinds).items():
             if member not in agree:
@@ -113,7 +119,7 @@ def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:
     adopted, bases = council.head.adopted.get(proposal.id), {one.id for one in list_bases(proposal, version)}
     digest, kinds = compute_wording_digest(service, council, proposal, version), dict[bytes, Kind]()
     for one in proposal.versions.values():
-        if one.id in council.talk.thread:
+        if one.id in council.talk.thread or one.id in map_version_ballots(council):
             is_recent = adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch
             if one is version or (digest and digest == compute_wording_digest(service, council, proposal, one)):
                 kinds[one.id] = "disagree"

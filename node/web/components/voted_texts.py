@@ -3,11 +3,14 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from msgspec import structs
+
 from node.api.messages.attachments import attachment_text, find_missing_part
 from node.api.queries.asked import find_debated_version
 from node.api.queries.ballot_texts import build_pinned_texts
 from node.api.queries.proposal_status import find_proposed_matter
 from node.api.queries.text_changes import compare_in_thread, locate_version
+from node.api.queries.text_votes import find_overruling_warning
 from node.texts.text_diff import MAX_TEXT_LENGTH
 from node.web.components.change import ChangeView, build_change
 from node.web.components.matters import describe_scope
@@ -25,7 +28,8 @@ async def list_voted_texts(visit: Visit, ballot: Ballot) -> list[ChangeView]:
     texts, effect = list[ChangeView](), read_effect(ballot.body.effect)
     for text in build_pinned_texts(visit.service, visit.council, visit.names, ballot):
         id = parse_operation_id(text.version)
-        change = (await build_change(visit, id, ballot if ballot.adopts else None))._replace(text=text)
+        change = await build_change(visit, id, ballot if ballot.adopts else None)
+        change = change._replace(text=structs.replace(change.text, role=text.role))
         if ballot.certified:
             old = effect.replaces if isinstance(effect, Adopt) else None
             is_here = old in visit.council.talk.proposal_of
@@ -60,9 +64,14 @@ def make_impersonal(change: ChangeView) -> ChangeView:
 
 
 def add_subject(visit: Visit, change: ChangeView, matter: str | None = None) -> ChangeView:
-    """Return a change with the subject under which members agree to it, for pages that do not name that elsewhere."""
+    """Return a change with the subject under which members agree to it, and with any vote that they would overrule.
+
+    It is for pages that say neither elsewhere.
+    """
     proposal, version = locate_version(visit.council, parse_operation_id(change.text.version))
     matter = find_proposed_matter(visit.council, proposal, version.id) if matter is None else matter
+    if not change.vote and (warning := find_overruling_warning(visit.service, visit.council, version.id)):
+        change = change._replace(effects=[*change.effects, visit.names.language.gettext(warning)])
     if not (matter or visit.council.head.seats):
         return change
     return change._replace(matter=matter, effects=[*change.effects, *filter(None, [describe_scope(visit, matter)])])

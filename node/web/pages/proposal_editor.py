@@ -13,6 +13,7 @@ from node.api.queries.alternatives import carries_data, compute_wording_digest
 from node.api.queries.councils import count_voters
 from node.api.queries.drafts import is_draft
 from node.api.queries.proposal_status import ProposalStatuses, map_proposed_matters
+from node.api.queries.text_votes import find_overruling_warning
 from node.hooks import FormDefaults
 from node.texts.paragraphs import normalize_line_breaks
 from node.web.components.matters import build_matter_field
@@ -52,6 +53,7 @@ class DraftCheck(msgspec.Struct, frozen=True):
     same: the ids of open versions that equal it, separated by spaces. The member only agrees to those.
     instead: the ids of the member's earlier texts that it replaces, and to which they agree.
     is_draft: whether the proposal is still a draft.
+    is_contested: whether agreeing to `same` would overrule a vote. The member then has to see its page first.
     """
 
     is_outdated: bool
@@ -59,6 +61,7 @@ class DraftCheck(msgspec.Struct, frozen=True):
     same: str
     instead: str
     is_draft: bool
+    is_contested: bool
 
 
 @get("/c/{council:str}/p/{proposal:str}/change")
@@ -197,6 +200,7 @@ def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[
         format_ids(same),
         format_ids(own if is_proposer else ()),
         is_draft(council, record.id),
+        any(find_overruling_warning(service, council, id) for id in same),
     )
 
 

@@ -234,6 +234,19 @@ def test_a_vote_and_a_lookalike_show_the_change_before_the_text(group: Group) ->
     assert "would not replace" in shown
 
 
+@pytest.mark.slow
+def test_a_block_is_printed_before_anyone_agrees_to_its_text(group: Group) -> None:
+    first = group.propose("Shifts", "We begin at 04:30.")
+    terms = ("--proposal", first, "--adopt", "--rule", "consent", "--in", "1h")
+    vote = group.sign("hugo", "ballot", "open", "Later?", *terms)["ballot"]
+    group.sign("ida", "ballot", "cast", vote, "block", "--reason", "The bread would be late.")
+    block = "Blocked in a vote by ida: The bread would be late."
+    assert block in group.show("eve", first)
+    for who, more in (("eve", ()), ("ana", ("--version", first))):
+        signed = group.run(who, "assent", first, *more)
+        assert (signed.code, signed.err.count(block), "We are voting on this text." in signed.err) == (0, 1, True)
+
+
 def test_file_of_a_comment_is_named_saved_and_erased_without_its_words(group: Group, tmp_path: Path) -> None:
     group.propose("Fence", "Of larch.")
     (offer := tmp_path / "offer.txt").write_text("400 euros")

@@ -80,7 +80,7 @@ export async function amend(context, data, formData, form, button) {
     what = await context.say("proposal.amend", body, { needs: [proposal, on], texts, files: contents });
     await publishFileNames(context, what, files);
   }
-  if (agrees) await agree(context, { what, holds, instead: check.instead.split(" ").filter((id) => id !== what).join(" "), matter });
+  if (agrees && !check.is_contested) await agree(context, { what, holds, instead: check.instead.split(" ").filter((id) => id !== what).join(" "), matter });
   return { go: data.proposer ? address : `${address}?text=${what.split(" ")[0]}` };
 }
 
