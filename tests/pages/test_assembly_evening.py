@@ -165,7 +165,10 @@ def print_letters(house: Commune, address: str) -> dict[str, str]:
     expect(cleo.get_by_role("checkbox", name=ON_PAPER[0].name)).to_be_checked()
     press_button(cleo, "Show the letters")
     expect(cleo.get_by_role("heading", name="3 letters")).to_be_visible()
-    expect(cleo.locator(".digits").last).to_have_text(re.compile(r"^(\d{4} ){3}\d{4}$"))
+    for slip in cleo.locator(".slip").all():
+        slip.get_by_label("reads this and types their PIN.").fill("1618")
+        slip.get_by_role("button", name="Show the code").click()
+        expect(slip.locator(".digits")).to_have_text(re.compile(r"^(\d{4} ){3}\d{4}$"))
     assert find_barriers(cleo) == []
     codes = cleo.locator(".digits").all_text_contents()
     return {who.name: code for who, code in zip(ON_PAPER, codes, strict=True)}

@@ -86,6 +86,11 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     expect(cleo.get_by_text("No one yet.")).to_be_visible()
 
 
+COUNT_LETTERS = """async (path) => {
+  const [{ tidyLetters }, { kept, names }] = await Promise.all(["paper_votes", "browser_storage"].map((name) => import(`${STATIC}/${name}.js`)));
+  await tidyLetters({ council: path.split("/")[2], path, device: await kept("device") });
+  return (await names()).filter((name) => name.startsWith("letter ")).length;
+}"""
 REMIND = """async (path) => {
   const { remind } = await import(STATIC + "/paper_votes.js");
   await remind({ council: path.split("/")[2], path }, document.querySelector("[data-papers]"));
@@ -111,7 +116,12 @@ def test_person_without_a_phone_requests_to_join(phones: Phones, hall: RunningHa
     ada.get_by_role("button", name="Ask to let them join").click()
     expect(ada.locator("#theirs > ol > li")).to_have_count(24)
     assert find_barriers(ada) == []
-    ada.get_by_role("link", name="They have the words").click()
+    expect(ada.get_by_role("link", name="They have the words")).to_be_visible()
+    # The back button must show neither the words nor the PIN.
+    ada.evaluate("() => dispatchEvent(new Event('pagehide'))")
+    expect(ada.locator("#theirs li")).to_have_count(0)
+    expect(ada.get_by_label("A 4-digit PIN that only they know").last).to_have_value("")
+    ada.reload()
     expect(ada.locator("#helped")).to_contain_text("GraceHas asked to join.")
     # Until she is admitted, each change triggers a failing request for her votes; that must not start a new session.
     ada.goto(hall.path)
@@ -119,6 +129,7 @@ def test_person_without_a_phone_requests_to_join(phones: Phones, hall: RunningHa
     ada.route("**/session", lose_second_response)
     ada.evaluate(REMIND, hall.path.removeprefix(hall.url))
     assert sent == []
+    assert ada.evaluate(COUNT_LETTERS, hall.path.removeprefix(hall.url)) == 4
     ben = phones.of(BEN)
     ben.get_by_role("link", name="Us", exact=True).click()
     expect(ben.locator("#guests li").filter(has_text="Grace")).to_have_count(1)

@@ -3,9 +3,9 @@ import { whole } from "./amounts.js";
 import { cast, ready, store } from "./cast_vote.js";
 import { decode } from "./codec.js";
 import { chooseOffice, ELECTION_RULE, excludeOthers, findOffice, isSameOffice, readTicks } from "./elections.js";
-import { helped } from "./helped_voters.js";
+import { helped, keysFor } from "./helped_voters.js";
 import { hex, parseOperation, unhex } from "./ids.js";
-import { codeFor, keyOfCode, useLetter } from "./letter_keys.js";
+import { findLetter, keyOfCode, unlockCode } from "./letter_keys.js";
 import { begun } from "./page_update.js";
 import { buildCast, findSealing } from "./signed_ballots.js";
 import { Away, call, handIn, prepared } from "./submit_operation.js";
@@ -307,21 +307,26 @@ export async function tickHelped({ council }, element) {
   for (const box of element.querySelectorAll("[name=who]")) box.checked = known.includes(box.value);
 }
 
-export async function makeLetters({ path, say }, { assembly, over }, formData) {
-  const who = formData.getAll("who"), isOver = (id) => over.split(" ").includes(id);
+export function makeLetters({ path }, { assembly }, formData) {
+  const who = formData.getAll("who");
   if (!who.length) throw new Error("nobody");
-  for (const membership of who) await useLetter(say, membership, assembly, isOver);
   return { go: `${path}/assembly/${assembly}/letters?${new URLSearchParams(who.map((one) => ["who", one]))}` };
 }
 
-// Only this phone knows the codes.
-export async function fillCodes(_, { dataset: { assembly } }) {
-  for (const element of document.querySelectorAll("[data-code-of]")) {
-    const digits = await codeFor(element.dataset.codeOf, assembly);
-    if (!digits) continue;
-    element.querySelector(".digits").textContent = digits.match(/.{4}/g).join(" ");
-    element.hidden = false;
-  }
+// On the letter of someone whom this phone helps, ask for their PIN, or say how they get new codes.
+export async function offerCode({ council }, part) {
+  const { voter, assembly } = part.querySelector("form").dataset;
+  if (!(await keysFor(council, voter)).length) return;
+  part.querySelector((await findLetter(voter, assembly)) ? "[data-code-of]" : "[data-renew]").hidden = false;
+}
+
+// Show a code until the page is left. The browser's back button must not bring it back without the PIN.
+export async function showCode(context, { voter, assembly }, formData, form) {
+  const digits = await unlockCode(context, voter, assembly, formData.get("figures"));
+  const code = form.closest("[data-code-of]").querySelector(".digits"), blank = code.textContent;
+  [code.textContent, form.hidden] = [digits.match(/.{4}/g).join(" "), true];
+  code.focus();
+  addEventListener("pagehide", () => ([code.textContent, form.hidden] = [blank, false]), { once: true });
 }
 
 const EASTERN_DIGITS = /[\u0660-\u0669\u06f0-\u06f9]/g;  // Arabic and Persian digits

@@ -249,7 +249,22 @@ async def test_letters_have_a_proxy_slip_but_no_code_from_the_hall(tmp_path: Pat
         page = await hall.page(ADA, f"{build_assembly_path(call)}/letters?who={format_operation_id(us.member(DOV))}")
         assert "For Dov" in plain_page_text(page)
         assert "This person votes for me:" in plain_page_text(page)
-        assert '<b class="digits" dir="ltr"></b>' in page, "only the phone that printed it knows the code"
+        assert ">____ ____ ____ ____</b>" in page, "only the helper's phone knows the code"
+
+
+async def test_codes_on_letters_are_needed_until_their_assembly_ends(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    us.reach(call)
+    dov, assembly = format_operation_id(us.member(DOV)), format_operation_id(call)
+    request, letter = {"voters": [dov, format_operation_id(bytes(32))]}, f"/assembly/{assembly}/letters?who={dov}"
+    async with open_pages(tmp_path, us.world) as hall:
+        _, status = await hall.press(ADA, "/letter-keys", request)
+        assert status == {"devices": {dov: [DOV.device().hex()]}, "assemblies": [assembly]}
+        assert "Show the code" in await hall.page(ADA, letter)
+        us.wait(DAY + MINUTE)
+        assert (await hall.press(ADA, "/letter-keys", request))[1]["assemblies"] == []
+        assert "Show the code" not in await hall.page(ADA, letter)
 
 
 async def test_proof_needs_a_result_and_the_checker_page_works_offline(tmp_path: Path) -> None:

@@ -4,10 +4,10 @@ import { agree } from "./agreement.js";
 import { cast, ready } from "../voting/cast_vote.js";
 import { choiceOf, leave } from "../voting/ballot_choice.js";
 import { decode } from "../base/codec.js";
-import { helped, keyFor, PREFIX } from "../keys/helped_voters.js";
+import { helped, keyFor, keysFor, PREFIX } from "../keys/helped_voters.js";
 import { forget, keep, kept } from "../base/browser_storage.js";
 import { keyOf } from "../base/key.js";
-import { endLetters, prepareLetters } from "../keys/letter_keys.js";
+import { lettersOf, prepareLetters, revokeKeys, revokeStaleLetters } from "../keys/letter_keys.js";
 import { load } from "../frame/live_update.js";
 import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope } from "../base/operation.js";
@@ -49,27 +49,46 @@ export async function remind({ council, path }, element) {
   if (!next.isEqualNode(list)) list.replaceWith(next);
 }
 
-// The prepared data of actions that got no response. The next press reuses it, so that no second key is created.
-const pending = new Map();
-async function getOrCreate(name, make) {
-  if (!pending.has(name)) pending.set(name, await make());
-  return pending.get(name);
+// Each page of a helper runs this (page.js).
+export const tidyLetters = (context) => revokeStaleLetters(context);
+
+// Revoke some of a voter's keys and letters in one request, and delete them from this phone.
+async function endKeys(context, keys, letters) {
+  const ended = [...letters];
+  for (const key of keys) {
+    const [end] = await preparedEnds(key);
+    if (end) ended.push({ name: key.name, revocation: { membership: end.membership, device: key.publicKey, grant: end.grant } });
+    else await forget(key.name);  // its page was closed before its enrolment was signed
+  }
+  await revokeKeys(context, ended);
 }
 
-// Start helping an existing member, who has to provide their recovery words.
-export async function help({ path, council, say }, _, formData) {
+// Create and enrol a member's key on this phone, and return it unlocked.
+async function enrolVoter({ council, device: helper }, person, { membership, name }, pin) {
+  const key = await shut(PREFIX, pin, { called: name, council, membership });
+  const [device, membershipId] = [await keyOf(key.seed), parseOperation(membership)];
+  await prepareEnd(person, device, parseOperation(council), membershipId);
+  await sayAs(helper, council, "device.enrol", { membership: membershipId, device: device.publicKey, ...(await proofs(person, device, membershipId)) });
+  return key;
+}
+
+// Start helping an existing member, who has to provide their recovery words. Someone whom this phone already helps
+// gets new letters and keeps their key, since revoking it would cancel their open votes.
+export async function help(context, _, formData) {
+  const { path, council } = context;
   if (!formData.get("words").trim()) throw new Error("words");
   const person = await personOf(formData.get("words"));
   const memberships = await call("/who", { key: personText(person.publicKey), ...(await answer(person)) });
   const entry = memberships.find((one) => one.council === council);
   if (!entry) throw new Error("nobody");
-  const { membership, name } = entry;
-  const pin = formData.get("figures");
-  const locked = await getOrCreate(`${pin} ${membership}`, () => shut(PREFIX, pin, { called: name, council, membership }));
-  const [device, membershipId] = [await keyOf(locked.seed), parseOperation(membership)];
-  await prepareEnd(person, device, parseOperation(council), membershipId);
-  await say("device.enrol", { membership: membershipId, device: device.publicKey, ...(await proofs(person, device, membershipId)) });
-  await prepareLetters(person, parseOperation(council), membershipId);
+  const { membership, devices } = entry, pin = formData.get("figures");
+  // An interrupted attempt leaves a key that is not enrolled, and so does a revocation from another phone.
+  const isEnrolled = (key) => devices.some(({ device }) => device === personText(key));
+  const staleKeys = (await keysFor(council, membership)).filter(({ publicKey }) => !isEnrolled(publicKey));
+  await endKeys(context, staleKeys, (await lettersOf(membership)).filter(({ lockedBy }) => lockedBy && !isEnrolled(lockedBy)));
+  const [stored] = await keysFor(council, membership);
+  const key = stored ? { ...stored, ...(await open(stored.name, pin)) } : await enrolVoter(context, person, entry, pin);
+  await prepareLetters(person, parseOperation(council), parseOperation(membership), key);
   return { go: `${path}/paper/${membership}` };
 }
 
@@ -91,7 +110,7 @@ async function buildJoinRequest({ path, council, device: helper }, called, pin) 
     });
     await keep(locked.name, { ...(await kept(locked.name)), membership: operationText(request.id) });
     await prepareEnd(person, device, parseOperation(council), request.id);
-    await prepareLetters(person, parseOperation(council), request.id);
+    await prepareLetters(person, parseOperation(council), request.id, locked);
     return { seed, request };
   } catch (error) {
     await forget(locked.name);
@@ -99,10 +118,15 @@ async function buildJoinRequest({ path, council, device: helper }, called, pin) 
   }
 }
 
+// The requests to join that got no response. The next press reuses them, so that no second key is created.
+const pending = new Map();
+
 // Invite someone new and ask to join for them in one step. They take their 24 words home on paper.
 export async function bring(context, _, formData, form) {
   const [called, pin] = [formData.get("name").trim(), formData.get("figures")];
-  const { seed, request } = await getOrCreate(`${pin} ${called}`, () => buildJoinRequest(context, called, pin));
+  const attempt = `${pin} ${called}`;
+  if (!pending.has(attempt)) pending.set(attempt, await buildJoinRequest(context, called, pin));
+  const { seed, request } = pending.get(attempt);
   const outcome = await call("/operations", request.bytes, "application/cbor");
   if (outcome.state !== "accepted" || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
   pending.clear();
@@ -111,6 +135,12 @@ export async function bring(context, _, formData, form) {
   list(numbers, await numbersOf(seed));
   document.getElementById("print").onclick = () => print();
   [sheet.hidden, form.hidden] = [false, true];
+  form.reset();
+  // The words sign anything without the PIN, and the browser's back button would show them again.
+  addEventListener("pagehide", () => {
+    for (const one of [words, numbers]) one.replaceChildren();
+    [sheet.hidden, form.hidden] = [true, false];
+  }, { once: true });
   sheet.querySelector("h2").focus();
   return { stay: true };
 }
@@ -158,13 +188,10 @@ async function signTogether(context, voter, comment, formData, act) {
   return {};
 }
 
-// Revoke the key of a person, and delete it from this phone.
-export async function helpNoMore({ path, council, device }, { voter }) {
-  const stored = await keyFor(council, voter);
-  for (const { council: councilId, membership, grant } of await preparedEnds(stored)) {
-    await sayAs(device, operationText(councilId), "device.revoke", { membership, device: stored.publicKey, grant });
-  }
-  await endLetters((kind, body) => sayAs(device, council, kind, body), voter);
-  await forget(stored.name);
-  return { go: `${path}/paper` };
+// Revoke all keys and letters of a person, and delete them from this phone.
+export async function helpNoMore(context, { voter }) {
+  const keys = await keysFor(context.council, voter);
+  if (!keys.length) throw new Error("unknown");
+  await endKeys(context, keys, await lettersOf(voter));
+  return { go: `${context.path}/paper` };
 }

@@ -9,8 +9,11 @@ export const helped = async (council) => (await listed(PREFIX)).filter((one) => 
 // Return the voter on paper who owns a key, or undefined. A phone whose storage fails has none.
 export const findHelped = async (council, key) => (await helped(council).catch(() => [])).find(({ publicKey }) => hex(publicKey) === hex(key.publicKey));
 
+// Earlier releases stored another key each time that someone was added.
+export const keysFor = async (council, membership) => (await helped(council)).filter((one) => one.membership === membership);
+
 export async function keyFor(council, membership) {
-  const found = (await helped(council)).find((one) => one.membership === membership);
+  const [found] = await keysFor(council, membership);
   if (!found) throw new Error("unknown");
   return found;
 }

@@ -1,12 +1,23 @@
 // Keys for printed letters. A member without a phone gets a letter with a 16-digit code, with which the chair of an
 // assembly can record that member's proxy in their absence.
 //
-// Only the person key can enrol such a key, and it is only available when a helper first sets the member up. This phone
-// therefore prepares several letters then, and enrols each key when it prints the letter.
-import { forget, keep, kept, names } from "../base/browser_storage.js";
+// Only the person key can enrol such a key, and it is only available when a helper sets the member up. This phone
+// therefore prepares several letters then. A code is a full device key, so it is locked with the member's PIN, enrolled
+// only when it is shown, and revoked after its assembly.
+//
+// A stored letter has:
+// iv, sealed: its code and its enrolment, encrypted.
+// lockedBy: the member's key on this phone whose lock opens them.
+// revocation: the body of its `device.revoke`, which needs no PIN.
+// of: the assembly for which it was shown, or "".
+// Earlier releases stored {digits, enrolment, end, of} unencrypted.
+import { forget, keep } from "../base/browser_storage.js";
+import { helped, keyFor } from "./helped_voters.js";
 import { keyOf } from "../base/key.js";
-import { operationText } from "../base/ids.js";
+import { hex, operationText } from "../base/ids.js";
+import { listed, open, seal, unseal } from "./pin_lock.js";
 import { ending, proofs } from "./proofs.js";
+import { call, say, sayAll } from "../sending/submit_operation.js";
 
 const PREFIX = "letter ", LETTERS = 4, ROUNDS = 100000;
 
@@ -22,40 +33,64 @@ function newDigits() {
   return digits.slice(0, 16).join("");
 }
 
-const nameOf = (membership, index) => `${PREFIX}${operationText(membership)} ${index}`;
-export async function prepareLetters(person, council, membership) {
-  const { length } = await lettersOf(operationText(membership));  // someone may begin to help the same person again
-  for (let index = length; index < LETTERS; index += 1) {
-    const digits = newDigits(), device = await keyOfCode(digits, membership);
-    const enrolment = { membership, device: device.publicKey, ...(await proofs(person, device, membership)) };
-    await keep(nameOf(membership, index), { digits, enrolment, end: await ending(person, council, membership, device.publicKey), of: "" });
+export const lettersOf = (voter) => listed(`${PREFIX}${voter} `);
+const isSpare = ({ sealed, of }) => sealed && !of;
+const revocationOf = ({ revocation, enrolment, end }) => revocation ?? { membership: enrolment.membership, device: enrolment.device, grant: end };
+
+// Fill up a member's spare letters. The last argument is their unlocked key on this phone.
+export async function prepareLetters(person, council, membership, { lock, publicKey: lockedBy }) {
+  const voter = operationText(membership);
+  for (let count = (await lettersOf(voter)).filter(isSpare).length; count < LETTERS; count += 1) {
+    const digits = newDigits(), key = await keyOfCode(digits, membership), device = key.publicKey;
+    const enrolment = { membership, device, ...(await proofs(person, key, membership)) };
+    const revocation = { membership, device, grant: await ending(person, council, membership, device) };
+    await keep(`${PREFIX}${voter} ${hex(device)}`, { ...(await seal(lock, { digits, enrolment })), lockedBy, revocation, of: "" });
   }
 }
 
-const lettersOf = async (membership) => {
-  const storageKeys = (await names()).filter((name) => name.startsWith(`${PREFIX}${membership} `)).sort();
-  return Promise.all(storageKeys.map(async (name) => ({ name, ...(await kept(name)) })));
-};
-export const codeFor = async (membership, assembly) => (await lettersOf(membership)).find(({ of }) => of === assembly)?.digits;
-
-async function endLetter(say, { name, of, enrolment: { membership, device }, end }) {
-  if (of) await say("device.revoke", { membership, device, grant: end });
-  await forget(name);
-}
-export async function endLetters(say, membership) {
-  for (const letter of await lettersOf(membership)) await endLetter(say, letter);
+// Revoke stored keys, and then delete them. A key that is not enrolled is revoked too, so that no copy of it can be.
+// `say` would report that as an error, since it changes no list of devices.
+export async function revokeKeys({ council, device }, keys) {
+  if (keys.length) await sayAll(device, council, keys.map((key) => ["device.revoke", revocationOf(key)]));
+  for (const { name } of keys) await forget(name);
 }
 
-// Enrol the key of a person's letter for an assembly, and revoke those for assemblies that are over. Return whether the
-// person has a code for this one.
-export async function useLetter(say, membership, assembly, isOver) {
-  const letters = await lettersOf(membership);
-  for (const old of letters) if (old.of && old.of !== assembly && isOver(old.of)) await endLetter(say, old);
-  if (letters.some(({ of }) => of === assembly)) return true;
-  const [next] = letters.filter(({ of }) => !of);
-  if (!next) return false;
-  const { name, ...letter } = next;
-  await say("device.enrol", letter.enrolment);
-  await keep(name, { ...letter, of: assembly });
-  return true;
+const fetchStatus = (path, voters) => call(`${path}/letter-keys`, { voters });
+
+// Revoke the letters whose assembly is over, the unused ones that have no lock, and all those of someone who has
+// revoked their key on this phone.
+export async function revokeStaleLetters(context) {
+  const keys = await helped(context.council), voters = [...new Set(keys.map(({ membership }) => membership).filter(Boolean))];
+  // Read these first: another window may add a letter for a key or an assembly that the response does not have yet.
+  const letters = (await Promise.all(voters.map(lettersOf))).flat();
+  if (!letters.length) return;
+  const { devices, assemblies } = await fetchStatus(context.path, voters);
+  await revokeKeys(context, letters.filter((letter) => {
+    const enrolled = devices[operationText(revocationOf(letter).membership)];
+    if (!enrolled) return false;  // a revocation is ignored until its person is admitted
+    const locks = letter.sealed ? [letter.lockedBy] : keys.map(({ publicKey }) => publicKey);
+    const isHelped = locks.some((key) => enrolled.includes(hex(key)));
+    return !isHelped || !(isSpare(letter) || assemblies.includes(letter.of));
+  }));
+}
+
+// Return a member's letter for an assembly, or else a spare one, or undefined.
+export async function findLetter(voter, assembly) {
+  const letters = await lettersOf(voter);
+  return letters.find(({ of }) => of === assembly) ?? letters.find(isSpare);
+}
+
+// Return a member's code for an assembly, the same each time, after enrolling its key. Throw "figures" if the PIN is
+// wrong, and "spent" if no letter is left.
+export async function unlockCode(context, voter, assembly, pin) {
+  const { path, council, device } = context, key = await keyFor(council, voter), { lock } = await open(key.name, pin);
+  await revokeStaleLetters(context);
+  const letter = await findLetter(voter, assembly);
+  if (!letter) throw new Error("spent");
+  const { digits, enrolment } = letter.sealed ? await unseal(lock, letter) : letter;
+  // Store the assembly first, so that the key is revoked after it even if the response is lost.
+  await keep(letter.name, { ...(await seal(lock, { digits, enrolment })), lockedBy: key.publicKey, revocation: revocationOf(letter), of: assembly });
+  const { devices } = await fetchStatus(path, [voter]);
+  if (!devices[voter]?.includes(hex(enrolment.device))) await say(device, council, "device.enrol", enrolment);
+  return digits;
 }
