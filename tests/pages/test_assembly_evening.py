@@ -165,6 +165,7 @@ def print_letters(house: Commune, address: str) -> dict[str, str]:
     expect(cleo.get_by_role("checkbox", name=ON_PAPER[0].name)).to_be_checked()
     press_button(cleo, "Show the letters")
     expect(cleo.get_by_role("heading", name="3 letters")).to_be_visible()
+    expect(cleo.get_by_text("get their code by typing their PIN")).to_be_visible()
     for slip in cleo.locator(".slip").all():
         slip.get_by_label("reads this and types their PIN.").fill("1618")
         slip.get_by_role("button", name="Show the code").click()

@@ -317,7 +317,9 @@ export function makeLetters({ path }, { assembly }, formData) {
 export async function offerCode({ council }, part) {
   const { voter, assembly } = part.querySelector("form").dataset;
   if (!(await keysFor(council, voter)).length) return;
-  part.querySelector((await findLetter(voter, assembly)) ? "[data-code-of]" : "[data-renew]").hidden = false;
+  const letter = await findLetter(voter, assembly);
+  part.querySelector(letter ? "[data-code-of]" : "[data-renew]").hidden = false;
+  if (letter) document.getElementById("needs-pin").hidden = false;
 }
 
 // Show a code until the page is left. The browser's back button must not bring it back without the PIN.

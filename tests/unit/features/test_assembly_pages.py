@@ -249,7 +249,7 @@ async def test_letters_have_a_proxy_slip_but_no_code_from_the_hall(tmp_path: Pat
         page = await hall.page(ADA, f"{build_assembly_path(call)}/letters?who={format_operation_id(us.member(DOV))}")
         assert "For Dov" in plain_page_text(page)
         assert "This person votes for me:" in plain_page_text(page)
-        assert ">____ ____ ____ ____</b>" in page, "only the helper's phone knows the code"
+        assert ">______ ______ ______ ______</b>" in page, "only the helper's phone knows the code"
 
 
 async def test_codes_on_letters_are_needed_until_their_assembly_ends(tmp_path: Path) -> None:
