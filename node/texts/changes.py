@@ -45,7 +45,6 @@ class Differences(NamedTuple):
     added, removed: the names of files. A file without a name has an empty one, and a renamed one is in both.
     matters: the old and the new subject, each empty for none. None if they are equal.
     is_known: False if `changes` is empty because a text is missing, erased, or too long to compare.
-    basis: the id of the earlier version, against which a phone checks what it shows.
     """
 
     changes: Sequence[Change] = ()
@@ -54,7 +53,6 @@ class Differences(NamedTuple):
     removed: Sequence[str] = ()
     matters: tuple[str, str] | None = None
     is_known: bool = True
-    basis: str = ""
 
     @property
     def total(self) -> int:

@@ -21,7 +21,7 @@ from node.texts.text_diff import MAX_TEXT_LENGTH
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.kinds import Adopt
-from protocol.ids import Membership, format_operation_id
+from protocol.ids import Membership
 
 _MAX_QUICK: Final = 30_000
 """The most characters, in both texts together, that are compared on the event loop. A line costs 20 more."""
@@ -203,7 +203,6 @@ def compare_versions(
         added=_list_missing(has, had),
         removed=_list_missing(had, has),
         matters=None if was == now else (was, now),
-        basis=format_operation_id(old),
     )
 
 

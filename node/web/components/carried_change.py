@@ -75,7 +75,7 @@ def build_carried_change(
         why="in_force",
         lookalike=None,
         vote=None,
-        differences=words._replace(added=files.added, removed=files.removed, basis=files.basis),
+        differences=words._replace(added=files.added, removed=files.removed),
         obstacle="long" if len(carried.text) > MAX_TEXT_LENGTH else change.obstacle,
     )
     address = f"{visit.path}/operations/{change.text.version}/contents"

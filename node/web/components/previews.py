@@ -149,7 +149,7 @@ async def build_preview(visit: Visit, proposal: Proposal, base: Version, request
     differences = await trio.to_thread.run_sync(compare_texts, before, draft.text, *titles)
     files = list_attached_files(service, council, base.id, base.body.files or ())
     removed = request.removed + [file.name or "" for file in files if file.state != "here"]
-    differences = differences._replace(added=request.added, removed=removed, basis=format_operation_id(base.id))
+    differences = differences._replace(added=request.added, removed=removed)
     return Preview(request, title, draft, differences, sources, me, lost, origin is not base)
 
 
