@@ -22,9 +22,9 @@ WORD = (
     + build_word_item("·", "up to <span class=msoDel><del>ten</del></span><ins>14</ins> nights", font="Symbol")
     + build_word_item("o", "one week at a time", 2, '"Courier New"')
     + build_word_item("§", "<s>the attic</s>", 3, "Wingdings")
-    + "<p><o:p>&nbsp;</o:p></p><p><b>2. Price</b></p>"
+    + "<p><o:p>&nbsp;</o:p></p><h1><b>2. Price</b></h1>"
     + build_word_item("2.1", "A night is <b>not </b>free.<span class=Aside>Except for Hugo.</span>")
-    + "<h1>3. Cleaning</h1><table><tr><td><p><b>Task</b></p></td><td><p><b>Who</b></p></td></tr>"
+    + "<h1>3. Cleaning</h1><table><thead><tr><td><p><b>Task</b></p></td><td><p><b>Who</b></p></td></tr></thead>"
     "<tr><td>Sheets</td><td rowspan=2>The host</td></tr><tr><td>Windows</td></tr></table>"
     "<p><img src='/static/plan.png' alt='Floor plan' onerror='self.ran = true'></p><script>self.ran = true</script>"
 )
@@ -49,10 +49,39 @@ SAMPLES = {
         "## Yard\nIII. Beds of 4 m²\nV. Bees\nIX. Ducks"
     ),
     "<table><tr><td>Ana<td>May<tr><td>Ben<td><tr hidden><td>Cleo<td>July</table>": "• Ana; May\n• Ben; –",
-    "<table><tr><td>Room<td>Day<td>Night<tr><td>Attic<td colspan=2>5</table>": "• Room: Attic; Day / Night: 5",
+    # Neither digits nor bold type make a heading.
+    "<table><tr><td>Children<td>free<tr><td>Adults<td>10 euros</table>": "• Children; free\n• Adults; 10 euros",
+    "<table><tr><td><b>Sunday</b><td><b>closed</b><tr><td>Monday<td>open</table>": "• Sunday; closed\n• Monday; open",
+    "<table><tr><th>Sunday<td><tr><th>Monday<td>open</table>": "• Sunday; –\n• Monday; open",
+    "<p><b>No dogs</b></p><p>Cats are welcome.</p>": "**No dogs**\n\nCats are welcome.",
+    # Emails: styles that inner elements undo, or that do not apply.
+    '<div style="font-size:0px">a<p style="font-size:15px">Roof</p><p style="font-size:2em">b</p></div>': "Roof",
+    '<div style="visibility:hidden">a<p style="visibility:visible;backface-visibility:hidden">Roof</p></div>': "Roof",
+    "<style>@media print { i {color:red} .a {display:none} } .b {display:none !important} .c {display:block}</style>"
+    '<p class=a style="text-line-through:none">Roof</p><p class=b>b</p><p class="b c">Wall</p>': "Roof\n\nWall",
+    "<table><tr><th>Room<th>Day<th>Night<tr><td>Attic<td colspan=2>5</table>": "• Room: Attic; Day / Night: 5",
     "<p>2<b>00</b>0 euros, un<i>paid</i>, <font face=Symbol>£</font> 5</p>": "2000 euros, unpaid, ≤ 5",
     '<a href="https://plan.test/a">The plan</a> <a href="javascript:x">here</a>': "The plan (https://plan.test/a) here",
 }
+
+_CLAUSES = "<ol><li><p>Fees</p><ol><li><p>None.</p><li><p><s>Not </s>due<br>in May</p><li><p>None.</p></ol></ol>"
+_CELLS = "<table><tr><td>free for members<span style='display:none'>' children only</span><td>5</table>"
+_CLAUSES_TEXT = "§ 1 Fees\n  1.1 None.\n  1.2 due\nin May\n  1.3 None."
+
+WITH_PLAIN_TEXT = [
+    (_CLAUSES, "  § 1 Fees\r\n    1.1 None.\r\n    1.2 Not due\r\nin May\r\n    1.3 None.", _CLAUSES_TEXT, {"struck"}),
+    (_CLAUSES, "§ 1 Fees\n1.1\tNone.\n1.2\tdue\nin May\n1.3\tNone.", _CLAUSES_TEXT, {"struck"}),
+    ("<ol><li><s>Not </s>due</ol>", "Not due", "1. due", {"struck", "numbers"}),
+    ("<ol><li><s>All bees</s><li>bees</ol>", "(a) All bees\n(b) bees", "(b) bees", {"struck"}),
+    ("<ol type=a><li>Bees</ol><ul><li>Hens</ul>", "1. Bees\no Hens", "a. Bees\n• Hens", {"numbers"}),
+    ("<h1>§ 1Name</h1><h1>§ 2<i>Seat</i></h1>", "§ 1 Name\n§ 2 Seat", "# § 1 Name\n# § 2 Seat", set()),
+    ("<h2>Name</h2>", "Article IV Name", "## Article IV Name", set()),
+    (_CELLS, "free for members' children only\t5", "• free for members' children only; 5", {"table"}),
+    (_CELLS, "free for members\t5", "• free for members; 5", {"table", "hidden"}),
+    ("<p style='mso-hide:all'>Roof</p><p style='font-size:0'>Wall</p>", "Roof\nWall", "Roof", {"hidden"}),
+    ("<p>Roof</p>", "ROOF\nWall", "Roof", {"missing"}),
+]
+"""A clipboard's HTML and plain text, the text that they should become, and the kinds of its notes."""
 
 _SHOWING = (
     "<p>{}</p>",

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.clipboards import SAMPLES, WORD, WORD_TEXT, generate_document
+from tests.pages.clipboards import SAMPLES, WITH_PLAIN_TEXT, WORD, WORD_TEXT, generate_document
 from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
 
@@ -15,9 +15,12 @@ pytestmark = pytest.mark.long
 PASTE = """(field, html) => {
   const clipboardData = new DataTransfer();
   clipboardData.setData("text/html", html);
-  field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
+  field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
 }"""
-CONVERT = "async (all) => all.map((await import(STATIC + '/pasted_html.js')).convertHtml)"
+CONVERT = """async (all) => {
+  const { convertHtml } = await import(STATIC + '/pasted_html.js');
+  return all.map((clipboard) => convertHtml(...[clipboard].flat()));
+}"""
 
 
 def button(page: Page, name: str) -> Locator:
@@ -41,11 +44,38 @@ def load_versions(hall: RunningHall, address: str) -> list[dict]:
 def test_pasting_keeps_all_visible_words_in_order_and_lists_the_others(phones: Phones) -> None:
     ada = phones.of(ADA)
     assert [one["text"] for one in ada.evaluate(CONVERT, list(SAMPLES))] == list(SAMPLES.values())
+    results = ada.evaluate(CONVERT, [[html, plain] for html, plain, _, _ in WITH_PLAIN_TEXT])
+    found = [(one["text"], {note["kind"] for note in one["notes"]}) for one in results]
+    assert found == [(text, kinds) for _, _, text, kinds in WITH_PLAIN_TEXT]
     documents = [generate_document(seed) for seed in range(200)]
     results = ada.evaluate(CONVERT, [html for html, _, _ in documents])
     for (html, shown, omitted), result in zip(documents, results, strict=True):
         assert re.findall(r"w\d+", result["text"]) == shown, html
         assert re.findall(r"w\d+", str(result["notes"])) == omitted, html
+
+
+def test_every_field_leaves_struck_out_words_out_and_says_so(phones: Phones, hall: RunningHall) -> None:
+    def check(selector: str, html: str, text: str) -> None:
+        field = ben.locator(selector)
+        field.clear()
+        field.evaluate(PASTE, html)
+        expect(field).to_have_value(text)
+        expect(ben.get_by_text("Check what you pasted.")).to_be_visible()
+        expect(ben.locator("#pasted li").last).to_have_text("Struck out: not")
+        field.clear()
+
+    ben, html = phones.of(BEN), "<p>Dogs are <s>not </s><b>allowed</b>.</p>"
+    ben.goto(hall.proposes(ADA, "Dogs in the yard", "Cats are welcome.\n\nDogs are not allowed."))
+    wait_until_interactive(ben)
+    check("#word", html, "Dogs are **allowed**.")
+    ben.locator(".pressable > p", has_text="Dogs").click()
+    button(ben, "Change").click()
+    check("#wording", html, "Dogs are **allowed**.")
+    check("#because", html, "Dogs are allowed.")
+    assert find_barriers(ben) == []
+    ben.goto(f"{hall.path}/new?what=proposal")
+    wait_until_interactive(ben)
+    check("#title", "<h1>Dogs</h1><table><tr><td>are<td><s>not</s><td>allowed</table>", "Dogs\nare\t\tallowed")
 
 
 def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, hall: RunningHall) -> None:

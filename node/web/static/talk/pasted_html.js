@@ -1,45 +1,64 @@
 // Turn the HTML that word processors put on the clipboard into a text with the signs that people would type.
+// Nothing is inferred from looks: only what a document marks as a heading becomes one.
+import { PlainText, toOneLine } from "./pasted_text.js";
+
 const BLOCKS = "address, article, aside, blockquote, caption, dd, div, dt, figcaption, footer, h1, h2, h3, h4, h5, h6, header, hr, li, ol, p, pre, section, summary, table, td, th, ul";
 const PICTURES = "img, svg, math, canvas, video, audio, object, embed, iframe";
-const HIDDEN = /display:none|visibility:hidden|mso-hide:all|mso-element:comment|;(opacity|font-size):0[a-z]*;/;
 const DIGITS = "0123456789+-", RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻", LOWERED = "₀₁₂₃₄₅₆₇₈₉₊₋";
 // These fonts have pictures in the place of letters, so "£ 5" would stand for "≤ 5".
 const SYMBOLS = { symbol: ["£³±´¸¹»°·®m", "≤≥±×÷≠≈°•→μ"], wingdings: ["ûüýþ¨oà§", "✗✓☒☑☐☐→•"] };
 const ROMAN = Object.entries({ m: 1000, cm: 900, d: 500, cd: 400, c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 });
 const LIST_TYPES = { a: "lower-alpha", A: "upper-alpha", i: "lower-roman", I: "upper-roman" };
 const MAX_SPAN = 50, MAX_LEVEL = 9;
-const toOneLine = (text) => text.trim().replace(/\s+/g, " ");
-const getCss = (element) => `;${element.getAttribute("data-css") ?? ""};`.toLowerCase().replace(/[\s"']/g, "");
+const getCss = (element) => `;${element.getAttribute("data-css") ?? ""};`.toLowerCase().replace(/[\s"']|!\s*important/g, "");
+const getValue = (css, name) => new RegExp(`;${name}:([^;]+)`).exec(css)?.[1];
 
 // A parsed document has no window, so it runs and fetches nothing. Only strings leave this module, and never the policy.
 const policy = self.trustedTypes?.createPolicy("paste", { createHTML: (html) => html });
 
-// Parse HTML. Each element's styles move to `data-css`, since the content security policy blocks `style`.
+// Parse HTML. Each element's styles move to `data-css`, since the content security policy blocks `style`. The
+// strongest come first. Rules under a condition, such as those for print or narrow screens, are left out.
 function parse(html) {
   const renamed = html.replace(/<[a-z][^<>]*>/gi, (tag) => tag.replace(/\sstyle\s*=/i, " data-css="));
   const page = new DOMParser().parseFromString(policy?.createHTML(renamed) ?? renamed, "text/html");
   const sheets = [...page.querySelectorAll("style")].map(({ textContent }) => textContent.replace(/<!--|\/\*[^]*?\*\//g, "")).join("");
-  for (const [selectors, css] of sheets.split("}").map((rule) => rule.split("{"))) {
-    for (const selector of selectors.split(",").filter((one) => /^([a-z]\w*)?\.?[a-z][\w-]*$/i.test(one.trim()))) {
-      for (const element of page.querySelectorAll(selector)) element.setAttribute("data-css", getCss(element) + css);
+  const rules = sheets.replace(/@[^{};]*\{(?:[^{}]|\{[^{}]*\})*\}/g, "").split("}").map((rule) => rule.split("{")).reverse();
+  for (const pattern of [/^[a-z]\w*\.[a-z][\w-]*$/i, /^\.[a-z][\w-]*$/i, /^[a-z][\w-]*$/i]) {
+    for (const [selectors, css] of rules) {
+      const selector = selectors.split(",").filter((one) => pattern.test(one.trim())).join();
+      for (const element of selector ? page.querySelectorAll(selector) : []) element.setAttribute("data-css", getCss(element) + css);
     }
   }
   for (const element of page.querySelectorAll("script, style, title, xml")) element.remove();
   return page.body;
 }
 
-function findOmission(element, css) {
-  if (element.matches("[hidden], .msocomanchor") || HIDDEN.test(css)) return "hidden";
+function isHidden(element, css, source) {
+  if (element.matches("[hidden], .msocomanchor") || css.includes("mso-element:comment") || parseFloat(getValue(css, "opacity")) === 0) return true;
+  const isUndisplayed = getValue(css, "display") === "none", cell = element.parentElement.closest("td, th");
+  // By itself, this hides a part of an email from Outlook only.
+  if (css.includes(";mso-hide:all")) return isUndisplayed || !source.has(element.textContent);
+  // Excel hides the words that do not fit into a column.
+  return isUndisplayed && !(cell && source.hasCell(cell.textContent));
+}
+
+function findOmission(element, css, source) {
+  if (isHidden(element, css, source)) return "hidden";
   // Google Docs gives an item the style of its sign, and repeats it on the words to which it applies.
-  const isStruck = css.includes("line-through") && !element.querySelector(":scope > p[role=presentation]");
+  const isStruck = /;text-decoration(-line)?:[^;]*line-through|;text-line-through:(?!none)/.test(css) && !element.querySelector(":scope > p[role=presentation]");
   if (isStruck || element.matches("del, s, strike, .msoDel, .TrackChangeTextDeletion")) return "struck";
   return element.matches(PICTURES) ? "picture" : null;
 }
 
 // Styles beat tags: Google Docs wraps everything in a <b> whose weight is normal.
 function inheritStyle(outer, element, css) {
-  const get = (name) => new RegExp(`;${name}:([^;]+)`).exec(css)?.[1], weight = get("font-weight"), slant = get("font-style");
+  const get = (name) => getValue(css, name), weight = get("font-weight"), slant = get("font-style");
+  const size = get("font(?:-size)?") ?? element.getAttribute("size") ?? "inherit", visibility = get("visibility") ?? "inherit";
   return {
+    // Emails give their frames a font size of 0, and each paragraph its own.
+    hasNoSize: parseFloat(size) === 0 || (outer.hasNoSize && /^([\d.]+(em|%)|inherit|smaller|larger)/.test(size)),
+    isInvisible: visibility === "inherit" ? outer.isInvisible : /hidden|collapse/.test(visibility),
+    hasSigns: outer.hasSigns,
     bold: weight ? /bold|[6-9]00/.test(weight) : outer.bold || element.matches("b, strong, th, thead"),
     italic: slant ? slant === "italic" : outer.italic || element.matches("i, em"),
     digits: { sup: RAISED, sub: LOWERED }[(get("vertical-align") ?? element.localName).slice(0, 3)] ?? outer.digits,
@@ -85,10 +104,12 @@ function joinRuns(runs) {
   }).join("");
 }
 
-// Collects the paragraphs of an element as {text, plain, sign, heading, isBold}, and adds to `notes` what is left out.
+// Collects the paragraphs of an element as {text, plain, sign, heading}, and adds to `notes` what is left out.
+// source: the clipboard's `PlainText`.
 class Reader {
-  constructor(element, style, notes) {
-    Object.assign(this, { notes, blocks: [], runs: [], sign: "" });
+  constructor(element, style, { notes, source }) {
+    // pieces: the present paragraph as the HTML spells it, as {text, kind}. Those with a kind are left out.
+    Object.assign(this, { notes, source, blocks: [], runs: [], pieces: [], sign: "" });
     this.read(element, style);
     this.endBlock(style);
   }
@@ -99,11 +120,39 @@ class Reader {
     else this.runs.push({ text, mark });
   }
 
-  endBlock({ heading }) {
-    const runs = this.runs.splice(0), plain = toOneLine(runs.map(({ text }) => text).join(""));
-    if (!plain) return;
-    const isBold = runs.every(({ text, mark }) => mark === "**" || !text.trim());
-    this.blocks.push({ text: joinRuns(runs).trim().split("\n").map(toOneLine).join("\n"), plain, sign: this.sign, heading, isBold });
+  omit(kind, text) {
+    if (kind !== "picture") this.pieces.push({ kind, text: text.replace(/\s/g, " ") });
+    if (text.trim() || kind === "picture") this.notes.push({ kind, text: toOneLine(text) });
+  }
+
+  readText(text, style) {
+    if (text.trim() && (style.hasNoSize || style.isInvisible)) return this.omit("hidden", text);
+    this.pieces.push({ text: style.keepsLines ? text : text.replace(/\s/g, " ") });
+    this.write(spell(text, style), style);
+  }
+
+  // Find the present paragraph in the plain text, which may or may not have the words that are left out here.
+  findInSource(mayHaveLabel) {
+    const pieces = this.pieces.splice(0), join = (kinds) => pieces.filter(({ kind }) => !kinds.includes(kind)).map(({ text }) => text).join("").trim().split("\n");
+    const wordings = [[], ["hidden"], ["struck"], ["hidden", "struck"]].map(join), [first, ...rest] = wordings[0];
+    const found = first ? this.source.takeLine(wordings.map(([line]) => line), mayHaveLabel) : {};
+    for (const line of rest) this.source.takeLine([line], false);
+    return found;
+  }
+
+  endBlock({ heading, list, level }) {
+    const { line, wording, label = "" } = this.findInSource(this.sign || heading);
+    const runs = this.runs.splice(0), isCounted = this.sign && list?.element.matches("ol");
+    if (!runs.some(({ text }) => text.trim())) return;
+    // LibreOffice's HTML has no space between a heading's number and its words.
+    const gap = line && !label ? line.split("").findIndex((letter, index) => letter !== wording[index]) : -1, first = runs.find(({ text }) => text.trim());
+    if (line?.[gap] === " ") first.text = first.text.trimStart().replace(line.slice(0, gap), "$& ");
+    // Where the HTML asks for letters, a plain "1." may only be a program's way of writing any list.
+    const isNumber = /[\p{L}\p{N}]/u.test(label) && label !== "o" && !(/^\d+\.$/.test(label) && /\p{L}/u.test(this.sign));
+    if (isNumber && (list || !this.sign)) this.setSign(label, level);
+    else if (isCounted) this.notes.push({ kind: "numbers", text: "" });
+    const tidy = (text) => text.trim().split("\n").map(toOneLine).join("\n");
+    this.blocks.push({ text: tidy(joinRuns(runs)), plain: tidy(runs.map(({ text }) => text).join("")), sign: this.sign, heading });
     this.sign = "";
   }
 
@@ -112,37 +161,38 @@ class Reader {
   }
 
   read(node, outer) {
-    if (node.nodeType === Node.TEXT_NODE) return this.write(spell(node.data, outer), outer);
+    if (node.nodeType === Node.TEXT_NODE) return this.readText(node.data, outer);
     if (node.nodeType !== Node.ELEMENT_NODE) return;
-    const css = getCss(node), kind = findOmission(node, css), style = inheritStyle(outer, node, css), isBlock = node.matches(BLOCKS);
+    const css = getCss(node), kind = findOmission(node, css, this.source), style = inheritStyle(outer, node, css), isBlock = node.matches(BLOCKS);
     if (isBlock) this.endBlock(outer);
     if (node.matches("li") && kind !== "hidden") this.setSign(countItem(node, style.list), Number(node.getAttribute("data-aria-level")) || style.level);
-    if (kind) {
-      const text = toOneLine(node.getAttribute("alt") ?? node.textContent);
-      if (text || kind === "picture") this.notes.push({ kind, text });
-    } else if (css.includes("mso-list:ignore")) {
+    if (kind) this.omit(kind, node.getAttribute("alt") ?? node.textContent);
+    else if (css.includes("mso-list:ignore")) {
       // Word has no lists: a paragraph begins with its sign, which may be a letter in a font of pictures.
       const sign = toOneLine(spell(node.textContent, style)), level = /level(\d)/.exec(getCss(node.closest(BLOCKS) ?? node))?.[1] ?? 1;
       this.setSign(/[✗✓☒☑]/.test(sign) ? `• ${sign}` : /^(o|[^\p{L}\p{N}]?)$/u.test(sign) ? "•" : sign, level);
-    } else if (node.matches("br")) this.write("\n");
+    } else if (node.matches("br")) this.readText("\n", { keepsLines: true });
     else if (node.matches("table") && [...node.rows].some(({ cells }) => cells.length > 1)) this.readTable(node, style);
     else for (const child of node.childNodes) this.read(child, style);
     const address = node.matches("a") && !kind && /^https?:\/\/(\S+?)\/?$/.exec(node.getAttribute("href"));
-    if (address && !node.textContent.includes(address[1])) this.write(` (${address[0]})`);
+    if (address && style.hasSigns && !node.textContent.includes(address[1])) this.write(` (${address[0]})`);
     if (isBlock) this.endBlock(style);
     if (node.matches("li") || /mso-list:l\d/.test(css)) this.sign = "";  // all of the item may have been left out
   }
 
-  // Return a table's cells by row and column, as {text, isBold}. A merged cell is in every place that it covers.
+  // Return a table's cells by row and column, as {text, isHeading}. A merged cell is in every place that it covers.
   readGrid(table, style) {
     const grid = [...table.rows].map(() => []);
     for (const [index, row] of [...table.rows].entries()) {
-      const kind = findOmission(row, getCss(row)) ?? findOmission(row.parentNode, getCss(row.parentNode));
+      const kind = findOmission(row, getCss(row), this.source) ?? findOmission(row.parentNode, getCss(row.parentNode), this.source);
       if (kind) this.notes.push({ kind, text: toOneLine(row.textContent) });
+      // If the plain text has the row in one line, its cells must not be mistaken for later lines.
+      const source = this.source.takeLine([row.textContent], false).line ? this.source.withoutLines() : this.source;
+      const rowStyle = [row.parentNode, row].reduce((outer, element) => inheritStyle(outer, element, getCss(element)), style);
       let column = 0;
       for (const element of kind ? [] : row.cells) {
-        const { blocks } = new Reader(element, inheritStyle(style, row.parentNode, getCss(row)), this.notes);
-        const cell = { text: toOneLine(blocks.map(({ sign, plain }) => sign + plain).join(" / ")), isBold: blocks.every(({ isBold }) => isBold) };
+        const { blocks } = new Reader(element, rowStyle, { notes: this.notes, source });
+        const cell = { text: toOneLine(blocks.map(({ sign, plain }) => sign + plain).join(" / ")), isHeading: element.matches("th:not([scope=row]), thead > tr > td") };
         while (grid[index][column]) column += 1;
         for (const cells of grid.slice(index, index + (element.rowSpan || 1))) {
           for (let step = 0; step < Math.min(element.colSpan, MAX_SPAN); step += 1) cells[column + step] = cell;
@@ -152,11 +202,13 @@ class Reader {
     return grid.filter((cells) => cells.some(({ text }) => text));
   }
 
-  // The first row names the columns if it is bold, or if it alone has no numbers. Otherwise it may be data.
+  // Each row becomes a line. The first one names the columns only if it alone is marked as their headings,
+  // apart from an empty corner.
   readTable(table, style) {
     if (table.caption) this.read(table.caption, style);
-    const rows = this.readGrid(table, style), hasNumber = (cells) => cells.some(({ text }) => /\p{Nd}/u.test(text));
-    const isNamed = rows.length > 1 && (rows[0].every(({ isBold }) => isBold) || rows.every((cells, index) => hasNumber(cells) === index > 0));
+    const rows = this.readGrid(table, style), hasHeadings = (cells) => cells.every(({ text, isHeading }, column) => isHeading || (!column && !text));
+    if (!style.hasSigns) return this.blocks.push(...rows.map((cells) => ({ plain: cells.map((cell, column) => (cell === cells[column - 1] ? "" : cell.text)).join("\t"), sign: "" })));
+    const isNamed = rows.length > 1 && rows.every((cells, index) => hasHeadings(cells) === !index && cells.length === rows[0].length);
     const names = isNamed ? rows.shift() : [];
     for (const cells of rows) {
       const named = [...new Set(cells)].filter(Boolean).map((cell) => {
@@ -169,15 +221,18 @@ class Reader {
   }
 }
 
-// Return {text, notes}. A note is {kind, text}: `hidden`, `struck` or `picture` for what was left out, `table` for a
-// table that became a list, and `numbers` if items were numbered here, since the clipboard does not have forms like "1.1".
-export function convertHtml(html) {
-  const body = parse(html), { blocks, notes } = new Reader(body, {}, []);
-  if (body.querySelector("ol")) notes.push({ kind: "numbers", text: "" });
-  const lines = blocks.map(({ text, plain, sign, heading, isBold }, index) => {
-    // Many people make a heading by setting a short line in bold.
-    const next = blocks[index + 1], level = heading || Number(Boolean(isBold && !sign && next && /^(?!\p{Ll}).{0,60}[\p{L}\p{M}]$/u.test(plain)));
-    if (level) return `${"#".repeat(Math.min(level, 3))} ${sign.trimStart()}${plain}\n`;
+// Return {text, notes}. A note is {kind, text}: `hidden`, `struck` or `picture` for what was left out, `missing` for a
+// line with words that only the plain text has, `table` for a table that became a list, and `numbers` if items were
+// numbered here, since HTML does not have forms like "1.1".
+// hasSigns: false for bare lines, with tabs between cells.
+export function convertHtml(html, plainText = "", hasSigns = true) {
+  const body = parse(html), source = new PlainText(plainText), { blocks, notes } = new Reader(body, { hasSigns }, { notes: [], source });
+  const known = [body.textContent, ...blocks.map(({ sign, text, plain }) => sign + (text ?? plain)), ...notes.map(({ text }) => text)].join("");
+  if (blocks.length) notes.push(...source.listMissing(known).map((text) => ({ kind: "missing", text })));
+  const lines = blocks.map(({ text, plain, sign, heading }, index) => {
+    const next = blocks[index + 1];
+    if (!hasSigns) return `${sign.replace(/^ *(• )?/, "")}${plain}\n`;
+    if (heading) return `${"#".repeat(Math.min(heading, 3))} ${sign.trimStart()}${toOneLine(plain)}\n`;
     return sign + text + (next?.sign && !next.heading && (sign || plain.endsWith(":")) ? "\n" : "\n\n");
   });
   return { text: lines.join("").trimEnd(), notes };
