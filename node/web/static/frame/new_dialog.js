@@ -1,5 +1,6 @@
 // The button "New" shows its page as a dialog. Without this script or a connection, it is a link like any other.
 import { load, ready } from "./live_update.js";
+import { restore, setAside } from "../sending/drafts.js";
 import { loadParts } from "./page_parts.js";
 
 addEventListener("click", async (event) => {
@@ -20,4 +21,8 @@ addEventListener("click", async (event) => {
   dialog.append(document.adoptNode(content), close);
   document.body.append(dialog);
   dialog.showModal();
+  for (const form of dialog.querySelectorAll("form")) {
+    setAside(form);  // its draft may be from a dialog that was closed
+    restore(form);
+  }
 });

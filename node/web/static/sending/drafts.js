@@ -1,18 +1,35 @@
 // Drafts: an unfinished text stays on this phone until it is sent. It is stored only for its author, and never for a
-// secret vote.
+// secret vote. Each draft has a key of its own, so none overwrites another. It consists of:
+// texts: [name, value, original value] for each field.
+// picked: [name, value] for each ticked box.
+// start: what the form was opened for (`startOf`). Drafts of earlier releases lack it, and have only the changed fields.
+// base: the form's `data-` values that `data-draft-base` names. They say which version of a text the draft changes.
 import { forget, keep, kept, names } from "../base/browser_storage.js";
 import { hex } from "../base/ids.js";
+import { gettext } from "../base/phone_words.js";
 
 // Drafts are kept for free-text fields, but not for numbers, addresses or searches.
-const PREFIX = "draft ", FIELDS = ":is(textarea, input[type=text])[data-most][dir=auto]";
-const allowsDraft = ({ autocomplete, form }) => autocomplete !== "off" && form?.autocomplete !== "off" && (form?.dataset.act ?? "search") !== "search";
+const PREFIX = "draft ", FIELDS = ":is(textarea[name]:not([readonly]), input[type=text][data-most])[dir=auto]";
+const allowsDraft = ({ autocomplete, form }) => autocomplete !== "off" && (form?.dataset.act ?? "search") !== "search" && (form.autocomplete !== "off" || "draftStart" in form.dataset);
 const fields = (form) => [...form.querySelectorAll(FIELDS)].filter(allowsDraft);
 const choiceInputs = (form) => ("shape" in form.dataset ? [] : [...form.querySelectorAll("[type=radio], [type=checkbox]")]);  // votes store their own choice (ballot_choice.js)
+const listChanged = ({ texts }) => texts.filter(([, value, original]) => value !== (original ?? ""));
 
-// Return the storage key of a draft, from its author, page, form and field.
+// Return how the keys of a form's drafts begin: with their author, page, form and field.
 // spot: the field, or the item that is answered.
-const draftKey = (owner, path, act, spot) => `${PREFIX}${hex(owner.publicKey)} ${path} ${act} ${spot}`;
-const formKey = (owner, form) => draftKey(owner, location.pathname, form.dataset.act, fields(form)[0].id || form.dataset.on);
+const placeOf = (owner, { path, act, spot }) => `${PREFIX}${hex(owner.publicKey)} ${path} ${act} ${spot}`;
+const createKey = (place) => `${place} ${Date.now()} ${hex(crypto.getRandomValues(new Uint8Array(4)))}`;
+const openKeys = new Map();  // a place -> the key of the draft that is in its form
+let author = null;
+
+// Return what a form was opened for: the `data-draft-start` that a script gave it, or the query that filled it in.
+// For an answer to something on the page, the query only chooses a view.
+function startOf(form) {
+  const { draftStart, draftBase, on, ballot, sources } = form.dataset, query = new URLSearchParams(location.search);
+  const isAnswer = (on || ballot) && !draftBase, isFilledIn = sources || fields(form).some(({ defaultValue }) => defaultValue);
+  query.sort();
+  return draftStart ?? (isFilledIn && !isAnswer ? `${query}` : "");
+}
 
 // Store drafts one after the other, in the order in which they were typed. A phone may refuse to store anything.
 let queue = Promise.resolve();
@@ -38,44 +55,140 @@ async function persist(key, text) {
   if (sessionStorage.getItem(key) === text) sessionStorage.removeItem(key);
 }
 
-export const write = (owner, { path, act, spot, texts, picked = [] }) => saveDraft(draftKey(owner, path, act, spot), { texts, picked });
-export const said = (owner, form) => (fields(form).length ? saveDraft(formKey(owner, form), null) : queue);
+export const write = (owner, draft) => saveDraft(createKey(placeOf(owner, draft)), draft);
 
-// Return the contents of a form as `write` takes them, or null if nothing is written there.
+// Delete the draft that is in a form.
+export function said(owner, form) {
+  const place = fields(form).length && placeOf(owner, written(form)), key = openKeys.get(place);
+  openKeys.delete(place);
+  return key ? saveDraft(key, null) : queue;
+}
+
+// Return the contents of a form as `write` takes them, or null if it has no field for a draft.
 export function written(form) {
-  const [first] = fields(form), texts = fields(form).map(({ name, value, defaultValue }) => [name, value, defaultValue]);
-  return first ? { path: location.pathname, act: form.dataset.act, spot: first.id || form.dataset.on, texts } : null;
+  const [first] = fields(form), { dataset } = form;
+  if (!first) return null;
+  const texts = fields(form).map(({ name, value, defaultValue }) => [name, value, defaultValue]);
+  const picked = choiceInputs(form).filter(({ checked }) => checked).map(({ name, value }) => [name, value]);
+  const base = dataset.draftBase && Object.fromEntries(dataset.draftBase.split(" ").map((name) => [name, dataset[name]]));
+  return { path: location.pathname, act: dataset.act, spot: first.id || dataset.on, texts, picked, start: startOf(form), base };
 }
 
-function saveForm(owner, form) {
-  const texts = fields(form).filter(({ value, defaultValue }) => value !== defaultValue).map((input) => [input.name, input.value, input.defaultValue]);
-  if (!texts.some(([, value]) => value.trim())) return said(owner, form);
-  const picked = choiceInputs(form).filter((input) => input.checked).map((input) => [input.name, input.value]);
-  return saveDraft(formKey(owner, form), { texts, picked });
+// Store what is in a form. Typing does so by itself.
+export function saveForm(form) {
+  const draft = author && written(form);
+  if (!draft) return;
+  const place = placeOf(author, draft);
+  if (!listChanged(draft).some(([, value]) => value.trim())) return said(author, form);
+  if (!openKeys.has(place)) openKeys.set(place, createKey(place));
+  return saveDraft(openKeys.get(place), draft);
 }
 
-// Put a draft back into its fields, unless the text from which it was made has changed on the page.
-function fill(form, { texts, picked }) {
-  const saved = texts.map(([name, value, original]) => [fields(form).find((input) => input.name === name), value, original ?? ""]);
-  const unchanged = saved.filter(([field, , original]) => field && field.value === field.defaultValue && field.defaultValue === original);
-  if (!unchanged.length) return;
-  for (const input of choiceInputs(form)) input.checked ||= picked.some(([name, value]) => name === input.name && value === input.value);
-  for (const [field, value] of unchanged) field.value = value;
+// Take a draft out of its form. It stays stored.
+export function setAside(form) {
+  if (author && fields(form).length) openKeys.delete(placeOf(author, written(form)));
+  for (const field of fields(form)) field.value = field.defaultValue;
+}
+
+// Return a draft's texts as {field, value, original}. Several fields may have one name, and a field may be gone.
+function findFields(form, { texts }) {
+  const free = new Set(fields(form));
+  return texts.map(([name, value, original = ""]) => {
+    const field = [...free].find((one) => one.name === name);
+    free.delete(field);
+    return { field, value, original };
+  });
+}
+
+// Return whether a draft changes words that the form does not start with, and cannot be merged with the present ones.
+const isOutdated = (form, draft) => findFields(form, draft).some(({ field, value, original }) => value !== original && !(field && (draft.base || field.defaultValue === original)));
+
+// Return whether a draft was begun for the same thing as a form. Without a `start`, only its originals can show that.
+const hasSameStart = (form, { start, texts }) => (start ?? "") === startOf(form) || (start === undefined && texts.some(([, , original]) => original));
+
+// Put a draft into a form, together with its base. The form gets the event "restored", and keeps its previous
+// contents as `beforeDraft`, also for scripts that arrive later.
+function fill(form, key, draft) {
+  form.beforeDraft = written(form);
+  setAside(form);
+  openKeys.set(placeOf(author, form.beforeDraft), key);
+  Object.assign(form.dataset, draft.base);
+  for (const input of choiceInputs(form)) input.checked ||= draft.picked?.some(([name, value]) => name === input.name && value === input.value);
+  const texts = findFields(form, draft).filter(({ field, value, original }) => field && (draft.base || value !== original));
+  for (const { field, value, original } of texts) Object.assign(field, draft.base && { defaultValue: original }, { value });
+  for (const { field } of texts) field.dispatchEvent(new Event("input", { bubbles: true }));
+  unfold(form);
+  form.dispatchEvent(new Event("restored", { bubbles: true }));
+}
+
+function unfold(form) {
   for (let fold = form.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-  unchanged[0][0].dispatchEvent(new Event("input", { bubbles: true }));
+}
+
+// Show a draft above a form's fields, where its author can take it up or discard it.
+function offer(form, key, draft, onUse) {
+  const words = findFields(form, draft).filter(({ field, value, original }) => value !== original && !field?.hidden).map(({ value }) => value).join("\n\n");
+  if (!words.trim()) return;
+  const add = (parent, tag, values) => parent.appendChild(Object.assign(document.createElement(tag), values));
+  const box = add(form, "div", { className: "note fine earlier-draft" }), [first] = fields(form);
+  add(box, "b", { textContent: gettext("You wrote this earlier, and have not sent it.") });
+  if (isOutdated(form, draft)) box.append(" ", gettext("The text that you started from has changed since then."));
+  add(box, "blockquote", { textContent: words, dir: "auto", tabIndex: 0 });
+  const tools = add(box, "div", { className: "tools" });
+  add(tools, "button", { type: "button", textContent: gettext("Keep writing"), onclick: onUse });
+  add(tools, "button", { type: "button", textContent: gettext("Discard"), onclick: () => saveDraft(key, null).then(() => box.remove()) });
+  tools.onclick = () => first.focus();
+  (first.closest(".field, .composer") ?? first).before(box);
+  unfold(form);
+}
+
+// Return the drafts of a place as [key, draft], newest first, or none if the storage fails.
+const loadDrafts = async (place) => (await enqueue(async () => {
+  const keys = (await names()).filter((key) => `${key} `.startsWith(`${place} `)).sort().reverse();
+  return Promise.all(keys.map(async (key) => [key, await kept(key)]));
+})) ?? [];
+
+// Put the newest draft that fits back into a form, unless something else is typed there, and offer the others.
+// isRelated: whether to offer a draft that has another start. By default, that is so if both concern the same item.
+export async function restore(form, isRelated = () => form.dataset.on) {
+  if (!author || !fields(form).length) return;
+  const place = placeOf(author, written(form)), start = startOf(form), drafts = await loadDrafts(place), openKey = openKeys.get(place);
+  if (start !== startOf(form)) return;
+  for (const box of form.querySelectorAll(".earlier-draft")) box.remove();
+  for (const [key, draft] of drafts.filter(([key, draft]) => draft && key !== openKey)) {
+    const isOwn = hasSameStart(form, draft), isUntouched = !listChanged(written(form)).length;
+    const isTwin = findFields(form, draft).every(({ field, value }) => field?.value === value);  // browsers fill fields in too
+    if (isOwn && (isTwin || (isUntouched && !isOutdated(form, draft)))) {
+      said(author, form);
+      fill(form, key, draft);
+    } else if (isOwn || draft.start === undefined || isRelated(draft.start)) {
+      offer(form, key, draft, () => {
+        fill(form, key, draft);
+        restore(form, isRelated);
+      });
+    }
+  }
+}
+
+// An update of the page may replace a form together with the drafts that it offers.
+function keepOffers() {
+  let offers = [];
+  document.addEventListener("renewing", () => (offers = [...document.querySelectorAll(".earlier-draft")]));
+  document.addEventListener("renewed", () => {
+    const acts = offers.filter(({ isConnected }) => !isConnected).map((box) => box.closest("form")?.dataset.act);
+    for (const form of document.querySelectorAll("form[data-act]")) if (acts.includes(form.dataset.act)) restore(form);
+  });
 }
 
 export async function begin(owner) {
-  addEventListener("input", ({ target }) => target.form && fields(target.form).length && saveForm(owner, target.form));
-  const ownPrefix = PREFIX + hex(owner.publicKey), forms = [...document.querySelectorAll("form[data-act]")].filter((form) => fields(form).length);
-  // Someone may have typed before the page was ready.
-  for (const form of forms) if (fields(form).some(({ value, defaultValue }) => value !== defaultValue)) saveForm(owner, form);
+  author = owner;
+  keepOffers();
+  addEventListener("input", ({ target }) => target.form && saveForm(target.form));
+  const ownPrefix = PREFIX + hex(owner.publicKey), forms = [...document.querySelectorAll("form[data-act]")];
+  forms.forEach(saveForm);  // someone may have typed before the page was ready
   await enqueue(async () => {
     for (const key of Object.keys(sessionStorage)) if (key.startsWith(PREFIX)) await persist(key, sessionStorage.getItem(key));
   });
   for (const key of await names()) if (key.startsWith(PREFIX) && !key.startsWith(ownPrefix)) await forget(key);
-  for (const form of forms) {
-    const draft = await kept(formKey(owner, form));
-    if (draft) fill(form, draft);
-  }
+  for (const form of forms) await restore(form);
 }

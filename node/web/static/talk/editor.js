@@ -2,6 +2,7 @@
 // never left meanwhile, so it keeps the chosen files.
 import { kept } from "../base/browser_storage.js";
 import { chosen } from "./files.js";
+import { saveForm } from "../sending/drafts.js";
 import { ready } from "../frame/live_update.js";
 import { holdAll } from "../frame/moved_buttons.js";
 import { Away, inWords, signIn } from "../sending/submit_operation.js";
@@ -69,13 +70,15 @@ function acceptPreview(form, files) {
 function followText(form, next, removed) {
   document.getElementById("kept").replaceWith(next.querySelector("#kept"));
   for (const box of form.querySelectorAll("#kept input")) box.checked = !removed.includes(box.dataset.name);
-  const { matter, text } = form.elements;
+  const { matter, title, text } = form.elements;
   if (matter && matter.value === matter.dataset.before) matter.replaceWith(next.elements.matter ?? "");
   text.defaultValue = next.elements.text.defaultValue;
+  if (title) title.defaultValue = next.dataset.title;
 }
 
 // taken: the id of a further suggestion to use.
-export async function showPreview(form, taken) {
+// keepsWriting: only merge, and stay with the fields unless a wording has to be chosen.
+export async function showPreview(form, taken, keepsWriting = false) {
   if (!form.reportValidity()) return;
   const own = (turn += 1), request = buildRequest(form, taken);
   const files = await chosen(form, form.dataset.large), page = await fetchPreview(form.dataset.address, request);
@@ -91,9 +94,10 @@ export async function showPreview(form, taken) {
     if (isNewer) {
       showView(form, "write");  // until the preview has the newer files too
       followText(form, next, request.removed);
-      form.elements.text.dispatchEvent(new Event("input", { bubbles: true }));  // stores the draft (drafts.js)
-      return showPreview(form);
     }
+    saveForm(form);
+    if (keepsWriting) return;
+    if (isNewer) return showPreview(form);
   }
   showView(form, "preview");
   document.getElementById("preview").focus({ preventScroll: true });
@@ -113,15 +117,29 @@ function collectFiles(input) {
   input.value = "";
 }
 
+// Apply a restored draft to the newer text of the page. Without a connection, the next preview does.
+async function mergeDraft(form) {
+  const pageBase = form.beforeDraft?.base;
+  if (!pageBase || form.dataset.on === pageBase.on) return;
+  try {
+    await showPreview(form, "", true);
+  } catch (error) {
+    if (error.message === "refused") Object.assign(form.dataset, pageBase);  // a hall that was restored may lack the draft's version
+    else if (!(error instanceof Away)) form.querySelector("[role=status]").textContent = inWords(form, error);
+  }
+}
+
 function openEditor(form) {
   const { files, text } = form.elements;
-  if (text.value !== text.defaultValue) showView(form, "write");  // the browser filled in earlier edits
+  if (form.beforeDraft || text.value !== text.defaultValue) showView(form, "write");  // earlier edits were filled in
   else if (form.dataset.view === "preview") acceptPreview(form);
   collectFiles(files);
   files.addEventListener("change", () => collectFiles(files));
   for (const type of ["input", "invalid"]) form.addEventListener(type, ({ target }) => target.closest(".in-write") && showView(form, "write"), true);
   // Enter on a box would press the first button, even that of the other view.
   form.addEventListener("keydown", (event) => event.key === "Enter" && event.target.matches("[type=radio], [type=checkbox]") && event.preventDefault());
+  form.addEventListener("restored", () => mergeDraft(form));
+  mergeDraft(form);
   form.addEventListener("reset", () => showView(form, "write"));
   form.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-show]"), tell = (words) => (form.querySelector("[role=status]").textContent = words);

@@ -1,6 +1,7 @@
 // Working on a text: pressing a paragraph quotes it in the composer, where it can be commented on or changed.
 // form_actions.js passes the actions on to the pages.
 import { parseOperation } from "../base/ids.js";
+import { restore, saveForm, setAside } from "../sending/drafts.js";
 import { showQuotation, writeComment } from "./messages.js";
 
 const MAX_TITLE = 200;  // characters
@@ -36,11 +37,23 @@ function showStep(box, name) {
   box.querySelector("[data-step]:not([hidden]) textarea").focus({ preventScroll: true });
 }
 
-// A comment that was typed stays. A wording stays until another paragraph is quoted.
+// Name a paragraph so that its drafts find it in a later version: by its words, and by how many twins precede it.
+const nameParagraph = (pieces, at) => `${pieces.slice(0, at).filter((piece) => piece === pieces[at]).length} ${pieces[at]}`;
+
+// Give a form the draft for a paragraph, and offer those whose paragraph was changed or removed.
+function openDraft(form, pieces, at) {
+  const { dataset, elements: { wording } } = form, start = nameParagraph(pieces, at);
+  if (dataset.draftStart === start) return;
+  dataset.draftStart = start;
+  if (wording) wording.defaultValue = pieces[at];
+  if (!wording && form.closest("dialog").open) saveForm(form);  // the comment was begun under the wrong paragraph
+  else setAside(form);
+  restore(form, (other) => !pieces.some((piece, index) => other.endsWith(piece) && nameParagraph(pieces, index) === other));
+}
+
 function quoteParagraph(box, { paragraph, quote, place }) {
   const pieces = JSON.parse(document.getElementById("text").dataset.source), at = 2 * Number(paragraph) + 1;
-  const wording = box.querySelector("#wording");
-  if (wording && (at !== quoted.at || wording.defaultValue !== pieces[at])) wording.value = wording.defaultValue = pieces[at];
+  for (const form of box.querySelectorAll("form")) openDraft(form, pieces, at);
   quoted = { pieces, at, quote: JSON.parse(quote) };
   showQuotation(box.querySelector(".quoting"), place, pieces[at]);
   if (!box.parentElement.offsetWidth) document.getElementById("main").append(box);  // the messages are in another tab
@@ -53,7 +66,7 @@ addEventListener("click", (event) => {
   if (!box || event.ctrlKey || event.metaKey) return;
   if (target.closest("#paragraph [data-unquote]")) return box.close();
   if (target.closest("#paragraph [data-opens]")) return showStep(box, target.dataset.opens);
-  // Links in the text, and selecting words to copy them, work as usual. A stray press must not discard a new wording.
+  // Links in the text, and selecting words to copy them, work as usual. A stray press must not interrupt a new wording.
   const wording = box.open && box.querySelector("#wording");
   const pressed = target.closest("a, button") ?? (getSelection().isCollapsed ? target.closest(".pressable > p")?.querySelector(".at") : null);
   if (pressed?.dataset.paragraph === undefined) return;
@@ -61,6 +74,7 @@ addEventListener("click", (event) => {
   if (wording && wording.value !== wording.defaultValue) showStep(box, "change");
   else quoteParagraph(box, pressed.dataset);
 });
+addEventListener("restored", ({ target }) => target.closest("#paragraph") && showStep(target.closest("#paragraph"), target.dataset.step));
 addEventListener("keydown", ({ key, target, defaultPrevented }) => key === "Escape" && !defaultPrevented && target.closest("#paragraph")?.close());
 addEventListener("close", ({ target }) => {
   if (target.id === "paragraph" && document.activeElement.matches("body, #paragraph *")) document.getElementById(`at-${(quoted.at - 1) / 2}`)?.focus({ preventScroll: true });
