@@ -196,10 +196,9 @@ def _build_item(
     ballot, answered = statuses.find_ballot(proposal, asked), _list_answered(snapshot, asked)
     if ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline - MAX_VOTE_WAIT_MS):
         ballot = None
+    offered = [] if is_final else [one for one in wordings if not _is_in_vote(snapshot, one)]
     can = {
-        "motion.assent": NO_MEMBERS
-        if is_final
-        else snapshot.voters - frozenset.intersection(*map(_list_done, wordings)),
+        "motion.assent": snapshot.voters - snapshot.voters.intersection(*map(_list_done, offered)),
         "comment.write": snapshot.members,
         "proposal.amend": snapshot.members,
         "ballot.open": NO_MEMBERS if is_final or ballot or council.head.forming else list_allowed_openers(council),
@@ -245,11 +244,11 @@ def _build_item(
         requests += _ask_about_text(snapshot, statuses, item, proposal, asked)
     if is_text:
         requests += _ask_about_suggestions(snapshot, proposal)
-    requests += [_ask_about_copy(one) for one in wordings if one.split and not _is_in_vote(snapshot, one)]
+    requests += [_ask_about_copy(one) for one in offered if one.split]
     requests += [
         _ask_about_alternative(snapshot, statuses, proposal, one)._replace(page=_get_page(proposal, one.version))
         for one in statuses.list_open_alternatives(proposal)[:_MAX_ASKED]
-        if not (statuses.is_rejected(proposal, one) or _is_in_vote(snapshot, one))
+        if one in offered and not statuses.is_rejected(proposal, one)
     ]
     return item._replace(
         requests=tuple(requests),

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 
 from node.api.queries.alternatives import Wording, is_same_wording
+from node.api.queries.ballot_texts import compare_adopted_text
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.proposal_status import ProposalStatuses, is_reserved, trace_version
 from node.api.queries.talks import list_talk_proposals
@@ -104,6 +105,8 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
 def _list_votes(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> Iterator[Notice]:
     reader, text = get_reader(visit), statuses.arrange(proposal).current.version
     for ballot, version in sorted(statuses.ballots.get(proposal.id, ()), key=lambda one: one.ballot.current.deadline):
+        if compare_adopted_text(visit.service, visit.council, ballot) == "same":
+            continue
         words = reader.language.gettext(
             "We are voting on %(text)s %(until)s.",
             text=_name(visit, version or text.id, shown),

@@ -157,8 +157,9 @@ def test_a_terminal_shows_the_text_and_asks_first(group: Group, warm_moot: Prelo
     assert group.count("Hedge") == [0, 1, 0]
 
     group.sign("ana", "ballot", "open", "Dig?", "--proposal", rival, "--adopt", "--in", "1h", *WAIT)
-    for command in (f"assent {motion}", "ballot cast 'Dig?' yes"):
-        terminal.run(Step(f"moot --as ida {command}"))
+    overrule = ["Agree in spite of the vote? [y/N]: y"]
+    for command, answers in ((f"assent {motion}", overrule), ("ballot cast 'Dig?' yes", [])):
+        terminal.run(Step(f"moot --as ida {command}", answers))
         assert (
             terminal.screen.index("hugo's text")
             < terminal.screen.index("We dig it up.")

@@ -9,6 +9,8 @@ from node.api.queries.change_summary import summarize_change
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
+from protocol.log.operation import Content
+from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import membership
 from tests.garden_pages import ANA, BEN, CLEO, DAN, EVA, FINN, FIRST, HUGO, INES, JO, Garden, garden, of
 from tests.page_client import open_pages
@@ -100,6 +102,18 @@ async def test_a_vote_that_lasts_for_months_can_be_overruled_knowingly(garden, d
     )
 
 
+async def test_a_hidden_block_is_shown_only_after_the_count(garden, dearer):
+    vote, world = Vote(garden, dearer, hidden=True), garden.world
+    for number, (who, choice) in enumerate({JO: "block", **dict.fromkeys(MAJORITY, "agree")}.items()):
+        salt = bytes([number]) * 16
+        body = {"ballot": vote.id, "revision": 0, "choice": None, "commitment": compute_commitment(salt, choice)}
+        boxes = Content(b"", seal_boxes((world.teller.key,), salt, choice))
+        world.say(who, "ballot.cast", {**body, "boxes": 0}, (vote.id,), contents=(boxes,))
+    assert "Jo cannot live with it" not in await garden.read(INES, "answer", of(dearer))
+    run_tellers(world, vote.tellers, 3600)
+    assert "Jo cannot live with it" in await garden.read(INES, "answer", of(dearer))
+
+
 async def test_a_block_outlasts_the_vote_a_copy_and_an_edit_until_its_member_agrees(garden, dearer):
     vote = Vote(garden, dearer)
     vote.block()
@@ -132,6 +146,7 @@ async def test_a_vote_says_what_was_decided_outside_it(garden, dearer, text, is_
         vote.block()
     garden.agree(garden.amend(FINN, text), *MAJORITY, replaces=garden.first)
     assert sentence in await read(garden, vote.path)
+    assert "We are voting on this text" not in await garden.html(INES)
     vote.finish()
     result = await read(garden, vote.path)
     assert sentence in result.lower()

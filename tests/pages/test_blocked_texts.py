@@ -1,0 +1,49 @@
+"""Browser test: no page lets a member decide a blocked text without seeing the block."""
+
+import pytest
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id
+from tests.pages.editor import sign_text
+from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall, wait_until_interactive
+from tests.vectors.council_histories import decide
+
+pytestmark = pytest.mark.long
+SHIFTS = "# Shifts\nWe begin at 04:00. Call if you are ill.\n\n• Early: 18 €\n• Shop: 16 €"
+LATER = SHIFTS.replace("04:00", "04:30")
+
+
+def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(browser, tmp_path):
+    ids = []
+
+    def write_history(world):
+        rule = world.proposal(CLEO, "By-laws", SHIFTS)
+        decide(world, [ADA, BEN, CLEO], {"kind": "adopt", "proposal": rule, "version": rule}, (rule,))
+        world.epoch()
+        later = world.say(
+            ADA, "proposal.amend", {"proposal": rule, "replaces": rule, "text": 0}, (rule,), texts=(LATER,)
+        )
+        world.move(ADA, {"kind": "adopt", "proposal": rule, "version": later, "replaces": rule}, (later,))
+        ids.extend(map(format_operation_id, (rule, later)))
+
+    with run_hall(tmp_path / "hall", past=write_history) as hall, Phones(browser, hall.url) as phones:
+        cleo, ben, (rule, later) = phones.of(CLEO), phones.of(BEN), ids
+        cleo.goto(f"{hall.path}/p/{rule}?text={later}")
+        expect(cleo.get_by_role("button", name="Yes, I agree")).to_be_enabled()
+        cleo.get_by_role("link", name="Put it to a vote").click()
+        cleo.get_by_label("By consent").check()
+        cleo.get_by_role("button", name="Ask everyone").click()
+        cleo.get_by_label("I can’t live with it").check()
+        cleo.locator("[name=reason]").fill("The bread would be late.")
+        cleo.get_by_role("button", name="Vote", exact=True).click()
+        expect(cleo.get_by_text("You have voted.").first).to_be_visible()
+
+        # Proposing the same words would agree to Ada's amendment, and so decide it.
+        ben.goto(f"{hall.path}/p/{rule}/change")
+        wait_until_interactive(ben)
+        ben.locator("textarea[name=text]").fill(LATER)
+        sign_text(ben)
+        expect(ben.locator("#answer")).to_contain_text("The bread would be late.")
+        expect(ben.locator("#answer .do")).to_have_text(["Go to the vote"])
+        expect(ben.locator("#answer del")).to_have_count(1)
+        assert find_barriers(ben) == []
