@@ -250,7 +250,7 @@ def test_votes_on_two_nodes_appear_on_both_without_a_reload(
             phone.get_by_role("radio", name="Yes").check()
             send_vote(phone, "Yes")
         for phone in (ada, ben):
-            expect(phone.get_by_role("img", name="2 of 3 have voted.")).to_be_visible()
+            expect(phone.locator(".turnout")).to_have_text("2 of 3 have voted.")
 
 
 def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:

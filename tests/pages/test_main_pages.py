@@ -84,6 +84,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     expect(phone.get_by_text("more say yes than no")).to_be_hidden()
     phone.get_by_label("What should people know?").fill("There is room for one.")
     plan = {"name": "خطة 1.txt", "mimeType": "text/plain", "buffer": b"The north corner"}
+    phone.get_by_text("Add files").click()
     phone.get_by_label("Pictures or other files").set_input_files([plan])
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_role("heading", name="Which tree?")).to_be_visible()

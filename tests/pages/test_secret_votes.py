@@ -98,6 +98,8 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     world = hall.others["Fern Way"]
     leo = use_smallest_screen(phones.of(LEO, council="Fern Way"))
     leo.goto(f"{hall.place(world)}/new?what=vote")
+    leo.get_by_text("Should we allow secret votes?").click()
+    expect(leo.get_by_text("Votes can then be secret.")).to_be_visible()
     expect(leo.get_by_text("They will once 2 of us agree.")).to_be_visible()
     expect(leo.get_by_text("may be too old for this")).to_be_visible()
     expect(leo.get_by_role("radio", name="Only")).to_have_count(0)
@@ -106,6 +108,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     expect(leo.get_by_text("Whoever asks for a vote can make it secret")).to_be_visible()
     motion = leo.url.rpartition("/")[2]
     leo.goto(f"{hall.place(world)}/new?what=vote")
+    leo.get_by_text("Should we allow secret votes?").click()
     expect(leo.get_by_role("link", name="Someone has already asked")).to_be_visible()
     hall.node.say(MIA, world.council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
     hall.ballot_keys(world)
@@ -172,6 +175,7 @@ def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: Run
     phone.goto(f"{hall.place(world)}/b/{format_operation_id(ballot)}")
     expect(phone.get_by_role("heading", level=1)).to_have_text("Chosen: Oak.")
     expect(phone.get_by_role("heading", name="Your vote was counted")).to_be_visible()
+    phone.get_by_text("More details").click()
     phone.get_by_text("All votes, without names", exact=True).click()
     expect(phone.get_by_role("listitem").filter(has_text="Oak, then Elm, then Ash")).to_have_text(
         "2 Oak, then Elm, then Ash"

@@ -59,9 +59,11 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ben.get_by_role("button", name="I can’t do it any more").click()
     expect(ben.get_by_role("button", name="I’ll do it", exact=True)).to_be_visible()
     ben.evaluate("self.print = () => (document.body.dataset.printed = 'yes')")
+    ben.get_by_label("More about this vote").click()
     ben.get_by_role("button", name="Print").click()
     expect(ben.locator("body")).to_have_attribute("data-printed", "yes")
 
+    ben.goto(hall.path)
     ben.get_by_role("link", name="Ben", exact=True).click()
     ben.get_by_text("In your calendar").click()
     ben.get_by_role("button", name="Create an address").click()

@@ -311,6 +311,8 @@ def format_share(value: Any, members: int, language: Language) -> str:
         return language.gettext(
             "%(share)s (currently %(number)s)", share=language.gettext(SHARES[kind, a, b]), number=needed
         )
+    if kind == "at_least" and needed == 1 and a > 0:
+        return language.gettext("any one of us (with up to %(number)s members)", number=b // a)
     if kind == "at_least":
         return language.gettext("%(a)s in %(b)s of us (currently %(number)s)", a=a, b=b, number=needed)
     return language.gettext("more than %(a)s in %(b)s of us (currently %(number)s)", a=a, b=b, number=needed)

@@ -22,7 +22,7 @@ def list_teller_administrators(names: "PeopleNames", epoch: "BranchEpoch", telle
     """Return the name of each teller's administrator, sorted. The name is empty if no member registered the node.
 
     The administrator is the longest-standing member who has registered the teller's node as their own. If two of them
-    joined at the same time, such as a household, both are named.
+    joined at the same time, such as a household, both are named. The pages of a hosted council name its host.
 
     epoch: the council's signed state from which members and tellers are read.
     tellers: the tellers' keys.
@@ -30,6 +30,9 @@ def list_teller_administrators(names: "PeopleNames", epoch: "BranchEpoch", telle
     nodes = {teller.key: teller.node for teller in epoch.tellers}
     administrators: list[str] = []
     for node in (nodes[key] for key in tellers if key in nodes):
+        if host := names.get_host(node):
+            administrators.append(host)
+            continue
         owners = [(member.since, membership) for membership, member in epoch.members.items() if node in member.nodes]
         earliest = min((since for since, _ in owners), default=0)
         people = sorted(
@@ -90,13 +93,12 @@ def format_secrecy_option(openers: Sequence[str], needed: int, language: Languag
     )
 
 
-def format_secret_label(openers: Sequence[str], needed: int, language: Language, host: str | None) -> str:
+def format_secret_label(openers: Sequence[str], needed: int, language: Language) -> str:
     """Return the label of the option for a secret ballot in a form, which also says who could see the votes.
 
     openers, needed: as in `format_secrecy_option`.
-    host: the name of the people who run the server, if it hosts the council.
     """
-    if observer := find_sole_observer(openers, needed) or (host if len(openers) == 1 else None):
+    if observer := find_sole_observer(openers, needed):
         return language.gettext("Secret: only %(who)s could find out", who=observer)
     if len(openers) == 1:
         return language.gettext("Secret: only the administrator of the counting computer could find out")

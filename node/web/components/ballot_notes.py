@@ -33,10 +33,13 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
         return notes
     if not isinstance(ballot, ItemBallot) and not (ballot.drawn and needs):
         office = format_task(effect.office, language)
-        notes.append(language.gettext("The winners get the role “%(office)s”.", office=office))
         if holders := visit.council.head.offices.get(effect.office):
             people = language.format_list([visit.names.person(holder).name for holder in holders])
-            notes.append(language.gettext("They replace everyone who has it now: %(people)s.", people=people))
+            notes.append(
+                language.gettext("The winners replace %(people)s as “%(office)s”.", people=people, office=office)
+            )
+        else:
+            notes.append(language.gettext("The winners get the role “%(office)s”.", office=office))
     departed = [
         visit.names.person(candidate).name
         for candidate in effect.candidates

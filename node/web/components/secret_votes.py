@@ -92,7 +92,7 @@ def get_secrecy_options(visit: Visit) -> SecrecyOptions:
     return SecrecyOptions(
         secrecy,
         None,
-        format_secret_label(*quorum, language, None if visit.hall.room is None else visit.hall.room.host.name),
+        format_secret_label(*quorum, language),
         find_sole_observer(*quorum),
         describe_opening_quorum(*quorum, language),
     )

@@ -86,17 +86,22 @@ function describeExtent({ isChecked, isAddedUp, totals }) {
   return yes && no ? gettext("This phone has counted the votes again: {yes} for, {no} against.", { yes, no }) : gettext("This phone has counted the votes again, with the same totals.");
 }
 
-// Say what the phone has checked: in the page's place for that, or else above the page.
+// Say what the phone has checked. If all is well, that is folded in the page's place for it. Without such a place, or
+// with a doubt about the owner's vote, it stands above the page.
 // found: as `checkResult` returns it.
 export function showResult(found) {
   const { alarm, isChecked, own, answer, title, outcome } = found, isSigned = outcome && !alarm;
   const vote = own === "counted" && answer ? gettext("Your vote, %(answer)s, is included.", { answer }) : OWN_VOTES[own];
-  const line = create("p", { id: "result-check", class: "screen" },
+  const words = create("p", {},
     ...(isSigned ? [gettext("The signed result:"), createTitle(title), create("br", {}), outcome, create("br", {})] : []),
     ...(alarm ? [] : [describeExtent(found), (isChecked || own === "uncounted") && vote]));
-  showNotice(line.id, null);
-  document.getElementById(line.id)?.replaceWith(line);
-  if (!line.textContent || line.isConnected) return;
+  showNotice("result-check", null);
+  if (own && own !== "counted") document.getElementById("result-check")?.remove();
+  const place = document.getElementById("result-check"), isFolded = place && isSigned && isChecked;
+  const line = isFolded ? create("details", place.open ? { open: "" } : {}, create("summary", {}, gettext("What this phone checked")), words) : words;
+  Object.assign(line, { id: "result-check", className: "screen" });
+  if (!line.isEqualNode(place)) place?.replaceWith(line);
+  if (place || !line.textContent) return;
   line.classList.add("hours");
   showNotice(line.id, line);
 }

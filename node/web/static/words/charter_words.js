@@ -83,8 +83,23 @@ const FIELD_WORDS = {
 
 export const formatField = ({ field, after }) => `${field}: ${formatValue(after)}`;
 
+function describeRuleName(name, isAdded) {
+  if (name === "folkmoot/secret/1") return isAdded ? gettext("Votes can then be secret.") : gettext("Votes can no longer be secret.");
+  if (name === "folkmoot/assembly/1") return isAdded ? gettext("General assemblies can then decide here.") : gettext("General assemblies can no longer decide here.");
+  const number = typeof name === "string" && /^folkmoot\/(\d+)$/.exec(name)?.[1];
+  return number && (isAdded ? gettext("We adopt version %(number)s of Folkmoot’s rules.", { number }) : gettext("We drop version %(number)s of Folkmoot’s rules.", { number }));
+}
+
+// Say what a charter's `rules` lose and gain. Null unless each name has a sentence.
+function describeRuleNames({ before, after }) {
+  if (![before, after].every(Array.isArray)) return null;
+  const sentences = [...before, ...after].filter((name) => before.includes(name) !== after.includes(name)).map((name) => describeRuleName(name, after.includes(name)));
+  return sentences.length && sentences.every(Boolean) ? sentences.join(" ") : null;
+}
+
 // Return the sentence for a change, or null if none says it exactly. number: as for `formatShare`.
 export function describeChange(change, number) {
+  if (change.field === "rules") return describeRuleNames(change);
   if (!Object.hasOwn(FIELD_WORDS, change.field)) return null;
   const [format, say] = FIELD_WORDS[change.field], [before, after] = [format(change.before, number), format(change.after, number)];
   return before && after && say({ before, after });

@@ -49,6 +49,8 @@ def test_each_changed_rule_is_described_in_one_sentence(path: str, value: Any, t
 def test_equal_charters_have_no_changes() -> None:
     """For two equal charters, no change is listed."""
     assert describe_rule_changes(OLD, OLD, 24, load_language()) == []
+    assert format_share(["at_least", 1, 12], 12, load_language()) == "any one of us (with up to 12 members)"
+    assert format_share(["at_least", 1, 12], 13, load_language()) == "1 in 12 of us (currently 2)"
     assert format_share(["more_than", 1, 5], 10, load_language()) == "more than 1 in 5 of us (currently 3)"
 
 

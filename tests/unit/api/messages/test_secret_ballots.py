@@ -274,13 +274,12 @@ async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Pat
 
 
 @pytest.mark.parametrize(
-    ("openers", "host", "label"),
+    ("openers", "label"),
     [
-        (["Tom"], None, "Secret: only Tom could"),
-        ([""], "Valley Federation", "Secret: only Valley Federation could"),
-        ([""], None, "Secret: only the administrator"),
-        (["Tom", "Uma"], "Valley Federation", "Secret, unless 2 of"),
+        (["Tom"], "Secret: only Tom could"),
+        ([""], "Secret: only the administrator"),
+        (["Tom", "Uma"], "Secret, unless 2 of"),
     ],
 )
-def test_the_option_says_secret_and_names_who_could_look(openers: list[str], host: str | None, label: str) -> None:
-    assert format_secret_label(openers, len(openers), LANGUAGE, host).startswith(label)
+def test_the_option_says_secret_and_names_who_could_look(openers: list[str], label: str) -> None:
+    assert format_secret_label(openers, len(openers), LANGUAGE).startswith(label)

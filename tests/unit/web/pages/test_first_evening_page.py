@@ -81,6 +81,19 @@ async def test_a_group_is_asked_about_newcomers_until_it_has_the_usual_rules(tmp
         assert ASKS not in await hall.page(CLEO)
 
 
+async def test_offer_of_secret_votes_names_the_host_and_has_no_jargon(tmp_path: Path) -> None:
+    world = World(charter=create_founding_charter("Larch House", "friends"), named=True)
+    vote_on_usual_rules(world, ADA)
+    for who in (BEN, CLEO):
+        world.admit(who, ADA)
+    save_hosted_room(tmp_path, HostedRoom("https://k7fqm2xw9d.valley.test", HostNotice("Valley Federation")))
+    async with open_pages(tmp_path, world) as hall:
+        page = await hall.page(BEN, "/new?what=vote")
+    assert "Who can see how we voted? Only Valley Federation" in page
+    assert "Before: any one of us (with up to 12 members)." in page
+    assert ("Votes can then be secret." in page, "folkmoot/" in page) == (True, False)
+
+
 async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: Path) -> None:
     world = World(named=True)
     async with open_pages(tmp_path / "home", world) as hall:
