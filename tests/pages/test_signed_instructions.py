@@ -1,4 +1,4 @@
-"""A phone signs decisions about other councils only as its page shows them."""
+"""A phone signs decisions about other councils only for the question and the answer of its form."""
 
 import time
 
@@ -30,6 +30,10 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
     rules = valley.ask(valley.decide(change)["charter"], words=format_sheet(sheet), deadline=deadline)
     suspension = valley.decide({"kind": "suspend", "seat": valley.seats[1], "suspended": True})["subject"]
     other, private = valley.ask(suspension, deadline=deadline), valley.world.proposal(valley.people[0])
+    mill.world.clock = valley.world.clock
+    yes = mill.world.move(
+        mill.people[0], {"kind": "instruct", "parent": valley.id, "ballot": rules, "split": [[1, 1, "yes"]]}
+    )
     effect = {"kind": "instruct", "parent": valley.id.hex(), "ballot": rules.hex(), "split": [[1, 1, "no"]]}
 
     with (
@@ -44,14 +48,16 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
             wait_until_interactive(page)
             page.get_by_role("radio", name="No", exact=True).check()
 
-        for lie in ({"ballot": other.hex()}, {"split": [[1, 1, "yes"]]}):
+        lies = [{"effect": effect | lie} for lie in ({"ballot": other.hex()}, {"split": [[1, 1, "yes"]]})]
+        for lie in (*lies, {"assent": [format_operation_id(yes)]}):
             choose_no(rules)
-            page.evaluate(REPLY_WITH, {"assent": [], "back": [], "effect": {**effect, **lie}})
+            page.evaluate(REPLY_WITH, {"assent": [], "back": [], **lie})
             send.click()
             expect(page.locator("#our-answer")).to_contain_text("This phone did not sign")
         for ballot in (rules, other):
             choose_no(ballot)
-            expect(page.locator("#wishes li")).to_have_count(0)
+            expect(page.locator("#wishes li", has_text="You said this.")).to_have_count(0)
             send.click()
             expect(page.locator("#wishes")).to_contain_text("NoYou said this.")
+            expect(page.locator("#signed")).to_contain_text("in Valley with: No")
         assert bytes(page.evaluate(FETCH, f"{place}/foreign/{format_operation_id(private)}")) == encode({})
