@@ -15,7 +15,7 @@ const member = document.querySelector(".me")?.dataset.member;
 const receipt = create("section", { id: "signed", className: "screen", ariaLive: "polite", ariaLabel: gettext("Signed on this phone") });
 // The headers of the operations since the last press, in hexadecimal. That of a sealed vote does not have its answer.
 let headers = [];
-// The ids of the elements around the form that was pressed, from the inside out.
+// The ids of the elements around the form that was pressed, from the inside out. None if the page was at its top.
 let surroundings = [];
 
 // Return a sentence that leads to the page on which a vote can be changed or an agreement withdrawn. The versions of
@@ -43,11 +43,10 @@ async function describe(header) {
 
 // Put the receipt above the page. If the reader has scrolled away from there, put it below the part that was pressed.
 function place() {
-  const main = document.getElementById("main");
   const hasRoom = (part) => part?.offsetHeight && !part.matches("li, [data-rows] > *") && getComputedStyle(part.parentElement).display === "block";
-  const part = main.getBoundingClientRect().top < 0 && surroundings.map((id) => document.getElementById(id)).find(hasRoom);
+  const part = surroundings.map((id) => document.getElementById(id)).find(hasRoom);
   if (part) part.after(receipt);
-  else main.before(receipt);
+  else document.getElementById("main").before(receipt);
 }
 
 async function draw() {
@@ -80,6 +79,7 @@ addEventListener("accepted", ({ detail }) => {
 });
 addEventListener("submit", ({ target }) => {
   [headers, surroundings] = [[], []];
+  if (scrollY < 16) return;  // px
   for (let part = target; (part = part.parentElement.closest("#main [id]")); ) surroundings.push(part.id);
 }, true);
 addEventListener("click", ({ target }) => target.closest("a, button:not([aria-disabled])") && store(() => null), true);
