@@ -1,13 +1,9 @@
 // The people whom this phone helps to vote on paper. A locked key of each of them is stored here.
-import { hex } from "../base/ids.js";
 import { listed } from "./pin_lock.js";
 
 export const PREFIX = "paper ";
 
 export const helped = async (council) => (await listed(PREFIX)).filter((one) => one.council === council);
-
-// Return the voter on paper who owns a key, or undefined. A phone whose storage fails has none.
-export const findHelped = async (council, key) => (await helped(council).catch(() => [])).find(({ publicKey }) => hex(publicKey) === hex(key.publicKey));
 
 // Earlier releases stored another key each time that someone was added.
 export const keysFor = async (council, membership) => (await helped(council)).filter((one) => one.membership === membership);
