@@ -162,7 +162,8 @@ class ProposalStatuses:
             named |= {version for _, version in self.agendas.get(proposal.id, ())}
             named |= set() if adopted is None else {adopted.version}
             motions = self._open_motions.get(proposal.id, ())
-            has_matters = self._council.head.seats and len(proposal.versions) > 1
+            is_any_named = any(isinstance(one.effect, Adopt) and one.effect.matter for one in motions)
+            has_matters = (self._council.head.seats or is_any_named) and len(proposal.versions) > 1
             matters = map_proposed_matters(self._council, proposal) if has_matters else {}
             self._arranged[proposal.id] = arrange_versions(
                 self._service, self._council, proposal, motions, named, matters
