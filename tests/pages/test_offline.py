@@ -303,9 +303,10 @@ def test_text_that_the_hall_rejects_later_returns_to_its_field(
     }""")
     ben.unroute("**/draft")
     ben.reload()
-    nothing_waits(ben)
-    ben.reload()
+    expect(ben.locator(".unsent")).to_contain_text("Sending has failed.")
+    ben.locator(".unsent").get_by_role("button", name="Edit").click()
     expect(ben.get_by_label("Your comment")).to_have_value("In the shade, please")
+    nothing_waits(ben)
 
 
 IS_STORAGE_FULL = """import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep("room", new Uint8Array(1 << 21)).then(() => false, () => true))"""

@@ -56,7 +56,7 @@ def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: Running
     ada.get_by_role("link", name="Propose a text").click()
     ada.get_by_label("What should happen?").fill("A pond")
     ada.get_by_label("The text").fill("As in the picture.")
-    files = [("the pond.png", "image/png", build_png(3200, 400)), ("../Größe.txt", "text/plain", b"four by two")]
+    files = [("the pond.png", "image/png", build_png(2000, 1000)), ("../Größe.txt", "text/plain", b"four by two")]
     ada.get_by_label("Pictures or other files").set_input_files(
         [{"name": name, "mimeType": mime_type, "buffer": data} for name, mime_type, data in files]
     )

@@ -48,14 +48,16 @@ export async function markIdeas(context, { ask, here: duplicateMessage }, formDa
   if (idea) await rejectDuplicate(path, ask, idea, duplicateMessage);
   const marks = rowsOf(form).filter((row) => markOf(row) !== row.dataset.mark).map((row) => [row.dataset.idea, parseOperation(row.dataset.idea), markOf(row)]);
   marks.sort(([, a], [, b]) => (hex(a) < hex(b) ? -1 : 1));
-  for (let from = 0; from < marks.length; from += MAX_MARKS) {
-    const batch = marks.slice(from, from + MAX_MARKS);
-    const body = { ask: parseOperation(ask), marks: batch.map(([, id, says]) => [id, says]) };
-    await say("topic.mark", body, { needs: [...new Set([ask, ...batch.map(([text]) => text)])], shown: describeAnswers(form) }).catch((error) => {
-      throw Object.assign(error, error.unsaid && idea && { also: draftIdea(ask, idea) });  // both wait on this phone
-    });
+  async function sendMarks() {
+    for (let from = 0; from < marks.length; from += MAX_MARKS) {
+      const batch = marks.slice(from, from + MAX_MARKS);
+      const body = { ask: parseOperation(ask), marks: batch.map(([, id, says]) => [id, says]) };
+      await say("topic.mark", body, { needs: [...new Set([ask, ...batch.map(([text]) => text)])], shown: describeAnswers(form) });
+    }
   }
-  if (idea) await addIdea(say, ask, idea);
+  // Both begin at once, so that both are stored before either has to wait.
+  const failure = (await Promise.allSettled([idea && addIdea(say, ask, idea), sendMarks()])).find(({ reason }) => reason);
+  if (failure) throw failure.reason;
   return form.closest("[data-item]") ? {} : { go: `${path}/ideas/${ask}` };
 }
 
@@ -63,14 +65,9 @@ export async function markIdeas(context, { ask, here: duplicateMessage }, formDa
 
 const normalise = (text) => oneLine(text).replace(/[.!]+$/, "").toLowerCase();
 
-// Return the unsigned operation for an idea.
 // from: the earlier idea that its author is rewriting.
-const draftIdea = (on, idea, from) =>
-  ({ kind: "topic.idea", body: { ask: parseOperation(on), title: 0, ...(from && { from: [parseOperation(from)] }) }, needs: from ? [on, from] : [on], texts: [idea] });
-const addIdea = (say, ...args) => {
-  const { kind, body, ...contents } = draftIdea(...args);
-  return say(kind, body, contents);
-};
+const addIdea = (say, on, idea, from) =>
+  say("topic.idea", { ask: parseOperation(on), title: 0, ...(from && { from: [parseOperation(from)] }) }, { needs: from ? [on, from] : [on], texts: [idea] });
 
 // Throw an error with `duplicateMessage` if the same idea exists already.
 async function rejectDuplicate(path, on, idea, duplicateMessage) {
@@ -96,10 +93,14 @@ export const showIdea = ({ say }, { on }) => say("topic.hide", { on: parseOperat
 // --- the question ---
 
 // Others find it easier to follow an idea than to write the first one, so the form asks for the author's own.
-export async function askForIdeas({ path, say }, formData) {
-  const ask = await say("topic.ask", { title: 0, until: Number(formData.get("until")) }, { texts: [oneLine(formData.get("title"))] });
-  const idea = oneLine(formData.get("idea"));
-  if (idea) await say("topic.idea", { ask: parseOperation(ask), title: 0 }, { needs: [ask], texts: [idea] });
+export function askForIdeas({ send }, formData) {
+  const [title, idea] = ["title", "idea"].map((name) => oneLine(formData.get(name)));
+  return send({ task: ["ideas", "publishIdeaQuestion"], input: { title, idea, until: Number(formData.get("until")) }, shown: title });
+}
+
+export async function publishIdeaQuestion({ path, say }, { title, idea, until }) {
+  const ask = await say("topic.ask", { title: 0, until }, { texts: [title] });
+  if (idea) await addIdea(say, ask, idea);
   return { go: `${path}/ideas/${ask}` };
 }
 

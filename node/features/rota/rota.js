@@ -48,7 +48,9 @@ export const dropAway = ({ say }, { away, first, last }) =>
   say("rota.part", { away: JSON.parse(away).filter((days) => days.join() !== [first, last].join()) });
 
 // The list is attached to a proposal, and has to be published before the first assent.
-export async function proposeList(context, { list }) {
+export const proposeList = ({ send }, { list }) => send({ task: ["rota", "publishList"], input: { list }, shown: JSON.parse(list).title });
+
+export async function publishList(context, { list }) {
   const { title, text, people, ...body } = JSON.parse(list);
   const proposal = await context.say("proposal.open", { title: 0, text: 1 }, { texts: [title, text] });
   const named = { ...body, on: parseOperation(proposal), people: people.map(([who, part]) => [parseOperation(who), part]) };

@@ -44,7 +44,9 @@ export async function agree(context, about) {
 }
 
 // Sign an amendment as the hall has merged it into the text `holds`, byte for byte, and agree to that.
-export async function agreeToMerge(context, { merge, holds, matter }) {
+export const agreeToMerge = ({ send }, { merge, holds, matter }) => send({ task: ["agreement", "publishMerge"], input: { merge, holds, matter }, shown: JSON.parse(merge).texts[1] });
+
+export async function publishMerge(context, { merge, holds, matter }) {
   const { proposal, texts, files } = JSON.parse(merge);
   const contents = await Promise.all(files.map(async ({ address }) => new Uint8Array(await (await earlier(address)).arrayBuffer())));
   const body = { proposal: parseOperation(proposal), replaces: parseOperation(holds), text: 0, title: 1, ...attached(texts, files) };

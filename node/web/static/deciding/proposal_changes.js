@@ -4,6 +4,7 @@ import { readFields, readPreview, showPreview, toOneLine } from "../talk/editor.
 import { attached, chosen, publishFileNames } from "../talk/files.js";
 import { hex, parseOperation } from "../base/ids.js";
 import { hash } from "../base/operation.js";
+import { gettext } from "../base/phone_words.js";
 import { call } from "../sending/submit_operation.js";
 
 const MAX_TITLE = 200;  // characters
@@ -23,8 +24,14 @@ function publishOpening({ say }, kind, { title, text, files }, fields, needs = [
 const readForm = async (form) => ({ ...readFields(form), files: await chosen(form, form.dataset.large) });
 const previewFirst = (form) => showPreview(form).then(() => ({ stay: true }));
 
-export async function openTalk(context, _, __, form) {
-  const written = await readForm(form), talk = await publishOpening(context, "talk.open", written);
+// Send a text through the outbox. task: the name of the function here that publishes it. more: its further input.
+const sendText = ({ send }, task, { title, text, files }, more) =>
+  send({ task: ["proposal_changes", task], input: { written: { title, text, files }, ...more }, shown: title, names: files.map(({ name }) => name) });
+
+export const openTalk = async (context, _, __, form) => sendText(context, "publishTalk", await readForm(form));
+
+export async function publishTalk(context, { written }) {
+  const talk = await publishOpening(context, "talk.open", written);
   await publishFileNames(context, talk, written.files);
   return { go: `${context.path}/t/${talk}` };
 }
@@ -37,12 +44,16 @@ export async function propose(context, { sources = "", talk, link, view }, formD
   const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";
   if (!written) return previewFirst(form);
   if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
+  return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, rule: formData.get("rule"), matter: formData.get("matter") });
+}
+
+export async function publishProposal(context, { written, sources, talk, link, isDraft, rule, matter }) {
   const proposal = await publishOpening(context, "proposal.open", written, { text: 0 }, sources.split(" ").filter(Boolean));
   const annotate = (kind, fields) => context.say(kind, { on: parseOperation(proposal), ...fields }, { needs: [proposal] });
   if (isDraft) await annotate("talk.draft", { draft: true });
-  if (formData.has("rule")) await annotate("talk.rule", { rule: formData.get("rule") === "yes" });
+  if (rule !== null) await annotate("talk.rule", { rule: rule === "yes" });
   await publishFileNames(context, proposal, written.files);
-  if (!isDraft) await agree(context, { what: proposal, matter: formData.get("matter") });
+  if (!isDraft) await agree(context, { what: proposal, matter });
   if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
   return { go: `${context.path}/p/${proposal}` };
 }
@@ -61,27 +72,31 @@ async function suggest(context, data, note, form) {
 // Sign the version in the preview, and agree to it unless it stays a draft. If someone has proposed the same, only
 // agree to that.
 export async function amend(context, data, formData, form, button) {
-  const { proposal, on, holds, address } = data, note = formData.get("note").trim(), matter = formData.get("matter");
+  const { proposal, on, holds, address, proposer } = data, note = formData.get("note").trim(), matter = formData.get("matter");
   if (button.value === "suggest") return suggest(context, data, note, form);
   const written = await readPreview(form), agrees = button.value !== "draft" && !data.reserved;
   if (!written) return previewFirst(form);
   if (button.value === "draft" && matter) throw new Error("subject");
+  const input = { proposal, on, holds, address, proposer, note, matter, agrees, isDraft: button.value === "draft" };
+  return sendText(context, "publishVersion", written, input).catch((error) => (error.isOutdated ? previewFirst(form) : Promise.reject(error)));
+}
+
+export async function publishVersion(context, { written, proposal, on, holds, address, proposer, note, matter, agrees, isDraft }) {
   const { title, text, files } = written, contents = files.map(({ data }) => data);
   const parts = await Promise.all([new TextEncoder().encode(text), ...contents].map(async (bytes) => hex(await hash(bytes))));
-  const check = await call(`${address}/draft`, { base: on, title, parts, matter });
-  if (!data.signed && (check.is_outdated || (button.value === "draft" && !check.is_draft))) return previewFirst(form);
-  const isIdle = check.is_idle && !data.signed;
-  if (isIdle && !(check.is_draft && agrees)) throw new Error("idle");  // everyone who agreed would be asked again
-  let what = isIdle ? on : check.same;
-  if (!what || (data.signed && files.length)) {  // the files' names may still be missing
+  // A second attempt must not mistake this version for news.
+  const request = { base: on, title, parts, matter }, check = await context.recall(JSON.stringify(request), () => call(`${address}/draft`, request));
+  if (check.is_outdated || (isDraft && !check.is_draft)) throw Object.assign(new Error(gettext("The text has changed meanwhile. Press “Edit” to check your changes.")), { isOutdated: true });
+  if (check.is_idle && !(check.is_draft && agrees)) throw new Error("idle");  // everyone who agreed would be asked again
+  let what = check.is_idle ? on : check.same;
+  if (!what) {
     const [fields, texts] = packTexts({ text, title, note });
     const body = { proposal: parseOperation(proposal), replaces: parseOperation(on), ...fields, ...attached(texts, files) };
-    data.signed = "yes";  // if the connection breaks, the next press must not mistake this version for news
     what = await context.say("proposal.amend", body, { needs: [proposal, on], texts, files: contents });
     await publishFileNames(context, what, files);
   }
   if (agrees && !check.is_contested) await agree(context, { what, holds, instead: check.instead.split(" ").filter((id) => id !== what).join(" "), matter });
-  return { go: data.proposer ? address : `${address}?text=${what.split(" ")[0]}` };
+  return { go: proposer ? address : `${address}?text=${what.split(" ")[0]}` };
 }
 
 // Erase a version. Suggestions contain copies of its text, which only their authors or a decision can erase.

@@ -180,7 +180,15 @@ function keepOffers() {
   });
 }
 
-export async function begin(owner) {
+// Delete the drafts of texts in the outbox. They remain if a page is closed at the moment in which it stores a press.
+async function deleteQueued(owner, queued) {
+  for (const [, { text }] of queued.filter(([, item]) => item.text)) {
+    for (const [key, draft] of await loadDrafts(placeOf(owner, text))) if (JSON.stringify(draft?.texts) === JSON.stringify(text.texts)) await saveDraft(key, null);
+  }
+}
+
+// queued: a promise of the items in the outbox.
+export async function begin(owner, queued = []) {
   author = owner;
   keepOffers();
   addEventListener("input", ({ target }) => target.form && saveForm(target.form));
@@ -190,5 +198,6 @@ export async function begin(owner) {
     for (const key of Object.keys(sessionStorage)) if (key.startsWith(PREFIX)) await persist(key, sessionStorage.getItem(key));
   });
   for (const key of await names()) if (key.startsWith(PREFIX) && !key.startsWith(ownPrefix)) await forget(key);
+  await deleteQueued(owner, await queued);
   for (const form of forms) await restore(form);
 }

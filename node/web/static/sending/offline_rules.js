@@ -6,7 +6,7 @@
 // A rule with `group` names the `sortedLists` of that group's operations, which have to be sorted by id again when one
 // is signed again after a restore (repeated_operations.js).
 //
-// A rule with `kind` lets operations of that kind be queued (offline.js). They must not depend on the council's current
+// A rule with `kind` lets operations of that kind be queued (outbox.js). They must not depend on the council's current
 // state, and must stay valid.
 // isText: after an hour, its author has to confirm it.
 // isToggle: a second press undoes the first.

@@ -105,23 +105,31 @@ export async function handIn(council, operation) {
   if (!["accepted", "known"].includes(outcome.state) || outcome.without_effect) throw Object.assign(new Error(outcome.message ?? outcome.without_effect ?? outcome.state), { rule: outcome.rule, id: outcome.id });
   const id = operationText(operation.id);
   await note(council, [operation.bytes]).catch(() => {});  // a phone may refuse to store anything
-  await sendLater(council, id, operation.later);
+  const endWarning = operation.later.length ? warnOnLeaving() : null;
+  try {
+    for (const [index, content] of operation.later) await upload(council, id, index, content);
+  } finally {
+    endWarning?.();
+  }
   return id;
 }
 
-// Send the attachments of an operation that were too large for its envelope.
-export async function sendLater(council, id, later) {
-  for (const [index, content] of later) await call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
+// Send an attachment that was too large for the envelope of its operation.
+export const upload = (council, id, index, content) => call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
+
+// Let the browser ask before it leaves a page that has the only copy of a file. Return the function that ends this.
+export function warnOnLeaving() {
+  const warn = (event) => event.preventDefault();
+  addEventListener("beforeunload", warn);
+  return () => removeEventListener("beforeunload", warn);
 }
 
 // Return the functions with which a page publishes operations. An operation may have arrived although the connection
 // broke, so the next press sends the same signed bytes again, and nothing is posted twice. Call `done` after everything
 // was sent, to discard those bytes.
-// shown: what the page shows while an operation without a text is queued.
-// names: those of its files, which can only be queued with them.
 export function voice(device, council) {
   let signed = [];
-  async function publish(kind, body, { needs = [], shown, names, ...contents } = {}) {
+  async function publish(kind, body, { needs = [], ...contents } = {}) {
     const { texts = [], files = [] } = contents;
     const bodyAt = (at) => (typeof body === "function" ? body(at) : body);
     const checksum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all(files.map(hash))])));
@@ -134,17 +142,10 @@ export function voice(device, council) {
         signed = signed.filter((other) => other !== attempt);  // it is too old by now, and is signed again
       }
     }
-    // Without a connection, the page may queue the operation (offline.js). It needs both the contents and the signed
-    // bytes, since those may have arrived.
-    const unsaid = typeof body === "function" || (files.length && !names) ? null : { kind, body, needs, texts, files, names, shown };
-    const rethrow = (error) => {
-      throw Object.assign(error, error instanceof Away && { unsaid });
-    };
-    const at = await place(council, needs).catch(rethrow);
+    const at = await place(council, needs);
     const operation = await prepared(device, council, kind, bodyAt(at), at, contents);
     signed.push({ at, made: operation, sum: await checksum(at) });
-    if (unsaid) Object.assign(unsaid, { bytes: operation.bytes, later: operation.later });
-    return { id: await handIn(council, operation).catch(rethrow), depth: at.depth };
+    return { id: await handIn(council, operation), depth: at.depth };
   }
   return { said: publish, say: async (...args) => (await publish(...args)).id, done: () => (signed = []) };
 }

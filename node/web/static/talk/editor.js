@@ -90,7 +90,7 @@ export async function showPreview(form, taken, keepsWriting = false) {
   acceptPreview(form, files);
   if (form.dataset.on && !shown.asks) {
     const isNewer = next.dataset.on !== form.dataset.on;
-    Object.assign(form.dataset, next.dataset, { signed: "", merged: !isNewer && form.dataset.merged ? "yes" : "" });
+    Object.assign(form.dataset, next.dataset, { merged: !isNewer && form.dataset.merged ? "yes" : "" });
     if (isNewer) {
       showView(form, "write");  // until the preview has the newer files too
       followText(form, next, request.removed);
@@ -103,18 +103,6 @@ export async function showPreview(form, taken, keepsWriting = false) {
   document.getElementById("preview").focus({ preventScroll: true });
   scrollTo(0, 0);
   holdAll();  // a second tap on "Preview" must not sign
-}
-
-// A file field forgets its files when more are chosen, so each gets a box of its own.
-function collectFiles(input) {
-  for (const file of input.files) {
-    const box = Object.assign(document.createElement("input"), { type: "checkbox", name: "added", checked: true, file });
-    const label = Object.assign(document.createElement("label"), { className: "marks" });
-    box.dataset.name = file.name;
-    label.append(box, file.name);
-    document.querySelector("#attached > p").before(label);
-  }
-  input.value = "";
 }
 
 // Apply a restored draft to the newer text of the page. Without a connection, the next preview does.
@@ -130,11 +118,9 @@ async function mergeDraft(form) {
 }
 
 function openEditor(form) {
-  const { files, text } = form.elements;
+  const { text } = form.elements;
   if (form.beforeDraft || text.value !== text.defaultValue) showView(form, "write");  // earlier edits were filled in
   else if (form.dataset.view === "preview") acceptPreview(form);
-  collectFiles(files);
-  files.addEventListener("change", () => collectFiles(files));
   for (const type of ["input", "invalid"]) form.addEventListener(type, ({ target }) => target.closest(".in-write") && showView(form, "write"), true);
   // Enter on a box would press the first button, even that of the other view.
   form.addEventListener("keydown", (event) => event.key === "Enter" && event.target.matches("[type=radio], [type=checkbox]") && event.preventDefault());

@@ -3,9 +3,12 @@
 import { isFilm, withoutPlace } from "./video_metadata.js";
 import { kept as here } from "../base/browser_storage.js";
 import { parseOperation } from "../base/ids.js";
+import { gettext } from "../base/phone_words.js";
 import { signIn } from "../sending/submit_operation.js";
 
-const MAX_SIDE = 1600;
+const MAX_SIDE = 1600;  // pixels: the longer side of a photo, or the shorter side of a long picture
+const LONG_RATIO = 2.5;  // beyond the shape of any phone's screen
+const CANVAS_AREA = 16_000_000, CANVAS_SIDE = 32_000;  // pixels, a little below the limits of iPhones and Firefox
 const MAX_BYTES = 16 << 20;  // bytes, the largest attachment
 
 const PICTURE = /\.(?:avif|dng|hei[cf]|jpe?g|png|tiff?|webp)$/i;  // some phones do not state the type of a file
@@ -21,23 +24,44 @@ export async function small(file) {
   const image = new Image();
   image.src = URL.createObjectURL(file);
   try {
-    await image.decode();
+    await image.decode().catch(() => {
+      throw new Error("picture");  // the browser cannot decode it, so its location data could not be removed
+    });
     return await scaleDown(image, file.name);
-  } catch {
-    throw new Error("picture");  // the browser cannot decode it, so its location data could not be removed
   } finally {
     URL.revokeObjectURL(image.src);
   }
 }
 
+// Return the factor for a picture's sides. People scroll along a long one, so its shorter side has to stay readable.
+function chooseScale(width, height) {
+  const [short, long] = [Math.min(width, height), Math.max(width, height)];
+  const wanted = Math.min(1, MAX_SIDE / (long > LONG_RATIO * short ? short : long));
+  const scale = Math.min(wanted, Math.sqrt(CANVAS_AREA / (width * height)), CANVAS_SIDE / long);
+  if (scale < wanted / 2) throw new Error(gettext("One of the pictures is too long to stay readable. Cut it into parts, and choose those."));
+  return scale;
+}
+
+// Browsers that resist fingerprinting make up what a page reads from a canvas. Some only add noise that no one sees.
+function isCanvasReadable() {
+  const context = document.createElement("canvas").getContext("2d"), known = new ImageData(4, 4);
+  known.data.set(known.data.map((_, index) => (index % 4 === 3 ? 255 : 4 * index)));
+  context.putImageData(known, 0, 0);
+  return context.getImageData(0, 0, 4, 4).data.every((value, index) => Math.abs(value - known.data[index]) < 32);
+}
+
 async function scaleDown(image, name) {
-  const [width, height] = [image.naturalWidth, image.naturalHeight], scale = Math.min(1, MAX_SIDE / Math.max(width, height));
+  if (!isCanvasReadable()) throw new Error(gettext("This browser’s privacy settings would spoil the picture. Allow this site to use canvas image data, or use another browser."));
+  const [width, height] = [image.naturalWidth, image.naturalHeight], scale = chooseScale(width, height);
   const canvas = Object.assign(document.createElement("canvas"), { width: Math.round(width * scale), height: Math.round(height * scale) });
   const context = canvas.getContext("2d");
+  if (!context) throw new Error("picture");
   context.fillStyle = "white";  // for transparent parts
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
   const blob = await new Promise((resolve) => canvas.toBlob(resolve, "image/jpeg", 0.8));
+  canvas.width = 0;  // iPhones limit the memory of all canvases together
+  if (!blob) throw new Error("picture");
   return { name: name.replace(/\.[^.]*$/, "") + ".jpg", data: blob };
 }
 
@@ -55,9 +79,50 @@ export const earlier = async (address) => (await fetchFile(address)).blob();
 
 const stripLocation = (data) => (isFilm(data) ? withoutPlace(data) : data);
 
+// A file field forgets its files when more are chosen, so each gets a box of its own, in the form's `data-files`.
+function addFiles(form, files) {
+  const list = form.querySelector("[data-files]");
+  for (const file of files) {
+    const box = Object.assign(document.createElement("input"), { type: "checkbox", name: "added", checked: true, file });
+    const label = Object.assign(document.createElement("label"), { className: "marks" });
+    box.dataset.name = file.name;
+    label.append(box, file.name);
+    list.insertBefore(label, list.querySelector(":scope > p"));
+    box.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+}
+
+function collectFiles(input) {
+  if (!input.form?.querySelector("[data-files]")) return;
+  addFiles(input.form, input.files);
+  input.value = "";
+}
+addEventListener("change", ({ target }) => target.type === "file" && collectFiles(target));
+document.querySelectorAll("[type=file]").forEach(collectFiles);
+
+// Office programs add a picture of the words that were copied. Then the words are meant.
+addEventListener("paste", (event) => {
+  const { clipboardData: copied, target: { form } } = event;
+  if (!copied?.files.length || !form?.querySelector("[data-files]")) return;
+  const isFileName = (line) => !line.trim() || [...copied.files].some(({ name }) => line.endsWith(name));
+  if (!copied.getData("text/plain").split(/[\r\n]/).every(isFileName)) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  addFiles(form, copied.files);
+}, true);
+
+// A form is reset once it was sent. Files that were chosen meanwhile stay.
+addEventListener("reset", ({ target }) => {
+  for (const box of target.querySelectorAll("[name=added]")) {
+    if (box.isRead || !box.checked) box.parentElement.remove();
+    else queueMicrotask(() => (box.checked = true));
+  }
+});
+
 // Return the chosen files as bytes, with their names.
 // tooLarge: the error message for a file that is too large.
 export async function chosen(form, tooLarge) {
+  for (const box of form.querySelectorAll("[name=added]")) box.isRead = box.checked;
   const files = [...form.querySelectorAll("[type=file], [name=added]:checked")].flatMap((input) => input.file ?? [...input.files]);
   const kept = [...form.querySelectorAll("[name=keep]:checked")].map(async ({ value, dataset }) => ({ name: dataset.name, data: await earlier(value) }));
   const all = await Promise.all([...kept, ...files.map(async (file) => (await small(file)) ?? { name: file.name, data: file })]);

@@ -1,55 +1,41 @@
 // The messages of a discussion and their composer. form_actions.js passes the actions on to the pages.
 import { touch } from "./comments.js";
-import { chosen, publishFileNames } from "./files.js";
+import { chosen } from "./files.js";
 import { parseOperation } from "../base/ids.js";
 
 const MAX_FILES = 16, NEAR_END = 120;  // px
 const byId = (id) => document.getElementById(id);
 
-const listContents = (text, files) => ({ texts: [text], files: files.map(({ data }) => data), names: files.map(({ name }) => name) });
+const listAdded = () => [...byId("attaching").querySelectorAll(":checked")];
 
-export async function writeComment(context, on, text, files = []) {
-  await publishFileNames(context, await context.say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], ...listContents(text, files) }), files);
+// on: missing for the first comment on a subject above. above: {subject, isPassed} for all comments there (outbox.js).
+export async function writeComment({ send }, on, text, files = [], above = {}) {
+  const contents = { texts: [text], files: files.map(({ data }) => data), names: files.map(({ name }) => name) };
+  await send({ isMessage: true, kind: "comment.write", body: { ...(on && { on: parseOperation(on) }), text: 0 }, needs: on ? [on] : [], ...contents, ...above });
 }
 
 // The fields that name the subject of a page about a council above.
 const readSubject = ({ council, on } = byId("about").dataset) => ({ council: parseOperation(council), on: parseOperation(on) });
 
 // Return the anchor of that subject. The first comment creates it.
-const ensureAnchor = ({ say }) => byId("about").firstElementChild?.id ?? say("talk.about", readSubject());
+const findAnchor = () => byId("about").firstElementChild?.id;
 
 // Comment on that subject as the first of several steps. It is never queued, since the other steps would be lost.
 export async function commentAtHome(context, text) {
-  const on = await ensureAnchor(context);
+  const on = findAnchor() ?? (await context.say("talk.about", readSubject()));
   return context.say("comment.write", () => ({ on: parseOperation(on), text: 0 }), { needs: [on], texts: [text] });
-}
-
-// Comment on that subject. Without a connection, the steps that are left are queued as one item (offline.js).
-async function discussSubject(context, text, files, isPassed) {
-  const subject = readSubject(), contents = listContents(text, files);
-  let source;
-  try {
-    const on = await ensureAnchor(context);
-    source = await context.say("comment.write", { on: parseOperation(on), text: 0 }, { needs: [on], ...contents });
-  } catch (error) {
-    if (error.unsaid?.kind === "talk.about") error.unsaid = { kind: "comment.write", body: { text: 0 }, needs: [], ...contents };
-    if (error.unsaid) Object.assign(error.unsaid, { subject, isPassed });
-    throw error;
-  }
-  await publishFileNames(context, source, files);
-  if (isPassed) await context.say("talk.pass", { ...subject, source: parseOperation(source), text: 0 }, { needs: [source], texts: [text] });
 }
 
 // With the box "Strongly affects me", the text is a statement that the others read before they answer.
 export async function comment(context, { on, large }, formData, form) {
   if (formData.has("affected")) return touch(context, { on }, formData);
-  if (formData.getAll("photos").length > MAX_FILES) throw new Error(large);
+  if (listAdded().length > MAX_FILES) throw new Error(large);
   const files = await chosen(form, large), text = formData.get("text");
   const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/messages.py
   const target = formData.get("reply") || on, words = text.trim() ? text : sign, { pass } = form.elements;
   if (target) return writeComment(context, target, words, files);
   if (formData.has("pass") && [...text].length > Number(pass.dataset.limit)) throw new Error(pass.dataset.long);
-  return discussSubject(context, words, files, formData.has("pass"));
+  return writeComment(context, findAnchor(), words, files, { subject: readSubject(), isPassed: formData.has("pass") });
 }
 
 export function showQuotation(box, source, words) {
@@ -60,17 +46,16 @@ export function showQuotation(box, source, words) {
 
 // Show what the composer sends besides its text.
 function showExtras() {
-  const { reply, photos, text, affected, pass } = byId("composer").elements, message = byId(reply.value), files = [...photos.files];
+  const { reply, text, affected, pass } = byId("composer").elements, message = byId(reply.value), files = listAdded();
   if (!message) reply.value = "";
   showQuotation(byId("replying"), message?.querySelector("b").textContent, message?.querySelector(".bubble > .said")?.innerText);
-  showQuotation(byId("attaching"), "", files.map(({ name }) => name).join(document.body.dataset.comma));
+  byId("attaching").hidden = !byId("attaching").querySelector("input");
   text.required = !files.length;
   for (const box of [affected, pass]) if (box) box.disabled = Boolean(message || files.length);
 }
 
-function setExtra(name, value) {
+function resumeWriting() {
   byId("paragraph")?.close();
-  byId("composer").elements[name].value = value;
   byId("word").focus();
   byId("word").dispatchEvent(new Event("input", { bubbles: true }));
 }
@@ -94,9 +79,13 @@ addEventListener("click", (event) => {
   const { target } = event, message = target.closest(".bubble")?.parentElement, reply = target.closest("[data-reply]");
   if (reply) {
     press(null);
-    setExtra("reply", reply.dataset.reply);
-  } else if (target.closest("#composer [data-unquote]")) setExtra(target.closest("#replying") ? "reply" : "photos", "");
-  else if (message && (target.closest(".time") || (!target.closest("a, label, summary") && getSelection().isCollapsed))) {
+    byId("composer").elements.reply.value = reply.dataset.reply;
+    resumeWriting();
+  } else if (target.closest("#composer [data-unquote]")) {
+    if (target.closest("#replying")) byId("composer").elements.reply.value = "";
+    else byId("attaching").firstElementChild.replaceChildren();
+    resumeWriting();
+  } else if (message && (target.closest(".time") || (!target.closest("a, label, summary") && getSelection().isCollapsed))) {
     event.preventDefault();
     press(message.matches(".pressed") ? null : message);
     message.querySelector(".tools").scrollIntoView({ block: "nearest" });
@@ -127,7 +116,7 @@ document.addEventListener("renewing", () => {
   isFollowing = isInUse && Math.abs(list.lastElementChild.getBoundingClientRect().bottom - composer.getBoundingClientRect().top) < NEAR_END;
 });
 document.addEventListener("renewed", () => {
-  if (isFollowing || hasWritten) byId("talk").lastElementChild.scrollIntoView({ block: "nearest", behavior: "instant" });
+  if (isFollowing || hasWritten) ([...document.querySelectorAll(".discussion > .unsent")].pop() ?? byId("talk").lastElementChild).scrollIntoView({ block: "nearest", behavior: "instant" });
   hasWritten = false;
 });
 
@@ -138,4 +127,5 @@ function showStart(list) {
   else list.scrollTop = start.offsetTop;
 }
 if (byId("composer") && !byId(location.hash.slice(1))) showStart(byId("talk"));
+if (byId("composer") && listAdded().length) showExtras();  // they were chosen before this script arrived
 pressTarget();
