@@ -23,8 +23,11 @@ def list_script_texts(source: str) -> list[ScriptText]:
     ]
 
 
-def build_words_script(texts: Iterable[ScriptText], language: Language) -> str:
-    """Return a line of JavaScript that provides the translations of `texts` to the scripts that run after it."""
+def build_words_script(texts: Iterable[ScriptText], language: Language, *, adds: bool = False) -> str:
+    """Return a line of JavaScript that provides the translations of `texts` to the scripts that run after it.
+
+    adds: whether an earlier script of the page has such a line, to whose translations these are added.
+    """
     plain, plurals = {}, {}
     for text in texts:
         if isinstance(text, str):
@@ -41,4 +44,7 @@ def build_words_script(texts: Iterable[ScriptText], language: Language) -> str:
     }
     table = json.dumps(words, ensure_ascii=False).replace("<", "\\u003c")
     # An element's id can define a global name, but not a symbol.
-    return f'globalThis[Symbol.for("words")] = {table};\n'
+    shared = 'globalThis[Symbol.for("words")]'
+    if adds:
+        return f'for (const key of ["texts", "plurals"]) Object.assign({shared}[key], {table}[key]);\n'
+    return f"{shared} = {table};\n"

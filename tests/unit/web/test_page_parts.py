@@ -4,18 +4,21 @@ import re
 
 import pytest
 
+from node.i18n.languages import list_languages, load_language
 from node.web.server.script_bundle import shrink_script
-from node.web.static_files import add_script_parts, find_static_file, get_static_path, load_scripts
+from node.web.static_files import add_script_parts, find_static_file, get_script_name, get_static_path, load_scripts
 
 
-def test_page_script_has_at_most_75_kb():
+@pytest.mark.slow
+@pytest.mark.parametrize("code", list_languages())
+def test_page_script_has_at_most_75_kb(code):
     """If this fails, import less from page.js and form_actions.js, so that more is left to the parts."""
-    assert len(find_static_file("page.js").gzipped) <= 75_000
+    assert len(find_static_file(get_script_name("page", load_language(code))).gzipped) <= 75_000
 
 
-def test_shrinking_drops_comments_and_indentation_but_no_line():
+def test_shrinking_drops_comments_and_indentation():
     source = "// Add `one.\n/** @type {A} */\nif (a) {  // the hall's rule\n  add(1);  // once, for now\n}"
-    assert shrink_script(source) == "\n\nif (a) {\nadd(1);\n}"
+    assert shrink_script(source) == "if (a) {\nadd(1);\n}"
 
 
 @pytest.mark.parametrize(

@@ -1,9 +1,10 @@
 // Load the parts of page.js: the scripts with actions that only some pages need (node/web/static_files.py).
 export const acts = {};
+const ENDING = /\.[\w.]+$/.exec(import.meta.url)?.[0];  // such as .de.js, since a part has its own translations
 let failures = 0;  // browsers remember an address that has failed
 
 export async function importPart(name) {
-  const partAddress = `./${name}.part.js${failures ? `#${failures}` : ""}`;
+  const partAddress = `./${name}.part${ENDING}${failures ? `#${failures}` : ""}`;
   try {
     return (await import(partAddress)).default;
   } catch (error) {

@@ -4,7 +4,7 @@ import { keep, kept, names } from "../base/browser_storage.js";
 import { onSubmit } from "../frame/form_submit.js";
 import { gettext } from "../base/phone_words.js";
 import { signIn } from "../sending/submit_operation.js";
-import { go } from "./admission_pending.js";
+import { go } from "./cookie_check.js";
 import "../frame/page_loaded.js";
 
 // Return the entries that the window at the old address sends: an empty list if it was closed, or null if the browser

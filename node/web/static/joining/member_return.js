@@ -1,7 +1,7 @@
 // A member whose session has ended opens a page of a public council: the browser signs in, and then gets the members'
 // page at the same address.
 import { kept } from "../base/browser_storage.js";
-import { arrived, go } from "./admission_pending.js";
+import { arrived, go } from "./cookie_check.js";
 import { findPageChallenge, signIn } from "../sending/submit_operation.js";
 
 // An applicant is sent to the page that shows the status of their request.

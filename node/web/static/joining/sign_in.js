@@ -10,7 +10,8 @@ import { come, people } from "../keys/pin_lock.js";
 import { tellForgetful } from "../frame/storage_warning.js";
 import { founded } from "../keys/founding_keys.js";
 import { answerable } from "../rescue/restored_backup.js";
-import { arrived, go, home, show, wait } from "./admission_pending.js";
+import { home, show, wait } from "./admission_pending.js";
+import { arrived, go } from "./cookie_check.js";
 import { adviseBrowser } from "../frame/app_browser.js";
 import "../frame/page_loaded.js";
 

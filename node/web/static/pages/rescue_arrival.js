@@ -1,5 +1,5 @@
 // The page at a council's new address that receives a phone's key and copy from the old one (rescue_move.js), or makes a new link.
-import { go } from "../joining/admission_pending.js";
+import { go } from "../joining/cookie_check.js";
 import { keep, kept, names } from "../base/browser_storage.js";
 import { chat } from "../frame/chat.js";
 import { openCopy } from "../copy/copy_requests.js";

@@ -7,19 +7,6 @@ export const TOO_FEW_ASKED = "too few of the present members were asked";
 export const TOO_FEW_AGREED = "too few of the present members took part, or agreed";
 export const NO_WINNER_BACKED = "too few votes were for any of the winners";
 
-// Return whether the opening of a ballot has the question in which a candidate needs more yes than no.
-export function isTickedElection({ question: { rule, settings }, effect }) {
-  if (rule !== "schulze-winning/1" || !effect?.candidates) return false;
-  const last = effect.candidates.length - 1;
-  return effect.candidates.indexOf(null) === last && isSame(settings, { status_quo: last });
-}
-
-// Return whether a ranking abstains, or only says yes or no to each candidate. noOne: the number of the last option.
-export function isTicks(ranking, noOne) {
-  const tier = ranking.findIndex((options) => isSame(options, [noOne]));
-  return !ranking.length || (tier >= 0 && tier <= 1 && ranking.length - tier <= 2 && new Set(ranking.flat()).size === noOne + 1);
-}
-
 // Return the yes and no votes of each candidate in a result, or nothing if it has no figures.
 export function listTicks({ rounds }) {
   const wins = rounds?.[0]?.pairwise;

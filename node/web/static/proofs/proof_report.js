@@ -1,7 +1,8 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "../base/ids.js";
 import { isAdopted } from "./proof_certificate.js";
-import { isTickedElection, ITEM_DECIDED, listTicks, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { ITEM_DECIDED, listTicks, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { isTickedElection } from "./ticked_elections.js";
 import { readText } from "./proof_signatures.js";
 
 const DAY = 86400000;

@@ -5,7 +5,7 @@ import { describeEffect, nameMember, shortenKey } from "./effect_words.js";
 import { labelAnswer } from "./federation_words.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { formatList, gettext, language } from "../base/phone_words.js";
-import { isTickedElection, isTicks } from "../proofs/proof_elections.js";
+import { isTickedElection, isTicks } from "../proofs/ticked_elections.js";
 import { isSame, readText } from "../proofs/proof_signatures.js";
 
 const recordsOf = (copy) => ({ find: async (id) => (await copy.findOperations([hex(id)]))[0] });
