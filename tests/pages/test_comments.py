@@ -102,6 +102,7 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     ben, cleo = phones.of(BEN, fresh=True), phones.of(CLEO)
     cleo.goto(address)
     field = cleo.get_by_label("Your comment")
+    expect(cleo.locator("#broken")).to_have_count(0)  # All parts of the script have arrived.
     field.press_sequentially("Frogs, @b")
     expect(cleo.get_by_role("group", name="Mention someone").get_by_role("button")).to_have_text(["Ben"])
     assert find_barriers(cleo) == []
