@@ -50,7 +50,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     cleo.get_by_role("button", name="Vote", exact=True).click()
     expect(cleo.get_by_text(BROKEN)).to_be_visible()
     cleo.get_by_role("button", name="Vote", exact=True).click()
-    soup = cleo.get_by_role("link", name="Which soup on Friday?")
+    soup = cleo.get_by_role("main").get_by_role("link", name="Which soup on Friday?")
     expect(soup).to_contain_text("Ben has voted, and can still change it.")
     cast = cast_of(hall, address, "Ben")
     assert (cast["choice"], cast["paper"]["name"]) == ([1], "Cleo")

@@ -33,7 +33,9 @@ KEPT = """async () => {
   const { names, kept } = await import(STATIC + '/browser_storage.js');
   const values = await Promise.all((await names()).filter((name) => !/^(device$|asked |councils )/.test(name)).map(kept));
   const isPublic = (value) => ['id,revision,depth,time,since', 'name,id,kind,subject'].includes(Object.keys(value).join());  // every member sees that of a vote
-  return JSON.stringify([values.filter((value) => !isPublic(value)), {...localStorage}, {...sessionStorage}]);
+  const { receipt = '{}', ...session } = sessionStorage;
+  const { member, headers, time, hasArrived, ...rest } = JSON.parse(receipt);  // headers are in the log
+  return JSON.stringify([values.filter((value) => !isPublic(value)), {...localStorage}, {...session, ...rest}]);
 }"""
 """A script that returns what the pages have stored on a phone.
 
