@@ -215,7 +215,7 @@ class _Placer:
         places = [self._now[new.start], self._was[old.start]]
         if places[0].section != places[1].section:
             places = [place._replace(after="") if place.section else place for place in places]
-        return Change(old, new, parts, *places)
+        return Change(old, new, parts, places[0], places[1])
 
 
 def format_changes(before: str, after: str) -> list[str]:

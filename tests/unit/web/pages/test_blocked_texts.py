@@ -104,11 +104,11 @@ async def test_a_vote_that_lasts_for_months_can_be_overruled_knowingly(garden, d
 
 async def test_a_hidden_block_is_shown_only_after_the_count(garden, dearer):
     vote, world = Vote(garden, dearer, hidden=True), garden.world
-    for number, (who, choice) in enumerate({JO: "block", **dict.fromkeys(MAJORITY, "agree")}.items()):
-        salt = bytes([number]) * 16
+    for number, who in enumerate((JO, *MAJORITY)):
+        salt, choice = bytes([number]) * 16, "block" if who is JO else "agree"
         body = {"ballot": vote.id, "revision": 0, "choice": None, "commitment": compute_commitment(salt, choice)}
         boxes = Content(b"", seal_boxes((world.teller.key,), salt, choice))
-        world.say(who, "ballot.cast", {**body, "boxes": 0}, (vote.id,), contents=(boxes,))
+        world.insert(world.draft(who.device_seed(), "ballot.cast", {**body, "boxes": 0}, (vote.id,), contents=(boxes,)))
     assert "Jo cannot live with it" not in await garden.read(INES, "answer", of(dearer))
     run_tellers(world, vote.tellers, 3600)
     assert "Jo cannot live with it" in await garden.read(INES, "answer", of(dearer))
