@@ -19,6 +19,7 @@ _DEFINITION = re.compile(r"^(?:export )?(?:async )?(?:const|let|function)\*? (\w
 _IMPORT = re.compile(r'^import \{([^}]*)\} from "\./(\w+)\.js"', re.MULTILINE)
 _REEXPORT = re.compile(r'^export \* from "\./(\w+)\.js"', re.MULTILINE)
 _COMMENT = re.compile(r"(^|\s)//.*")
+_TASK = re.compile(r'"(publish\w+)"')  # The outbox calls these functions by their names.
 _IDENTIFIER = re.compile(r"""(?<![/"\w.-])\w+""")
 """Matches the names in the code of a script, but not words in texts and addresses."""
 _KIND = re.compile(r'"([a-z]+\.[a-z-]+)"')
@@ -74,11 +75,12 @@ def signs() -> Mapping[str, frozenset[str]]:
         definitions = [*_DEFINITION.finditer(text)]
         for match, next_match in zip(definitions, [*definitions[1:], None], strict=False):
             source = text[match.start() : None if next_match is None else next_match.start()]
-            name, identifiers = f"{path.stem}.{match[1]}", set(_IDENTIFIER.findall(source))
+            name, identifiers = f"{path.stem}.{match[1]}", {*_IDENTIFIER.findall(source), *_TASK.findall(source)}
             kinds[name] = {kind for kind in _KIND.findall(source) if kind in OPERATION_KINDS}
             calls[name] = {f"{path.stem}.{word}" for word in identifiers} | {
                 imported[word] for word in identifiers & imported.keys()
             }
+    calls["messages.writeComment"].add("outbox.publishOperation")
     action_modules = {
         "form_actions",
         *_REEXPORT.findall(static_files.read_script(actions_file)),

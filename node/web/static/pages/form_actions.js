@@ -1,7 +1,7 @@
 // The actions of forms: one function for each `data-act`. Its arguments are the context (path, council, device, say),
 // the form's `data-` attributes, its FormData, the form and the button. It signs operations, and returns {go: address}
 // if another page follows. The exports of the scripts in node/features/ are added when this file is served
-// (node/web/static_files.py).
+// (node/web/static_files.py). Work of several steps goes through the context's `send`, which stores it (presses.js).
 import { disagree } from "../deciding/agreement.js";
 import { writeComment } from "../talk/messages.js";
 import { cast, ready } from "../voting/cast_vote.js";
