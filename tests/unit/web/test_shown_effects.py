@@ -33,8 +33,8 @@ console.log(...kinds.filter((kind) => isDeciding(kind) && !DECIDING.has(kind)), 
 """
 DAY = 86_400_000
 SHOWN = re.compile(r'<h1.*?</h1>|<p class="small terms".*?</p>|<li dir="auto">.*?</li>')
-UNVARIED = {"replaces", "after", "grant", "possession", "proposal", "answer.subject", "question"}
-"""Fields for which only one value has an effect, given the others, and a reviewer's question: there is no review here."""
+UNVARIED = {"replaces", "after", "grant", "possession", "proposal", "answer.subject", "question", "shares"}
+"""Fields for which only one value has an effect, given the others. The last two need a review, or a council with shares."""
 
 
 @pytest.mark.slow
@@ -121,7 +121,7 @@ def vary_effects(values):
 @pytest.mark.long
 @pytest.mark.trio
 async def test_motions_that_differ_in_any_field_are_asked_in_different_words(tmp_path):
-    valley = found_federation(found_named_commune("Mill", 2), found_named_commune("Barn", 2), shares=1)
+    valley = found_federation(found_named_commune("Mill", 2), found_named_commune("Barn", 2))
     parents = [found_federation(valley, name=name) for name in ("North", "South")]
     world, cases = valley.world, list(vary_effects(build_values(valley, parents)))
     effects = {encode(effect): effect for _, *pair in cases for effect in pair}
@@ -140,3 +140,19 @@ async def test_motions_that_differ_in_any_field_are_asked_in_different_words(tmp
                 [] if 'data-act="agree' in page else list_terms(council, names, effects[key])
             )
     assert [name for name, one, other in cases if words[encode(one)] == words[encode(other)]] == []
+
+
+@pytest.mark.slow
+@pytest.mark.trio
+async def test_a_copy_with_a_subject_does_not_keep_members_from_agreeing(tmp_path):
+    mill = found_named_commune("Mill", 5)
+    world, (ada, ben, cleo, dan, _) = mill.world, mill.people
+    text, versions = world.proposal(ada, "A bench", "By May."), []
+    for who, matter in ((ben, ""), (cleo, "water")):
+        id = world.say(who, "proposal.amend", {"proposal": text, "replaces": text, "text": 0}, (text,), texts=("Now.",))
+        world.move(who, {"kind": "adopt", "proposal": text, "version": id, "matter": matter}, (text, id))
+        versions.append(format_operation_id(id))
+    async with open_pages(tmp_path, world) as pages:
+        page = await pages.page(dan, f"/p/{format_operation_id(text)}?text={versions[0]}")
+        assert f'data-act="agree" data-what="{versions[0]}"' in page
+        assert (await pages.press(dan, f"/agree/{versions[0]}", {"matter": ""}))[0] == 200
