@@ -29,7 +29,7 @@ export async function commentAtHome(context, text) {
 // With the box "Strongly affects me", the text is a statement that the others read before they answer.
 export async function comment(context, { on, large }, formData, form) {
   if (formData.has("affected")) return touch(context, { on }, formData);
-  if (listAdded().length > MAX_FILES) throw new Error(large);
+  if (formData.getAll("added").length > MAX_FILES) throw new Error(large);
   const files = await chosen(form, large), text = formData.get("text");
   const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/messages.py
   const target = formData.get("reply") || on, words = text.trim() ? text : sign, { pass } = form.elements;
