@@ -64,7 +64,7 @@ REVOKE_VOTERS_KEY = """const key = await m.keyFor(council, voter), [{ membership
 await m.say(await m.kept("device"), council, "device.revoke", { membership, device: key.publicKey, grant });"""
 
 
-class Helper:
+class HelpersPhone:
     """Cleo's phone, with which she helps Ben."""
 
     def __init__(self, hall: RunningHall, phone: Page) -> None:
@@ -165,12 +165,12 @@ def assembly_hall(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RunningH
 
 
 @pytest.fixture
-def cleo(browser: Browser, assembly_hall: RunningHall) -> Iterator[Helper]:
+def cleo(browser: Browser, assembly_hall: RunningHall) -> Iterator[HelpersPhone]:
     with Phones(browser, assembly_hall.url, copies=0) as phones:
-        yield Helper(assembly_hall, phones.of(CLEO))
+        yield HelpersPhone(assembly_hall, phones.of(CLEO))
 
 
-def test_helper_gets_no_key_of_the_voter_without_the_pin(cleo: Helper) -> None:
+def test_helper_gets_no_key_of_the_voter_without_the_pin(cleo: HelpersPhone) -> None:
     assembly, phone = cleo.call_assembly(), cleo.phone
     cleo.add_ben()
     voting_key, enrolments = cleo.wait_for_devices(1), cleo.run(COPY_ENROLMENTS, PIN)
@@ -204,7 +204,7 @@ def test_helper_gets_no_key_of_the_voter_without_the_pin(cleo: Helper) -> None:
     assert cleo.try_enrolments(enrolments) == set()
 
 
-def test_letters_are_revoked_once_the_voters_key_is(cleo: Helper) -> None:
+def test_letters_are_revoked_once_the_voters_key_is(cleo: HelpersPhone) -> None:
     cleo.add_ben()
     enrolments = cleo.run(COPY_ENROLMENTS, PIN)
     cleo.show_code(cleo.call_assembly())
@@ -216,7 +216,7 @@ def test_letters_are_revoked_once_the_voters_key_is(cleo: Helper) -> None:
     cleo.stop_helping()
 
 
-def test_unlocked_letters_of_an_earlier_release_are_revoked_and_renewed(cleo: Helper) -> None:
+def test_unlocked_letters_of_an_earlier_release_are_revoked_and_renewed(cleo: HelpersPhone) -> None:
     past, coming, later = (cleo.call_assembly() for _ in range(3))
     cleo.cancel(past)
     codes = [digit * 16 for digit in "1234"]
