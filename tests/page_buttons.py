@@ -80,6 +80,7 @@ def signs() -> Mapping[str, frozenset[str]]:
             calls[name] = {f"{path.stem}.{word}" for word in identifiers} | {
                 imported[word] for word in identifiers & imported.keys()
             }
+    del kinds["deciding_kinds.isDeciding"], kinds["sent_operations.SUBJECTS"]  # These only classify kinds.
     calls["messages.writeComment"].add("outbox.publishOperation")
     action_modules = {
         "form_actions",
