@@ -43,6 +43,8 @@ WITHOUT_SUGGESTIONS = "510cb3dd"
 """The commit of a program that supports `folkmoot/5`, but knows no suggestions, likes or talks."""
 WITHOUT_DOOR = "6ac6de82"
 """The commit of a program whose newest rules are `folkmoot/6`."""
+WITHOUT_OUTBOX = "5c5c4252"
+"""The commit of a program whose pages queue an operation only after a request has failed."""
 
 
 def extract_release(commit: str, folder: Path, *more: str) -> Path:

@@ -85,9 +85,11 @@ def test_page_that_did_not_pass_through_the_worker_is_stored_too(phones: Phones,
     tools = phone.context.new_cdp_session(phone)
     tools.send("Network.enable")
     tools.send("Network.setBypassServiceWorker", {"bypass": True})
+    phone.add_init_script("self.firstController = navigator.serviceWorker.controller")
     phone.goto(f"{hall.path}/us")
-    assert phone.evaluate("() => navigator.serviceWorker.controller") is None
+    assert phone.evaluate("() => firstController") is None
     wait_until_cached(phone, phone.url)
+    wait_until_true(phone, "navigator.serviceWorker.controller")
 
 
 def wait_until_true(phone: Page, expression: str) -> None:

@@ -1,0 +1,52 @@
+"""A phone keeps what the scripts of an earlier release have stored, when its hall is upgraded."""
+
+import re
+import signal
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, extract_release
+from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall, wait_until_interactive
+from tests.pages.test_offline import restart_node, wait_until_cached, wait_until_true
+from tests.pages.test_voting import cast_of
+
+pytestmark = pytest.mark.long
+
+
+def test_key_draft_and_queued_vote_and_comment_outlast_an_upgrade(browser, tmp_path):
+    program = extract_release(WITHOUT_OUTBOX, tmp_path / "program")
+    with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:
+        vote, proposal = hall.asks("Do we heat with wood?"), hall.proposes(CLEO, "A bell", "For the door.")
+        ben = phones.new(service_workers="allow")
+        static = re.search(r"/static/[0-9a-f]{12}", ben.request.get(f"{hall.url}/off").text())[0]
+        ben.goto(f"{hall.url}{static}/icon.svg")
+        ben.evaluate(SIGN_IN.replace("${STATIC}", static), list(BEN.device_seed()))
+        for address in (hall.path, proposal, vote):
+            ben.goto(address)
+            wait_until_cached(ben, address)
+        expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
+
+        hall.node.end(signal.SIGTERM)
+        ben.get_by_text("Yes", exact=True).click()
+        ben.get_by_role("button", name="Vote", exact=True).click()
+        expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+        ben.goto(proposal)
+        wait_until_interactive(ben)
+        ben.locator("#word").fill("Of brass.")
+        ben.locator("#composer").get_by_role("button", name="Send").click()
+        expect(ben.locator(".unsent")).to_contain_text("Of brass.")
+        ben.locator("#word").fill("And not too loud")
+        stored = f'import("{static}/browser_storage.js").then(async ({{ names, kept }}) => Promise.all((await names()).map(kept)))'
+        wait_until_true(ben, f'{stored}.then((values) => JSON.stringify(values).includes("not too loud"))')
+        ben.goto("about:blank")
+
+        hall.node.program = ROOT
+        restart_node(hall)
+        ben.goto(proposal)
+        expect(ben.locator(f'script[src^="{static}"]')).to_have_count(0)
+        expect(ben.locator("#talk .msg", has_text="Of brass.")).to_have_count(1)
+        expect(ben.locator("#word")).to_have_value("And not too loud")
+        ben.goto(vote)
+        expect(ben.get_by_role("heading", name="You have voted.")).to_be_visible()
+        assert cast_of(hall, vote, "Ben")["choice"] == "yes"
