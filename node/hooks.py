@@ -491,6 +491,11 @@ def list_absence_fields(visit: Visit, /) -> Iterable[AnswerForm]:
     """List more fields for the forms "I'm away" and "I'm back". `static/deciding/absence.js` says how to act on them."""
 
 
+@list_hook("pages")
+def list_current_assemblies(visit: Visit, /) -> Iterable[bytes]:
+    """List the ids of the assemblies for which printed codes are still needed. Phones revoke all other such codes."""
+
+
 @find_hook("pages")
 def build_new_form(visit: Visit, /) -> AnswerForm | None:
     """Return the form above the entries of the button "New"."""

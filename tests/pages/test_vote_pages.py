@@ -43,7 +43,7 @@ def test_page_and_phone_have_the_same_sentences_for_names_of_rules(phones: Phone
     for before, after, words in (
         ([old], [old, SECRET_RULES], "Votes can then be secret."),
         ([SECRET_RULES], [ASSEMBLY_RULES], "Votes can no longer be secret. General assemblies can then decide here."),
-        ([old], ["folkmoot/7"], "We drop version 6 of Folkmoot’s rules. We adopt version 7 of Folkmoot’s rules."),
+        ([old], ["folkmoot/7"], "We drop version 6 of Folkmoot’s rules. We move to version 7 of Folkmoot’s rules."),
         ([old], [old, SECRET_RULES, SHARES_RULES], ""),
         ([old], [old, [SECRET_RULES]], ""),
         ([old], SECRET_RULES, ""),

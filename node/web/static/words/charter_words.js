@@ -87,7 +87,7 @@ function describeRuleName(name, isAdded) {
   if (name === "folkmoot/secret/1") return isAdded ? gettext("Votes can then be secret.") : gettext("Votes can no longer be secret.");
   if (name === "folkmoot/assembly/1") return isAdded ? gettext("General assemblies can then decide here.") : gettext("General assemblies can no longer decide here.");
   const number = typeof name === "string" && /^folkmoot\/(\d+)$/.exec(name)?.[1];
-  return number && (isAdded ? gettext("We adopt version %(number)s of Folkmoot’s rules.", { number }) : gettext("We drop version %(number)s of Folkmoot’s rules.", { number }));
+  return number && (isAdded ? gettext("We move to version %(number)s of Folkmoot’s rules.", { number }) : gettext("We drop version %(number)s of Folkmoot’s rules.", { number }));
 }
 
 // Say what a charter's `rules` lose and gain. Null unless each name has a sentence.
