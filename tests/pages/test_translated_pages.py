@@ -89,7 +89,9 @@ def lane(tmp_path_factory, ids):
         made["tellers"] = world.move(ADA, new_tellers(world.council, Teller("barn")).data())
         made["asked"] = ask(BEN, {"rule": "majority-simple/1"})
         made |= {rule: ask([ADA, BEN, CLEO][index % 3], build_question(rule)) for index, rule in enumerate(RULES)}
-        run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 0, "teller.accept")
+        run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 0)
+        # A page reloads when its ballot opens, and would lose its translation.
+        assert all(world.council.box.ballots[made[name]].accepted() for name in ("asked", *RULES))
         ids.update({name: format_operation_id(id) for name, id in made.items()})
 
     with run_hall(tmp_path_factory.mktemp("lane") / "home", past=write_history, others=found_valley()) as hall:
