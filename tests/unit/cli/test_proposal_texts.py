@@ -181,8 +181,8 @@ def test_a_terminal_asks_before_signing_for_a_missing_file(group, warm_moot, tmp
     terminal = open_terminal(group, warm_moot)
     for command in (f"assent Gutter --version {version}", f"assent {motion}", f"ballot cast {vote} yes"):
         terminal.run(Step(f"moot --as eve {command}", ["A part is missing. Continue anyway? [y/N]: n"]), 1)
-    terminal.run(Step("moot --as eve assent Gutter", ["Agree? [y/N]: n"]), 1)
-    assert "cannot read all of it.\nAgree?" in terminal.screen
+    terminal.run(Step("moot --as eve assent Gutter", ["Agree in spite of the vote? [y/N]: n"]), 1)
+    assert "cannot read all of it.\nAgree in spite of the vote?" in terminal.screen
     assert group.count("Gutter") == [1]
     terminal.run(Step(f"moot --as eve assent {motion} --yes"))
     assert group.count("Gutter") == [2]
