@@ -90,6 +90,19 @@ class OnceFile:
         self._path.unlink(missing_ok=True)
 
 
+def run_once(folder: Path, name: str, act: Callable[[], list[str]]) -> list[str]:
+    """Return the ids that `act` returned when it first succeeded under this name. They are saved one on each line.
+
+    act: has to sign only what is missing, because it runs again if the program was stopped before it returned.
+    """
+    path = folder / sha256(name.encode()).hexdigest()
+    if (saved := _read(path)) is not None:
+        return saved.decode("ascii", "replace").split()
+    ids = act()
+    _write(private_files.write, path, "".join(f"{id}\n" for id in ids).encode())
+    return ids
+
+
 def _read(path: Path) -> bytes | None:
     try:
         return path.read_bytes()
