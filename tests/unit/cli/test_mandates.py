@@ -40,7 +40,7 @@ def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: TwoComputers)
     )
     assert "You can only read The valley" in valley.no("dora", "comment", "A bus", "--text", "No.", "-c", "valley")
     # Some commands are only for members themselves; a delegate cannot use them for a council.
-    assert "You can only read The valley" in valley.no("ben", "leave", "-c", "valley")
+    assert "In The valley, you are the delegate of" in valley.no("ben", "leave", "-c", "valley")
     assert "A delegate cannot do this for a council" in valley.no("ben@mill", "leave", "-c", "valley")
     assert "does not represent a council called 'barn'" in valley.no(
         "ben@barn", "comment", "A bus", "--text", "No.", "-c", "valley"
