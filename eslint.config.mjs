@@ -26,5 +26,5 @@ export default [
   },
   { files: ["node/web/static/pages/worker.js"], languageOptions: { globals: globals.serviceworker } },
   { files: ["tests/pages/**"], languageOptions: { globals: { ...globals.browser, arguments: false, axe: false } } },
-  { files: ["scripts/**", "bench/**", "tests/**/*.mjs", "*.mjs"], languageOptions: { globals: globals.node } },
+  { files: ["scripts/**", "bench/**", "docs/examples/*.mjs", "tests/**/*.mjs", "*.mjs"], languageOptions: { globals: globals.node } },
 ];
