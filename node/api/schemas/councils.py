@@ -12,7 +12,9 @@ class TellerAnswer(Answer, frozen=True):
     """A teller (a node that counts votes and signs decisions): its key, who runs it, and whether it is connected."""
 
     key: str
+    """The teller's public key."""
     peer: str
+    """The id of the node that the teller runs on."""
     name: str | None
     """The name of the member who runs the teller's node; null if no member has listed it."""
     here: bool
@@ -43,7 +45,9 @@ class CharterAnswer(Answer, frozen=True):
     """A council's current charter: the rules that it has set for itself, such as the majorities for decisions."""
 
     council: str
+    """The council's id."""
     digest: str
+    """The charter's digest."""
     charter: dict[str, Any]
     """The charter's fields, as in operations. docs/protocol.md explains each of them."""
     words: dict[str, str]
@@ -58,37 +62,57 @@ class OfficeAnswer(Answer, frozen=True):
     """An office and its holders, in the order in which they were chosen."""
 
     office: str
+    """The name of the office."""
     members: list[PersonAnswer]
+    """The members who hold it."""
 
 
 class CouncilAnswer(Answer, frozen=True):
     """An overview of a council: its name, purpose, size, tellers, offices, and the state of its log on this node."""
 
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     purpose: str
+    """The council's purpose, from its charter."""
     template: str
+    """The template on which the charter is based."""
     visibility: str
+    """Who may read the log, as in the charter: `members`, `seats` or `public`."""
     epoch: int
+    """The number of the council's latest signed state (epoch)."""
     epoch_digest: str
+    """The digest of that epoch."""
     members: int
+    """The number of members. A member council counts as one."""
     smallest: int
+    """The smallest number of members that the charter requires."""
     largest: int
+    """The largest number of members that the charter allows."""
     forming: bool
+    """True if the council has fewer members than `smallest`. It can then do little but admit members."""
     absent: int
+    """The number of members who are away."""
     suspended: int
     """The number of member councils that have no vote, because they are suspended or only review texts."""
     operations: int
+    """The number of operations in the council's log on this node."""
     heads: int
+    """The number of operations on which no other builds yet."""
     state_digest: str
+    """The digest of the council's state, for comparing nodes; empty if the request had `digest=false`."""
     profile: str
+    """The number of tellers and the faults that they tolerate, such as `1`, `3-absence`, `3-liar` or `4`."""
     tellers: list[TellerAnswer]
+    """The nodes that count votes and sign decisions."""
     tellers_digest: str
     """The digest that a motion for other tellers has to name.
 
     The digest includes tellers that members have chosen but that have not started yet.
     """
     offices: list[OfficeAnswer]
+    """The offices and their holders."""
     rivals: int
     """The number of operations that arrived from other branches (contradictory histories) of the council.
 
@@ -123,10 +147,13 @@ class EffectAnswer(Answer, frozen=True):
     """One change to a council, such as a new member, in words and as data."""
 
     kind: str
+    """The kind of change, such as `admit` or `adopt` (docs/protocol.md, 7.10)."""
     words: str
+    """The change in words."""
     reason: str | None
     """The id of the operation that caused the change; null if there is none."""
     assents: list[str]
+    """The ids of the agreements that decided the change, if a motion did."""
     details: dict[str, Any]
     """The data of the change, with ids and keys in hex."""
     fields: dict[str, Any] = msgspec.field(default_factory=dict)
@@ -137,31 +164,43 @@ class EpochAnswer(Answer, frozen=True):
     """An epoch: a numbered state of the council that its tellers signed, with the changes since the previous one."""
 
     number: int
+    """The epoch's number. The founding is 0."""
     digest: str
+    """The epoch's digest."""
     operation: str | None
     """The id of the operation that contains this state of the council; null for the first one, the founding."""
     time: int
     """The time at which this state of the council was signed, by the teller's clock."""
     effects: list[EffectAnswer]
+    """The changes since the previous epoch."""
 
 
 class OperationEvent(Answer, frozen=True):
     """Event `operation`: this node has added a signed operation, such as a comment or a vote, to a council's log."""
 
     council: str
+    """The council's id."""
     operation: str
+    """The operation's id."""
     kind: str
+    """The kind of operation, such as `comment.write`."""
     words: str
+    """What happened, in words."""
     without_effect: str | None
+    """Why the operation has no effect; null if it has one."""
 
 
 class EpochEvent(Answer, frozen=True):
     """Event `epoch`: the tellers have signed a new state of the council, such as one with a new member."""
 
     council: str
+    """The council's id."""
     number: int
+    """The epoch's number. The founding is 0."""
     digest: str
+    """The epoch's digest."""
     effects: list[EffectAnswer]
+    """The changes since the previous epoch."""
 
 
 class RivalAnswer(Answer, frozen=True):
@@ -171,8 +210,11 @@ class RivalAnswer(Answer, frozen=True):
     """
 
     operation: str
+    """The id of the operation that contains the epoch."""
     number: int
+    """The epoch's number. The founding is 0."""
     digest: str
+    """The epoch's digest."""
 
 
 class BranchAsked(Answer, frozen=True):
@@ -198,7 +240,9 @@ class SideAnswer(Answer, frozen=True):
     here: bool
     """True if this node follows this history (branch) of the council."""
     first: int
+    """The number of the first epoch in which the branches differ."""
     latest: int
+    """The number of the latest known epoch of this branch."""
     since: int | None
     """The time at which the first state (epoch) that only this branch has was signed, by the teller's clock.
 
@@ -239,6 +283,7 @@ class TellerNamed(Answer, frozen=True):
     node: str
     possession: str
     addresses: list[str]
+    """The network addresses of the teller's node."""
 
 
 class RecordAsked(Answer, frozen=True):
@@ -248,6 +293,7 @@ class RecordAsked(Answer, frozen=True):
     """
 
     profile: str
+    """The number of tellers and the faults that they tolerate, such as `1`, `3-absence`, `3-liar` or `4`."""
     tellers: list[TellerNamed]
     """Empty to appoint the present tellers again; `profile` is then ignored."""
 
@@ -270,22 +316,30 @@ class SignatureAnswer(Answer, frozen=True):
     """A member's signature, in hex, on the record (new state of the council) that replaces the tellers."""
 
     member: PersonAnswer
+    """The member who signed."""
     device: str
+    """The key of the device that signed."""
     signature: str
+    """The signature, in hex."""
 
 
 class ReplacementAnswer(Answer, frozen=True):
     """A proposal to replace the tellers (the nodes that count votes) without their help, and who has signed it."""
 
     offer: str
+    """The id of the operation that proposes the replacement."""
     by: PersonAnswer
+    """The member who proposed it."""
     time: int
+    """The time at which it was proposed, by that member's clock."""
     record: bytes
     """The new state of the council that members sign, in base64."""
     digest: str
+    """The digest of `record`."""
     tellers: list[str]
     """The nodes of the new tellers; empty if the replacement lapsed."""
     signatures: list[SignatureAnswer]
+    """The signatures so far, one for each device."""
     signed: int
     """The number of members who have signed."""
     needed: int
@@ -295,6 +349,7 @@ class ReplacementAnswer(Answer, frozen=True):
     depth: int
     """The depth in the log of the operation that puts the replacement into effect."""
     state: Literal["open", "effective", "lapsed"]
+    """`open`: members can sign. `effective`: the tellers were replaced. `lapsed`: it cannot take effect any more."""
     lost: list[EpochAnswer] = msgspec.field(default_factory=list)
     """The epochs that the tellers have signed since an open offer was made. A node that follows it loses them."""
     said: dict[str, int] = msgspec.field(default_factory=dict)

@@ -44,8 +44,11 @@ class Assent(Answer, frozen=True):
     """A member's signed agreement to a motion: who gave it, when, on which device, and whether it still counts."""
 
     assent: str
+    """The id of the operation with which the member agreed."""
     member: PersonAnswer
+    """The member who agreed."""
     time: int
+    """The time at which the member signed, by their own clock."""
     counts: bool
     """False if the agreement was withdrawn, or if the member or the device no longer belongs to the council."""
     device: str = ""
@@ -63,9 +66,13 @@ class Twin(Answer, frozen=True):
     """A motion that proposes the same change as another one, and whose support is counted together with it."""
 
     motion: str
+    """The motion's id."""
     mover: PersonAnswer
+    """The member who proposed the change."""
     time: int
+    """The time at which it was proposed, by that member's clock."""
     reason: str | None
+    """The reason that the mover gave, or null."""
 
 
 class MotionAnswer(Answer, frozen=True):
@@ -75,19 +82,31 @@ class MotionAnswer(Answer, frozen=True):
     """
 
     motion: str
+    """The motion's id."""
     council: str
+    """The council's id."""
     kind: str
+    """The kind of change, such as `admit` or `adopt` (docs/protocol.md, 7.10)."""
     words: str
     """The change that the motion would make, as one sentence."""
     effect: dict[str, Any]
+    """The change as data: its `kind` and its fields, with ids and keys in hex."""
     mover: PersonAnswer
+    """The member who proposed the change."""
     time: int
+    """The time at which it was proposed, by that member's clock."""
     reason: str | None
+    """The reason that the mover gave, or null."""
     threshold: str
+    """The majority that the motion needs, in words, such as `more than 1/2`."""
     yes: int
+    """The number of members whose agreement counts."""
     of: int
+    """The number of members from which the majority is calculated."""
     needed: int
+    """The number of members who have to agree."""
     met: bool
+    """True if enough members agree. `state` says whether the change has taken effect."""
     waits: str | None
     """Why the motion does not take effect yet although enough members agree; otherwise null."""
     state: Literal["open", "waiting", "effective", "lapsed"]
@@ -103,6 +122,7 @@ class MotionAnswer(Answer, frozen=True):
     why: str | None
     """Why the motion lapsed, or would no longer change anything; otherwise null."""
     assents: list[Assent]
+    """The agreements, including those that do not count."""
     endorses: str | None = None
     """The id of the adopted text, or the digest of another decision, while member councils have to endorse it."""
     ended: str | None = None
@@ -177,8 +197,11 @@ class FileAnswer(Answer, frozen=True):
     """An attached file. `GET .../operations/{id}/contents/{index}` returns its bytes."""
 
     index: int
+    """The position of the file among the operation's attachments."""
     size: int
+    """The size in bytes."""
     state: Literal["here", "fetching", "erased"]
+    """Whether the file is on this node, has yet to arrive, or was erased."""
     name: str | None = None
     """The name that the author gave the file, if known."""
 
@@ -292,14 +315,18 @@ class CommentAnswer(Answer, frozen=True):
     """
 
     comment: str
+    """The comment's id."""
     on: str
     level: int
     """0 for a comment on the proposal or a motion, 1 for a reply to it, and so on."""
     author: PersonAnswer
+    """The member who wrote it."""
     time: int
+    """The time at which it was written, by its author's clock."""
     text: str | None
     """The comment; null if it was erased or has not arrived on this node yet."""
     erased: bool
+    """True if the text was erased."""
     folding: FoldingAnswer | None = None
     """The members' opinions on hiding it; null if no one gave one."""
     edited: int | None = None

@@ -61,13 +61,19 @@ class CouncilLine(Answer, frozen=True):
     """A council's entry in a list of councils: its name, purpose and size, and its status on this node."""
 
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     purpose: str
+    """The council's purpose, from its charter."""
     epoch: int
+    """The number of the council's latest signed state (epoch)."""
     members: int
+    """The number of members. A member council counts as one."""
     forming: bool
     """True if the council has fewer members than its charter requires. It can then do little but admit members."""
     operations: int
+    """The number of operations in the council's log on this node."""
     current: bool
     """True if this node receives the council's operations, because a member has listed it, or the council is public."""
     reads: bool = False

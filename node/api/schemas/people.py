@@ -19,6 +19,7 @@ class PersonAnswer(Answer, frozen=True):
     person: str | None
     """The person's key; null if only a device's key is known."""
     membership: str | None
+    """The id of the person's membership; null if none is known."""
     petname: str | None
     own_name: str | None
 
@@ -27,15 +28,23 @@ class MemberAnswer(Answer, frozen=True):
     """A current member of a council, with their devices and nodes."""
 
     name: str
+    """The name to show: `petname`, or else `own_name`, or else a short form of the person's key."""
     person: str
+    """The person's key."""
     membership: str
+    """The id of the membership, by which operations name the member."""
     petname: str | None
+    """The name that this node's user gave the member, or null."""
     own_name: str | None
+    """The name that the member chose, or null."""
     since: int
     """The number of the council's signed state (epoch) with which the member joined."""
     absent: bool
+    """True if the member is away."""
     devices: list[str]
+    """The keys of the devices that sign for the member."""
     nodes: list[str]
+    """The ids of the nodes that the member has listed."""
     sits: bool = False
     """True if the member is a council. `person` is then the council's id."""
     suspended: bool = False
@@ -62,6 +71,7 @@ class ConsequenceAnswer(Answer, frozen=True):
     between the member who leaves and the others.
     """
     words: str
+    """The warning in words."""
 
 
 class IntentAsked(Answer, frozen=True):

@@ -11,6 +11,7 @@ class CastAnswer(Answer, frozen=True):
     """One vote in a ballot: the choice (unless hidden), its time and reason, and whether it was received and counts."""
 
     cast: str
+    """The vote's id."""
     time: int
     """The time at which the vote was cast, by the voter's clock."""
     revision: int
@@ -20,6 +21,7 @@ class CastAnswer(Answer, frozen=True):
     words: str | None
     """The choice in words; null while it is hidden."""
     reason: str | None
+    """The reason that the voter gave, or null."""
     seen: int
     """The number of tellers that have confirmed that they received the vote on time."""
     counted: bool | None
@@ -48,8 +50,11 @@ class EquivocationAnswer(Answer, frozen=True):
     key: str
     """The key that signed the two contradictory things: a device's or a teller's."""
     what: Literal["cast", "close", "agreement"]
+    """What was signed twice: a vote, a teller's list of timely votes, or a step of the tellers' agreement."""
     words: str
+    """What happened and what follows from it, in words."""
     operations: list[str]
+    """The ids of the contradictory operations."""
 
 
 class CastAsked(Answer, frozen=True):
@@ -78,6 +83,7 @@ class SealingAnswer(Answer, frozen=True):
     answers: list[str]
     """The fixed answers of the question, such as `yes`, in the order of their numbers; empty if it has options."""
     options: int
+    """The number of options."""
 
 
 class SecrecyAnswer(Answer, frozen=True):
