@@ -26,6 +26,7 @@ __all__ = ["run", "table"]
 _LETTERS: Final = "abcdefgh"
 _ADA: Final = Person("Ada")
 _TEMPLATE: Final = "zzzzzzzzzz"
+_PATIENCE_SECONDS: Final = 300
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -34,7 +35,7 @@ def run(quick: bool) -> dict[str, Any]:
     `asleep` and `awake`: bytes of memory for the whole host, and for each council that is awake. `cpu`: the share of a
     core while all sleep. `first` and `slowest`: the median and the longest time until the first page of a sleeping
     council, in seconds. `results`: how many of the votes were counted, `extended`: how many were extended, and `late`:
-    the seconds from the end of the votes to the last result.
+    the seconds from the end of the votes until the last result has been read.
     """
     councils, votes, ahead = (3, 4, 20) if quick else (100, 200, 60)
     with TemporaryDirectory() as folder:
@@ -103,10 +104,13 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
         time.sleep(max(0.0, ends - ahead - time.time()))
         for pid in [process, *_list_children(process), *_list_rooms(process)]:
             os.kill(pid, signal.SIGKILL)
-    with host.running() as process:
+    with host.running():
         time.sleep(max(0.0, ends + 1 - time.time()))
-        while _list_rooms(process):
-            time.sleep(0.5)
+        for label in labels:
+            while load_ballot(host.path / "rooms" / label, world, ballot).current.agreement.decided is None:
+                if time.time() > ends + _PATIENCE_SECONDS:
+                    raise TimeoutError(f"The council {label} has not counted its vote.")
+                time.sleep(0.5)
         late = time.time() - ends
     ballots = [load_ballot(host.path / "rooms" / label, world, ballot) for label in labels]
     return {

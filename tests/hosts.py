@@ -211,11 +211,11 @@ def make_voting_council(founder: Person, ends: int) -> tuple[World, str]:
 
 
 def load_ballot(home: Path, world: World, ballot: str) -> Ballot:
-    """Read a ballot from the database of a hosted council whose node is not running.
+    """Read a ballot from the database of a hosted council, whose node may be running.
 
     home: its data folder.
     """
-    with closing(Store(home / "folkmoot.db")) as store:
+    with closing(Store(home / "folkmoot.db", read_only=True)) as store:
         service = CouncilService(store, lambda: 0, bytes(32))
         service.load()
         return service.get_council(world.council.id).box.ballots[parse_operation_id(ballot)]
