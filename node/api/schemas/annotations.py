@@ -14,9 +14,13 @@ class HideAnswer(Answer, frozen=True):
     """A member's latest request to hide a comment or to show it, with their reason and the time."""
 
     member: PersonAnswer
+    """The member who made the statement."""
     hidden: bool
+    """True if the member wants the comment hidden, false if shown."""
     reason: str | None
+    """The reason that the member gave, or null."""
     time: int
+    """The time of the statement, by the member's clock."""
 
 
 class FoldingAnswer(Answer, frozen=True):
@@ -47,7 +51,9 @@ class TouchAnswer(Answer, frozen=True):
     on: str
     """The version or the ballot that the statement is about."""
     member: PersonAnswer
+    """The member who made the statement."""
     time: int
+    """The time of the statement, by the member's clock."""
     text: str | None
     """The way in which the text or vote affects the member, and what would help.
 
@@ -72,6 +78,7 @@ class UndertakingAnswer(Answer, frozen=True):
     again: str | None
     """The day on which the decision is looked at again."""
     stands: Literal["going", "stuck", "done"] | None
+    """The progress, according to the latest report; null if there is none."""
     text: str | None
     """The latest report on the progress; null if there is none."""
     teller: PersonAnswer | None

@@ -14,12 +14,14 @@ class ReviewQuestion(Answer, frozen=True):
     question: str
     """The question's id, 64 hex digits, to which the answer refers."""
     text: str
+    """The question."""
     state: Literal["coming", "open", "answered", "void"]
     """`coming`: the question has not reached the council that has to answer it yet.
 
     `void`: it delays nothing, because it came too late or exceeds the number that the charter allows.
     """
     answer: str | None
+    """The answer; null if there is none yet."""
     epoch: int | None
     """The number of the council's signed state (epoch) in which the question was answered; null if it was not."""
 
@@ -51,9 +53,11 @@ class ReviewAnswer(Answer, frozen=True):
     """
 
     council: str
+    """The id of the council that the text belongs to."""
     council_name: str
     """The name of the council that the text belongs to."""
     reviewer: str
+    """The id of the council that reviews the text."""
     reviewer_name: str
     """The name of the council that reviews the text, as the charter requires."""
     subject: str
@@ -68,6 +72,7 @@ class ReviewAnswer(Answer, frozen=True):
     `endorsed`: they did, but questions of the reviewing council are still unanswered.
     """
     questions: list[ReviewQuestion]
+    """The reviewing council's questions, with their answers."""
     most: int
     """The number of questions that the charter allows about one text. Further ones delay nothing."""
     time: int
