@@ -10,6 +10,7 @@ from pathlib import Path
 from scripts import api
 from scripts.command_reference import COMMANDS, command_reference
 from scripts.error_reference import ERRORS, error_reference
+from scripts.library_reference import LIBRARY, library_reference
 from scripts.links import ROOT, find_broken_links, list_sources
 from scripts.site import build_site
 
@@ -30,6 +31,7 @@ def main() -> None:
     arguments = parser.parse_args()
     COMMANDS.write_text(command_reference())
     ERRORS.write_text(error_reference())
+    LIBRARY.write_text(library_reference())
     api.API.write_text(api.api_reference())
     api.JSON.write_text(api.json_reference())
     if not arguments.no_site:

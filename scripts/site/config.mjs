@@ -4,6 +4,7 @@ import { miniSearch } from "./search.mjs";
 
 /** Make VitePress read the pages as a code forge does, instead of as templates of Vue. */
 function readAsPlainMarkdown(markdown) {
+  markdown.disable("emoji"); // It would replace the middle of did:key:z6Mk with a picture of a key.
   const { rules } = markdown.renderer;
   rules.html_block = rules.html_inline = (tokens, index) => {
     const html = tokens[index].content;

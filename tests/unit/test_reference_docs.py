@@ -5,8 +5,12 @@ import re
 import pytest
 
 from node.api.schemas.base import Answer
+from node.client.person import Person
+from node.client.program import Program
 from scripts import api
+from scripts.docstrings import format_docstring
 from scripts.error_reference import ERRORS, error_reference, find_rules
+from scripts.library_reference import LIBRARY, library_reference
 
 
 def test_the_reference_of_the_api_is_up_to_date() -> None:
@@ -23,6 +27,48 @@ def test_every_answer_is_described() -> None:
     for name, section in sections:
         assert section.split("\n")[0].endswith("."), name
         assert Answer.__doc__ not in section, name
+
+
+def test_every_key_of_councils_ballots_motions_and_mandates_is_described() -> None:
+    sections = dict(re.findall(r"(?ms)^### (\w+)\n\n(.*?)(?=^### |\Z)", api.json_reference(for_site=True)))
+    names = re.findall(r"### \[(\w+)]\(\S+/schemas/(?:council|ballot|vote|motion|mandate)\w*\.py", api.json_reference())
+    assert {"CouncilAnswer", "BallotAnswer", "MandateAnswer"} <= set(names)
+    names += ["CouncilLine", "MemberAnswer", "MotionAnswer", "AgreeingAnswer"]
+    for name in names:  # The list grows by the types of the keys.
+        names.extend(set(re.findall(r"\[(\w+)]\(#", sections[name])) - set(names))
+    keys = [f"{name} {line}" for name in names for line in sections[name].splitlines() if line.startswith("- `")]
+    assert len(keys) > 300
+    assert [key for key in keys if "): " not in key] == []
+
+
+@pytest.mark.parametrize(
+    ("path", "module", "subject"),
+    [
+        ("/v1/councils/{council}/motions/new", "node.api.routes.councils", "Motions"),
+        ("/v1/councils/{council}/new", "node.api.routes.ballots", "Ballots"),
+        ("/v1/councils/{council}/tools", "node.features.tool_shed.routes", "Tool shed"),
+        ("/v1/weather", "node.api.routes.weather", "Weather"),
+    ],
+)
+def test_a_new_route_gets_a_subject(path, module, subject) -> None:
+    assert api.find_route_subject(path, module) == subject
+
+
+def test_the_reference_of_the_library_is_up_to_date() -> None:
+    assert LIBRARY.read_text() == library_reference(), "run: make docs"
+
+
+@pytest.mark.parametrize("owner", [Person, Program])
+def test_the_reference_of_the_library_has_every_public_method(owner) -> None:
+    methods = {name for name in dir(owner) if not name.startswith("_") and callable(getattr(owner, name))}
+    assert set(re.findall(rf"(?m)^### {owner.__name__}\.(\w+)", LIBRARY.read_text())) == methods
+
+
+def test_only_notes_on_arguments_become_a_list() -> None:
+    docstring = "Do one\nthing: add.\n\na, b: the\n    numbers.\nc: more.\n\n    add(1, 2)"
+    assert format_docstring(docstring, ["a", "b", "c"]) == (
+        "Do one thing: add.\n\n- `a`, `b`: the numbers.\n- `c`: more.\n\n```python\nadd(1, 2)\n```"
+    )
 
 
 @pytest.mark.long
