@@ -1,7 +1,7 @@
 """Convert between a vote as a voter types it, such as `yes` or `B > A`, and the data that a signed vote stores."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from node.errors import Refused
@@ -37,19 +37,7 @@ def parse_choice(question: BallotQuestion, text: str) -> Any:
         choice = _parse_ticks(question, text)
     elif rule.takes is RankedElection:
         tiers = _split_options(question, text, ">")
-        choice = [
-            sorted(_find_option(question, name) for name in _split_options(question, tier, "=")) for tier in tiers
-        ]
-        if ends_at_equals(rule) and any(len(tier) > 1 for tier in choice):
-            # The rule would accept the vote, but silently ignore everything from the tie on.
-            raise Refused(
-                "choice",
-                f"With this counting rule, two options cannot share a place. Put one after the other. Write: {describe_answer_format(question)}",
-            )
-        if choice and has_unnamed_last(rule):
-            ranked = {number for tier in choice for number in tier}
-            unranked = [number for number in range(len(question.options)) if number not in ranked]
-            choice += [unranked] if unranked else []
+        choice = _build_ranking(question, [_split_options(question, tier, "=") for tier in tiers])
     elif rule.takes is ApprovalElection:
         choice = sorted(_find_option(question, name) for name in _split_options(question, text, ","))
     elif rule.takes is ScoreElection:
@@ -58,6 +46,73 @@ def parse_choice(question: BallotQuestion, text: str) -> Any:
     else:
         assert rule.takes is BudgetElection
         choice = [list(pair) for pair in sorted(_parse_option_values(question, text, default=1))]
+    return _require_valid(question, choice)
+
+
+def read_choice(question: BallotQuestion, value: object) -> Any:
+    """Convert a program's choice into the data that is signed. Raise `Refused` if it does not fit the counting rule.
+
+    value: text as for `parse_choice`; a list of options' names, in a ranking the best first and a tie as a list of its
+        own; a mapping of names to scores or points; or the data that is signed. A pledge has to be text, since its
+        signed numbers are not its amounts.
+    """
+    if isinstance(value, str):
+        return parse_choice(question, value)
+    rule = get_rule(question)
+    if rule.answers or rule.takes is Pool or read_pledge_question(question) is not None:
+        raise Refused("choice", f"In this ballot, the choice has to be text: {describe_answer_format(question)}")
+    if isinstance(value, Mapping):
+        return _require_valid(question, _read_scores(question, value))
+    if not isinstance(value, list | tuple):
+        raise Refused("choice", "The choice has to be text, a list of options' names, or a mapping of names to scores.")
+    tiers = [item if isinstance(item, list | tuple) else [item] for item in value]
+    names = [name for tier in tiers for name in tier]
+    choice: Any
+    if not names or not all(isinstance(name, str) for name in names):
+        choice = [list(item) if isinstance(item, tuple) else item for item in value]
+    elif is_election(question):
+        choice = _build_ticks(question, names)
+    elif rule.takes is RankedElection:
+        choice = _build_ranking(question, tiers)
+    elif rule.takes is ScoreElection:
+        raise Refused("choice", "In this ballot, the choice has to be a mapping of options' names to scores.")
+    else:
+        numbers = sorted(_find_option(question, name) for name in names)
+        choice = numbers if rule.takes is ApprovalElection else [[number, 1] for number in numbers]
+    return _require_valid(question, choice)
+
+
+def _read_scores(question: BallotQuestion, value: Mapping[Any, Any]) -> list[Any]:
+    takes = get_rule(question).takes
+    if takes not in (ScoreElection, BudgetElection):
+        raise Refused("choice", "This ballot has no scores. The choice has to be an option's name, or a list of names.")
+    if not all(isinstance(name, str) and type(score) is int for name, score in value.items()):
+        raise Refused("choice", "The choice has to map options' names to whole numbers.")
+    scores = {_find_option(question, name): score for name, score in value.items()}
+    if len(scores) < len(value):
+        raise Refused("choice", "An option is named twice. Name each one once.")
+    if takes is ScoreElection:
+        return [scores.get(number) for number in range(len(question.options))]
+    return [list(pair) for pair in sorted(scores.items())]
+
+
+def _build_ranking(question: BallotQuestion, tiers: Sequence[Sequence[str]]) -> list[list[int]]:
+    rule = get_rule(question)
+    choice = [sorted(_find_option(question, name) for name in tier) for tier in tiers]
+    if ends_at_equals(rule) and any(len(tier) > 1 for tier in choice):
+        # The rule would accept the vote, but silently ignore everything from the tie on.
+        raise Refused(
+            "choice",
+            f"With this counting rule, two options cannot share a place. Put one after the other. Write: {describe_answer_format(question)}",
+        )
+    if choice and has_unnamed_last(rule):
+        ranked = {number for tier in choice for number in tier}
+        unranked = [number for number in range(len(question.options)) if number not in ranked]
+        choice += [unranked] if unranked else []
+    return choice
+
+
+def _require_valid(question: BallotQuestion, choice: Any) -> Any:
     fault = check_choice(question, choice)
     if fault is not None:
         raise Refused(fault.rule, f"{fault.message} Write: {describe_answer_format(question)}")
@@ -72,7 +127,11 @@ def _parse_ticks(question: BallotQuestion, text: str) -> list[list[int]]:
             return []
         if word in (*_BLANK_WORDS, "no", "no one"):
             return build_election_choice(options - 1, ())
-    ticked = {_find_option(question, name) for name in _split_options(question, text, ",")}
+    return _build_ticks(question, _split_options(question, text, ","))
+
+
+def _build_ticks(question: BallotQuestion, names: Sequence[str]) -> list[list[int]]:
+    ticked, options = {_find_option(question, name) for name in names}, len(question.options)
     if options - 1 in ticked and len(ticked) > 1:
         raise Refused("choice", f"Name candidates or no one, not both. Write: {describe_answer_format(question)}")
     return build_election_choice(options - 1, ticked - {options - 1})

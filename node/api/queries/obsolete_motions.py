@@ -72,7 +72,7 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
     for reason, (epoch, effect) in reversed(council.settled.items()):
         if epoch <= motion.moved:
             break
-        if effect["kind"] not in ("lapse", "decision") and _is_already_done(council, reason, effect, motion.effect):
+        if effect["kind"] not in ("lapse", "decision") and is_already_done(council, reason, effect, motion.effect):
             return lapse_reasons.SAME_DECIDED
     if isinstance(motion.effect, Office) and _is_misspelled(motion.effect.office, _get_coming_state(council).offices):
         return OFFICE_MISSPELLED
@@ -172,7 +172,7 @@ def _list_proposed_effects(council: Council) -> Iterator[object]:
     yield from (read_effect(ballot.body.effect) for ballot in council.box.running.values())
 
 
-def _is_already_done(council: Council, reason: bytes, done: dict[str, object], effect: Effect) -> bool:
+def is_already_done(council: Council, reason: bytes, done: dict[str, object], effect: Effect) -> bool:
     """Return whether an earlier decision made the change that a motion asks for, such as giving Ana the same office.
 
     effect: the change that the motion proposes.

@@ -2,12 +2,18 @@
 
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
+from msgspec.structs import replace
 
+from node.api.messages.people import PeopleNames
+from node.api.messages.shown_question import build_shown_question
 from node.api.queries import ballots
+from node.api.queries.ballot_drafts import build_ballot_draft
 from node.api.queries.secret_ballots import build_secrecy_answer
 from node.api.routes.dependencies import NodeDependency
+from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer
 from node.api.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
+from node.parsing.choice import read_choice
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.ids import parse_operation_id
 
@@ -31,6 +37,15 @@ def one_ballot(local: NodeDependency, council: FromPath[str], ballot: FromPath[s
     return ballots.build_ballot_answer(local.service, target, ballots.get_ballot(target, parse_operation_id(ballot)))
 
 
+@post(f"{_BASE}/ballots/draft", status_code=200, sync_to_thread=False)
+def draft_ballot(local: NodeDependency, council: FromPath[str], data: JSONBody[BallotAsked]) -> BallotDraft:
+    """Return what a member has to sign to open a ballot, or to ask the member councils for their endorsement.
+
+    Refused if the ballot would have no effect, or if this node can foresee that the tellers would decline it.
+    """
+    return build_ballot_draft(local, local.get_council(council), data)
+
+
 @post(f"{_BASE}/ballots/{{ballot:str}}/draft", status_code=200, sync_to_thread=False)
 def draft_cast(
     local: NodeDependency, council: FromPath[str], ballot: FromPath[str], data: JSONBody[CastAsked]
@@ -41,9 +56,11 @@ def draft_cast(
     """
     target = local.get_council(council)
     target_ballot = ballots.get_ballot(target, parse_operation_id(ballot))
-    return ballots.build_vote_draft(
-        local.service, target, target_ballot, parse_operation_id(data.membership), data.choice
-    )
+    choice = data.choice
+    if data.answer is not None:
+        choice = read_choice(build_shown_question(PeopleNames(local.service, target), target_ballot), data.answer)
+    draft = ballots.build_vote_draft(local.service, target, target_ballot, parse_operation_id(data.membership), choice)
+    return replace(draft, choice=choice)
 
 
 @get(f"{_BASE}/ballots/{{ballot:str}}/certificate", sync_to_thread=False, media_type=_CBOR)
@@ -81,4 +98,4 @@ def supports(local: NodeDependency, council: FromPath[str], proposal: FromPath[s
     return ballots.list_supporters(local.service, target, target.talk.proposal_of.get(id, id))
 
 
-ROUTES = [certificate, draft_cast, is_settled, list_ballots, one_ballot, secrecy, supports]
+ROUTES = [certificate, draft_ballot, draft_cast, is_settled, list_ballots, one_ballot, secrecy, supports]

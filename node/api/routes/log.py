@@ -11,6 +11,7 @@ from litestar.response import ServerSentEvent, Stream
 
 from node.api.queries import operations
 from node.api.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
+from node.api.queries.progress import build_progress
 from node.api.queries.redundant_actions import find_redundant_reason, predict_redundant_reason
 from node.api.queries.withdrawals import find_shown_refusal
 from node.api.routes.dependencies import NodeDependency
@@ -18,6 +19,7 @@ from node.api.routes.openapi import EVENT_RESPONSE, EVENT_STREAM
 from node.api.routes.signed_operations import check_signed, submit_signed
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
 from node.api.schemas import Accepted, OperationAnswer, Outcome, Resolved
+from node.api.schemas.log import ProgressAnswer
 from node.api.streaming import build_event_stream, build_stream, stream_attachment, stream_in_chunks
 from node.councils.council_service import CouncilService
 from node.councils.cursors import parse_cursor
@@ -210,6 +212,17 @@ def one(local: NodeDependency, council: FromPath[str], operation: FromPath[str])
     return answer
 
 
+@get("/v1/councils/{council:str}/operations/{operation:str}/progress", sync_to_thread=False)
+def progress(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> ProgressAnswer:
+    """Say whether an operation has done what it was signed for, still can, or has failed.
+
+    A vote or an instruction is done when enough tellers of the ballot have confirmed it, and a ballot when its result
+    is final. A motion, a version of a text, a request to join or a departure is done when it is in force. An operation
+    that is not on this node is pending. Ask again after each event of any council.
+    """
+    return build_progress(local.service, local.get_council(council), parse_operation_id(operation))
+
+
 @get("/v1/councils/{council:str}/operations/{operation:str}/envelope", sync_to_thread=False, media_type=CBOR)
 def envelope(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> Response[bytes]:
     """Return a signed operation as it is stored: its envelope, as CBOR, with the small attachments that are here."""
@@ -293,4 +306,4 @@ def events(
     return build_event_stream(stream_events(service, subscription, position), subscription)
 
 
-ROUTES = [content, envelope, events, export, one, put_content, resolve, several, submit]
+ROUTES = [content, envelope, events, export, one, progress, put_content, resolve, several, submit]

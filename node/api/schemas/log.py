@@ -111,3 +111,33 @@ class Accepted(Answer, frozen=True):
     """The answer to a request that was carried out and returns no data."""
 
     done: bool = True
+
+
+class ProgressAnswer(Answer, frozen=True):
+    """Whether an operation has done what it was signed for, as far as this node knows now."""
+
+    state: Literal["done", "pending", "failed"]
+    """Later operations can change it: a confirmed vote can still be replaced, for example."""
+    rule: str | None
+    """Why it has failed; null in the other states.
+
+    One of `late`, `replaced`, `overridden`, `cancelled`, `rejected`, `not-endorsed`, `no-quorum`, `lapsed` and
+    `without-effect`, or `kind` for an operation that has nothing to wait for, such as a comment.
+    """
+    words: str
+    """What has happened, or what is missing, in English sentences."""
+
+    @classmethod
+    def done(cls, words: str) -> "ProgressAnswer":
+        """Return the answer for an operation that has reached its goal."""
+        return cls("done", None, words)
+
+    @classmethod
+    def pending(cls, words: str) -> "ProgressAnswer":
+        """Return the answer for an operation that can still reach its goal."""
+        return cls("pending", None, words)
+
+    @classmethod
+    def failed(cls, rule: str, words: str) -> "ProgressAnswer":
+        """Return the answer for an operation that has missed its goal."""
+        return cls("failed", rule, words)

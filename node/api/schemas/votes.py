@@ -62,10 +62,13 @@ class CastAsked(Answer, frozen=True):
 
     membership: the id of the member's membership.
     choice: the choice to validate, if any. Leave it out if votes are hidden or secret.
+    answer: instead of `choice`, a choice for the node to convert: text as people type it, a list of options' names
+        (best first in a ranking), or an object of names and scores. Sign the `choice` of the response.
     """
 
     membership: str
     choice: Any = None
+    answer: Any = None
 
 
 class SealingAnswer(Answer, frozen=True):
@@ -130,3 +133,5 @@ class CastDraft(Answer, frozen=True):
 
     Any other ranking has no effect. In a secret ballot, it counts as an abstention.
     """
+    choice: Any = None
+    """The request's `choice` or `answer` in the form that is signed; null if it had neither."""
