@@ -8,8 +8,6 @@ from typing import TypeAlias
 from node.errors import Refused
 from node.parsing.durations import parse_duration
 
-__all__ = ["Duration", "Share", "parse_share", "read_duration", "read_threshold"]
-
 Duration: TypeAlias = timedelta | str
 """A length of time. As text, it is written as for commands, such as `"90s"` or `"3d"`."""
 Share: TypeAlias = str | Sequence[str | int]

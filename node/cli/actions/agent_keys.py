@@ -6,14 +6,20 @@ was revoked from here. Without that file, the agent is never contacted.
 
 import base64
 import binascii
-from pathlib import Path
 
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import one_line
 from node.errors import Refused
-from node.home.ssh_agent import AgentKey, Identity, convert_identity, format_fingerprint, list_identities
-from node.support import private_files
+from node.home.ssh_agent import (
+    AgentKey,
+    Identity,
+    convert_identity,
+    format_fingerprint,
+    list_identities,
+    read_agent_devices,
+    write_agent_devices,
+)
 from protocol.ids import format_did_key
 
 _MAX_FILE_BYTES = 1 << 14
@@ -84,16 +90,9 @@ def retire_agent_key(caller: CommandContext, name: str, device: str, council: st
 
 
 def _read_devices(caller: CommandContext, name: str) -> dict[str, list[str]]:
-    path = _get_path(caller, name)
-    lines = private_files.read(path).decode(errors="replace").splitlines() if path.exists() else []
-    return {words[0]: words[1:] for words in map(str.split, lines) if words}
+    return read_agent_devices(caller.config().keys_dir, name)
 
 
 def _write_devices(caller: CommandContext, name: str, devices: dict[str, list[str]]) -> None:
     if not is_dry_run():
-        lines = (" ".join([device, *revoked_in]) + "\n" for device, revoked_in in devices.items())
-        private_files.write(_get_path(caller, name), "".join(lines).encode())
-
-
-def _get_path(caller: CommandContext, name: str) -> Path:
-    return caller.config().keys_dir / f"{name}.agent"
+        write_agent_devices(caller.config().keys_dir, name, devices)
