@@ -377,3 +377,12 @@ def _build_node_key_error(path: Path) -> Refused:
         "node-key-damaged",
         f"{path} is damaged or from a newer version. Restore it from a backup with 'moot restore FILE'. Without one, 'moot repair --anew' turns this into a new node, which your councils have to add again.",
     )
+
+
+def encode_passphrase(text: str) -> bytes:
+    """Return the bytes of a passphrase. Raise `Refused` if it is empty."""
+    # Keyboards compose letters in different ways, but the same passphrase has to give the same bytes.
+    passphrase = unicodedata.normalize("NFC", text).encode()
+    if not passphrase:
+        raise Refused("passphrase-empty", "The passphrase is empty. Choose a few words that you will remember.")
+    return passphrase
