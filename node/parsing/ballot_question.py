@@ -51,7 +51,13 @@ def get_rule(question: BallotQuestion) -> CountingRule:
 
 
 def parse_question(
-    rule: str | None, options: Sequence[str], seats: int, settings: Sequence[str], people: int
+    rule: str | None,
+    options: Sequence[str],
+    seats: int,
+    settings: Sequence[str],
+    people: int,
+    *,
+    for_command: bool = True,
 ) -> BallotQuestion:
     """Build and check a ballot's question from command-line arguments.
 
@@ -62,17 +68,18 @@ def parse_question(
     seats: how many options can win.
     settings: settings of the counting rule, such as `quorum=at_least:1/2`.
     people: how many may vote.
+    for_command: whether errors may name the command's options.
     """
     if rule is None and len(options) == 1:
         raise Refused(
             "ballot-rule",
-            "There must be at least two options. Add another with --option, or leave them out to ask for yes or no.",
+            f"There must be at least two options. Add another{' with --option' if for_command else ''}, or leave them out to ask for yes or no.",
         )
     counting_rule = find_rule(rule or (DEFAULT_OPTIONS_RULE if options else DEFAULT_QUESTION_RULE))
     names = [" ".join(option.split()) for option in options]
     parsed_settings: dict[str, Any] = {}
     if counting_rule.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
-        names, parsed_settings["costs"] = _parse_costs(names)
+        names, parsed_settings["costs"] = _parse_costs(names, for_command=for_command)
     if len({normalized_name(option) for option in names}) != len(names):
         raise Refused("ballot-options", "Two options have the same name. Give each one a different name.")
     for setting in settings:
@@ -83,19 +90,21 @@ def parse_question(
     question = BallotQuestion(counting_rule.name, names, seats, parsed_settings)
     fault = check_question(question, people)
     if fault is not None:
-        missing = re.search(r"needs the setting '(\w+)'", fault.message)
+        missing = re.search(r"needs the setting '(\w+)'", fault.message) if for_command else None
         hint = "" if missing is None else f" Add: --setting {missing[1]}={_EXAMPLE_SETTINGS.get(missing[1], '5')}"
         raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}{hint}")
     return question
 
 
-def _parse_costs(options: Sequence[str]) -> tuple[list[str], list[int]]:
+def _parse_costs(options: Sequence[str], *, for_command: bool) -> tuple[list[str], list[int]]:
     """Split options such as `Bench=300` into their names and costs."""
     matches = [re.fullmatch(r"(.*\S)\s*=\s*(\S.*)", option) for option in options]
     if not matches or not all(match and any(map(str.isdecimal, match[2])) for match in matches):
         raise Refused(
             "ballot-costs",
-            "Add the cost of each option, such as --option Bench=300 --option Lamp=120, and the budget, such as --setting budget=1000.",
+            "Add the cost of each option, such as --option Bench=300 --option Lamp=120, and the budget, such as --setting budget=1000."
+            if for_command
+            else "Add the cost to each option, such as 'Bench=300', and give the setting 'budget'.",
         )
     return [match[1] for match in matches if match], [_parse_whole_money(match[2]) for match in matches if match]
 

@@ -37,7 +37,7 @@ def one_ballot(local: NodeDependency, council: FromPath[str], ballot: FromPath[s
     return ballots.build_ballot_answer(local.service, target, ballots.get_ballot(target, parse_operation_id(ballot)))
 
 
-@post(f"{_BASE}/ballots/draft", status_code=200, sync_to_thread=False)
+@post(f"{_BASE}/ballots/draft", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)
 def draft_ballot(local: NodeDependency, council: FromPath[str], data: JSONBody[BallotAsked]) -> BallotDraft:
     """Return what a member has to sign to open a ballot, or to ask the member councils for their endorsement.
 

@@ -1,19 +1,16 @@
 """API routes for texts that member councils have to endorse, and for subjects on which parent councils decide."""
 
-import re
-
 from litestar import get
 from litestar.params import FromPath
 from msgspec.structs import replace
 
 from node.api.messages.waiting_details import word_question
 from node.api.queries import endorsements, matters
+from node.api.queries.endorsement_drafts import parse_subject
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer, MattersAnswer
-from protocol.ids import parse_operation_id
 
 _BASE = "/v1/councils/{council:str}/endorsements"
-_DIGEST = re.compile("[0-9a-f]{64}")
 
 
 @get(_BASE, sync_to_thread=False)
@@ -31,7 +28,7 @@ def one_endorsement(local: NodeDependency, council: FromPath[str], subject: From
 
     subject: the id of the proposal, of its version or of the ballot, or the digest or motion of another decision.
     """
-    id = bytes.fromhex(subject) if _DIGEST.fullmatch(subject) else parse_operation_id(subject)
+    id = parse_subject(subject)
     own = local.get_council(council)
     answer = endorsements.get_endorsement(local.service, own, id)
     worded = word_question(local.service, own, id, own.box.ballots.get(id))

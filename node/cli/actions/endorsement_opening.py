@@ -1,6 +1,6 @@
 """Ask the member councils to endorse a decision, or find the ballot in which a teller has asked them."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -22,16 +22,10 @@ from node.cli.terminal.formatting import (
     print_lines,
 )
 from node.client import Client
-from node.client.signer import AttachmentList
 from node.errors import Refused
-from node.parsing.durations import EVENING, format_duration, parse_deadline
+from node.parsing.durations import EVENING, parse_deadline
 from protocol.ids import parse_operation_id
 
-if TYPE_CHECKING:
-    from protocol.council.operations.ballots import OpenBallot
-
-_MARGIN_SECONDS = 300
-"""Seconds added to the shortest notice for councils, to allow for slow connections and differences between clocks."""
 _TELLER_SECONDS = 30
 """How long a command waits for a teller to ask the member councils."""
 
@@ -150,99 +144,43 @@ def _sign_ballot(
 
     parent_question: None unless the text comes from a parent council.
     """
-    from protocol.council.charter import parse_charter
-    from protocol.council.operations.ballots import OpenBallot
-    from protocol.council.operations.seats import Instruct
-    from protocol.council.voting.endorsement import build_endorsement_question
+    from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
+    from node.client.ballots import draft_ballot, read_draft, sign_ballot
 
-    charter = parse_charter(signer.client.get(f"{signer.path}/charter", CharterAnswer).charter)
-    terms = charter.endorsement
-    if terms is None:
-        raise Refused(
-            "endorsement",
-            "The charter no longer requires endorsement. Adopt the text again, and it comes into force at once.",
+    is_relay = parent_question is not None
+
+    def plan() -> BallotDraft:
+        within, deadline = options["within"], options["deadline"]
+        has_end = within is not None or deadline is not None
+        asked = BallotAsked(
+            signer.me.membership,
+            text=options["reason"],
+            deadline=parse_deadline(within, deadline, now_ms(), hour=(EVENING, 0)) if has_end else None,
+            endorses=endorsement.ballot if is_relay else endorsement.subject,
+            parent=endorsement.council if is_relay else None,
         )
-    question, effect, text, parent_deadline = build_endorsement_question(terms), None, options["reason"], None
-    title, notice = f"Do we endorse {endorsement.title}?", endorsement.notice
-    if parent_question is not None:
-        assert endorsement.ballot is not None
-        effect = Instruct(parse_operation_id(endorsement.council), parse_operation_id(endorsement.ballot)).data()
-        original = signer.client.get(
-            f"/v1/councils/{endorsement.council}/endorsements/{endorsement.ballot}", EndorsementAnswer
-        )
-        # The member councils may not have the parent council's log, so send the text with the question.
-        text = "\n\n".join(part for part in (text, original.relay_text or original.text) if part)
-        title, notice, parent_deadline = (
-            f"{endorsement.council_name} asks: do we endorse {endorsement.title}?",
-            charter.durations.notice if charter.behaviour.delegates_only_propose else terms.notice,
-            endorsement.deadline,
-        )
-    deadline = _compute_deadline(options, notice, parent_deadline, endorsement.council_name)
+        try:
+            return draft_ballot(signer, asked)
+        except Refused as refused:
+            raise _add_hint(refused, 0 if is_relay else endorsement.notice) from refused
+
+    draft = plan()
+    if draft.running is not None:
+        return draft.running
     if signer.asks:
-        signer.show_summary(
-            {"Action": "ask the member councils", "Question": title, "Deadline": format_deadline(deadline)}
-        )
+        end = format_deadline(read_draft(draft)[0].deadline)
+        signer.show_summary({"Action": "ask the member councils", "Question": draft.texts[0], "Deadline": end})
         signer.confirm()
-        # The time that the answer took must not shorten the vote.
-        deadline = _compute_deadline(options, notice, parent_deadline, endorsement.council_name)
-    pins = [] if endorsement.proposal is None or parent_question is not None else [endorsement.subject]
-    attached = AttachmentList.empty()
-    heading, body_text = attached.add(title), attached.add_optional(text)
-    subject = (
-        bytes.fromhex(endorsement.subject) if endorsement.proposal is None else parse_operation_id(endorsement.subject)
-    )
-
-    def build_body(draft: Any) -> "OpenBallot":
-        return OpenBallot(
-            epoch=bytes.fromhex(draft.epoch_digest),
-            question=question,
-            title=heading,
-            deadline=deadline,
-            text=body_text,
-            pins=[parse_operation_id(pin) for pin in pins],
-            effect=effect,
-            endorses=subject,
-        )
-
-    return signer.sign_body("ballot.open", build_body, attached, pins)
+    # The time that the answer and the passphrase take must not shorten the vote.
+    _ = signer.device_key
+    return sign_ballot(signer, plan())
 
 
-def _compute_deadline(options: dict[str, Any], notice: int, parent_deadline: int | None, parent_name: str) -> int:
-    """Return the time, in ms, by which member councils have to say whether they endorse a text.
+def _add_hint(refused: Refused, notice: int) -> Refused:
+    """Return the node's refusal with the option that helps. `notice` is in seconds, or 0 if only the node knows it."""
+    from node.cli.actions.ballot_opening import suggest_later_end
 
-    options: the command's options, of which `within` and `deadline` override the default.
-    notice: the shortest time that the charter allows, in seconds.
-    parent_deadline, parent_name: the deadline and name of the parent council, if the text comes from one.
-    """
-    from node.cli.actions.ballot_opening import check_notice
-    from protocol.council.voting.ballot_terms import compute_endorsement_limit
-
-    start = now_ms()
-    if options["within"] is not None or options["deadline"] is not None:
-        end = parse_deadline(options["within"], options["deadline"], start, hour=(EVENING, 0))
-    elif parent_deadline is not None:
-        # Leave time for the answers to reach this council, and for its own answer to reach the next one.
-        end = max(
-            start + (parent_deadline - start) * 2 // 3, start + (notice + _MARGIN_SECONDS) * 1000 if notice else 0
-        )
-    elif notice:
-        end = start + (notice + _MARGIN_SECONDS) * 1000
-    else:
-        raise Refused("endorsement-deadline", "Say how long the councils have to answer: --in SPAN, such as 7d.")
-    if parent_deadline is not None and end >= parent_deadline:
-        notice_hint = f"; your charter gives them at least {format_duration(notice)}" if notice else ""
-        raise Refused(
-            "endorsement-deadline",
-            f"{parent_name} counts the answers at {format_deadline(parent_deadline)}, which leaves your member councils too little time{notice_hint}.",
-        )
-    check_notice(notice, end)
-    # The margin is for a teller whose clock is behind.
-    if (
-        parent_deadline is None
-        and end > start + ((limit := compute_endorsement_limit(notice)) - _MARGIN_SECONDS) * 1000
-    ):
-        raise Refused(
-            "endorsement-deadline",
-            f"The councils have to answer in less than {format_duration(limit)}. Choose an earlier end.",
-        )
-    return end
+    if refused.rule == "endorsement-duration":
+        return Refused("endorsement-deadline", "Say how long the councils have to answer: --in SPAN, such as 7d.")
+    hint = suggest_later_end(notice) if notice else "Choose a later end with --in."
+    return Refused(refused.rule, f"{refused.message} {hint}" if refused.rule == "ballot-notice" else refused.message)

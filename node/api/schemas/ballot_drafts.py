@@ -1,0 +1,55 @@
+"""The API's request and answer for planning a new ballot."""
+
+from typing import Annotated
+
+import msgspec
+
+from node.api.schemas import Answer
+
+
+class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
+    """A ballot that a member wants to open. It needs `endorses`, or a `title` with `lasts` or `deadline`."""
+
+    membership: str
+    """The member who will sign."""
+    title: str = ""
+    text: str | None = None
+    """An explanation below the title."""
+    lasts: Annotated[int, msgspec.Meta(ge=0, le=1 << 40)] | None = None
+    """The time to vote, in seconds. Near the charter's minimum, up to five minutes are added to reach the tellers."""
+    deadline: Annotated[int, msgspec.Meta(ge=-(1 << 53), le=1 << 53)] | None = None
+    """The end, in ms since 1970, instead of `lasts`."""
+    options: tuple[str, ...] = ()
+    """The answers to choose from; empty for yes or no."""
+    rule: str | None = None
+    """The counting rule; by default a simple majority, or approval if there are options."""
+    seats: Annotated[int, msgspec.Meta(ge=1, le=500)] = 1
+    """The number of options that win."""
+    settings: dict[str, str | int] = msgspec.field(default_factory=dict)
+    """The settings of the counting rule, such as `{"best": 5}` or `{"threshold": "at_least:2/3"}`."""
+    adopts: str | None = None
+    """The id of the exact version of a text that a yes adopts."""
+    secret: bool = False
+    terms: bytes | None = None
+    """Further fields of `ballot.open`, as a CBOR map. A `question` there replaces the options and the rule."""
+    needs: tuple[str, ...] = ()
+    """The operations to which an effect in `terms` refers."""
+    endorses: str | None = None
+    """The `subject` of a decision that the member councils are to endorse. The node then words the question."""
+    parent: str | None = None
+    """The parent council whose question is passed on. `endorses` is then the id of its ballot."""
+
+
+class BallotDraft(Answer, frozen=True):
+    """The `ballot.open` to sign, checked against the rules and against what tellers decline."""
+
+    body: bytes
+    """The operation's body, in CBOR. Replace its `epoch` with the `epoch_digest` of the operation's own draft."""
+    texts: list[str]
+    """Its attachments, in order."""
+    needs: list[str]
+    """The operations on which it has to build."""
+    ready: bool
+    """False while a change of the voters is pending, or a teller is about to ask the same. Wait, and ask again."""
+    running: str | None = None
+    """The ballot in which the member councils are being asked already. There is nothing to sign then."""
