@@ -112,7 +112,7 @@ def _follow_decision(service: CouncilSource, council: Council, epoch: int, entry
 def _has_reached_parent(service: CouncilSource, council: Council, epoch: int, entry: Mapping[str, Any]) -> bool:
     """Return whether the common council knows of a mandate or a recall, or need not because there is no seat yet."""
     if (parent := service.councils.get(entry["parent"])) is None:
-        return False
+        return bool(entry["kind"] == "mandate")  # A council chooses its delegates before it may read that log.
     links = (link for link in parent.head.seats.values() if link.council == council.id)
     return all(link.number >= epoch and is_on_branch(council, link) for link in links)
 

@@ -13,6 +13,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.log import ProgressAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.federation.seat_votes import Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.light_client.instruction import Instruction, apply_instruction
@@ -110,9 +111,18 @@ def build_instruction_progress(
         return ProgressAnswer.failed("overridden", "The council has since given another instruction.")
     if ballot.certified:
         return _LATE
-    if compliance is not None and has_arrived and len(ballot.seen.get(compliance.point.id, ())) >= ballot.profile.q:
+    if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
         return _CONFIRMED
     return ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet.")
+
+
+def _is_confirmed(ballot: Ballot, point: Standpoint) -> bool:
+    """Return whether enough tellers have confirmed a report of a seat's instruction. Each may have another report."""
+    points = ballot.standpoints
+    reports = (
+        id for id in points.telling(point.seat, 0) if points.point(points.told[id]).instruction == point.instruction
+    )
+    return len({teller for id in reports for teller in ballot.seen.get(id, ())}) >= ballot.profile.q
 
 
 def _is_same(first: Instruction, second: Instruction | None) -> bool:

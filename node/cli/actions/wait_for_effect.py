@@ -12,7 +12,8 @@ import click
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.status import describe_lacking_classes, is_short_of_shares
 from node.api.messages.tellers import describe_unreachable_tellers
-from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer, OperationAnswer
+from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
+from node.api.schemas.log import ProgressAnswer
 from node.cli.terminal.formatting import clean_text, short_id
 from node.client import Client
 from node.errors import Refused
@@ -134,15 +135,13 @@ def wait_for_effect(client: Client, path: str, operation: str, seconds: float | 
     """
 
     def poll() -> EffectAnswer | None:
-        for epoch in reversed(client.get(f"{path}/epochs", list[EpochAnswer])):
-            for effect in epoch.effects:
-                if effect.reason == operation:
-                    return effect
-        # Someone else may have done the same just before.
-        failure = client.get(f"{path}/operations/{operation}", OperationAnswer).without_effect
-        if failure is not None:
-            raise Refused("without-effect", f"This was recorded, but has no effect: {failure}")
-        return None
+        progress = client.get(f"{path}/operations/{operation}/progress", ProgressAnswer)
+        if progress.state == "pending":
+            return None
+        if progress.state == "failed":
+            raise Refused(progress.rule or "failed", progress.words)
+        epochs = reversed(client.get(f"{path}/epochs", list[EpochAnswer]))
+        return next((effect for epoch in epochs for effect in epoch.effects if effect.reason == operation), None)
 
     def announce() -> None:
         announce_wait(

@@ -1,0 +1,113 @@
+"""Convert the fields of a program's operation from the forms that the API gives, and validate them."""
+
+import re
+from collections.abc import Iterator, Mapping
+from functools import cache
+from typing import Any, Final
+
+import msgspec
+from msgspec import inspect
+
+from node.api.schemas import MemberAnswer
+from node.client.signer import AttachmentList, MemberSigner, build_body
+from node.errors import Refused
+from protocol.codec import encode
+from protocol.council.operations.ballot_effects import Elect
+from protocol.council.operations.base import Body
+from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
+from protocol.council.operations.seats import ElectDelegates
+from protocol.errors import Malformed, Misuse
+from protocol.ids import format_operation_id, parse_did_key, parse_node_key, parse_operation_id
+
+_ABOUT_OTHER_COUNCILS: Final = ("talk.about", "talk.pass")
+"""The kinds whose fields name operations of another council's log."""
+_describe_type: Final = cache(inspect.type_info)
+
+
+def sign_fields(signer: MemberSigner, kind: str, fields: Mapping[str, Any]) -> str:
+    """Sign and submit an operation that builds on all operations which its fields name. Return its id.
+
+    fields: as `check_fields` returns them.
+    """
+    if kind not in OPERATION_KINDS:
+        return signer.sign(kind, **fields)
+    values = dict(fields)
+    needs = [*values.pop("needs", ())]
+    body, attached, named = read_body(kind, values)
+    if kind not in _ABOUT_OTHER_COUNCILS:
+        # The node refuses the draft if one of these is missing. Other values may be keys, digests or foreign ids.
+        direct = [item for value in values.values() for item in (value if isinstance(value, list) else [value])]
+        needs += [id for id in named if id in direct]
+    needs += _select_operations(signer, [id for id in named if id not in needs])
+    return signer.sign_body(kind, body, attached, dict.fromkeys(needs))
+
+
+def _select_operations(signer: MemberSigner, ids: list[str]) -> Iterator[str]:
+    """Yield the ids that are in the council's log, except memberships, of which a body can name too many for `deps`."""
+    roll = signer.client.get(f"{signer.path}/roll", list[MemberAnswer]) if ids else []
+    for id in sorted(set(ids) - {member.membership for member in roll}):
+        try:
+            signer.client.get(f"{signer.path}/operations/{id}", object)
+        except Refused as refused:
+            if refused.rule != "unknown-operation":
+                raise
+        else:
+            yield id
+
+
+def read_body(kind: str, fields: Mapping[str, Any]) -> tuple[Body, AttachmentList, list[str]]:
+    """Return an operation's body, its attachments, and each text that stood for 32 bytes, in the form of an id.
+
+    Raise `Refused`, which names the field, if a value does not fit its type.
+
+    fields: by their names in Python. At any depth, bytes can be given as an id, a `did:key`, a PeerId or hex.
+    """
+    body_class, named, values = OPERATION_KINDS[kind], list[str](), dict(fields)
+    for field in msgspec.structs.fields(body_class):
+        if field.name in values and field.name not in CONTENT_FIELDS[body_class]:
+            # A ballot declares its effect as a plain map, so that older nodes can read ballots with newer effects.
+            declared = Effect | Elect | ElectDelegates if field.name == "effect" else field.type
+            values[field.name] = _convert(_describe_type(declared), values[field.name], field.encode_name, named)
+    body, attached, _ = build_body(kind, values)
+    try:
+        data = body.data()
+        msgspec.convert(data, body_class, strict=True, builtin_types=(bytes,))
+        encode(data)
+    except (msgspec.ValidationError, Misuse, TypeError) as error:
+        raise Refused("field", f"The fields do not fit {kind}: {str(error).rstrip('.')}.") from error
+    return body, attached, named
+
+
+def _convert(expected: inspect.Type, value: Any, path: str, named: list[str]) -> Any:
+    """Return `value` with bytes in place of text wherever its type has bytes. Leave what does not fit as it is."""
+    match expected, value:
+        case inspect.BytesType(), str():
+            value = _read_bytes(value, path)
+            if len(value) == 32:
+                named.append(format_operation_id(value))
+        case inspect.UnionType(types=types), _:
+            for one in types:
+                value = _convert(one, value, path, named)
+        case inspect.ListType(item_type=item_type), [*items]:
+            return [_convert(item_type, item, f"{path}[{at}]", named) for at, item in enumerate(items)]
+        case inspect.TupleType(item_types=types), [*items] if len(types) == len(items):
+            return [_convert(types[at], item, f"{path}[{at}]", named) for at, item in enumerate(items)]
+        case inspect.StructType(fields=fields, tag_field=key, tag=tag), {**given} if (
+            key is None or given.get(key) == tag
+        ):
+            for field in fields:
+                if (name := field.encode_name) in given:
+                    given[name] = _convert(field.type, given[name], f"{path}.{name}", named)
+            return given
+    return value
+
+
+def _read_bytes(text: str, path: str) -> bytes:
+    if re.fullmatch("(?:[0-9a-fA-F]{2})*", text):
+        return bytes.fromhex(text)
+    try:
+        if text.startswith("did:"):
+            return parse_did_key(text)
+        return parse_node_key(text) if text.startswith("12D3") else parse_operation_id(text)
+    except Malformed as error:
+        raise Refused(error.rule, f"In the field {path}: {error.message} Hex and bytes are accepted too.") from error

@@ -1,0 +1,40 @@
+"""Check and cast a program's vote."""
+
+from typing import Any
+
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.votes import CastAsked, CastDraft
+from node.client.signer import MemberSigner, cast_vote
+from node.errors import Refused
+from node.parsing.choice import read_choice
+from node.parsing.elections import read_ticks
+from node.parsing.pledges import restore_question
+
+
+def sign_vote(signer: MemberSigner, ballot: BallotAnswer, answer: object, reason: str | None) -> str:
+    """Sign and submit a vote, and return its id. Raise `Refused` before signing if it would not count.
+
+    answer: as for `read_choice`. It is converted here, since the node must not see a hidden or a secret one.
+    """
+    if ballot.endorsement is not None:
+        raise Refused("cast-endorsement", "The member councils answer this ballot. Their members call endorse().")
+    is_private = ballot.hidden or ballot.secret
+    if reason and is_private:
+        raise Refused("cast-reason", "A hidden or secret vote cannot have a reason, since everyone could read it.")
+    choice = read_choice(restore_question(ballot.question), answer)
+    draft = _fetch_draft(signer, ballot.ballot, None if is_private else choice)
+    if draft.ticks_only and choice and read_ticks(choice, len(ballot.question.options)) is None:
+        raise Refused("cast-election", "This election takes no ranking. Pass a list of the candidates whom you want.")
+    if draft.against_instruction:
+        raise Refused("overridden", "This vote would not count: the council has instructed its delegate otherwise.")
+    return cast_vote(signer, ballot.ballot, draft, choice, reason)
+
+
+def _fetch_draft(signer: MemberSigner, ballot: str, choice: Any) -> CastDraft:
+    asked = CastAsked(signer.me.membership, choice)
+    try:
+        return signer.client.post(f"{signer.path}/ballots/{ballot}/draft", asked, CastDraft)
+    except Refused as refused:
+        if refused.rule in ("ballot-closed", "cast-mandate"):  # Their last sentence names a command.
+            raise Refused(refused.rule, f"{str(refused).rpartition('. ')[0]}.") from None
+        raise
