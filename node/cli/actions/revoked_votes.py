@@ -11,7 +11,6 @@ from node.api.schemas import MotionAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots import list_running_ballots, quoted_title
-from node.cli.actions.motions import assent_to_motions
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
 from node.client.signer import cast_vote
@@ -81,7 +80,8 @@ def _build_revoked_vote(signer: Signer, answer: BallotAnswer) -> RevokedVote:
 def _build_revoked_assent(signer: Signer, motion: MotionAnswer, time: int) -> RevokedVote:
     def repeat() -> None:
         # The old assent counts until the device is revoked, so this one is a second one.
-        assent_to_motions(signer, [motion.motion], repeat=True)
+        if signer.client.get(f"{signer.path}/motions/{motion.motion}", MotionAnswer).state == "open":
+            signer.sign("motion.assent", motion=motion.motion)
 
     description = f"your agreement to {one_line(motion.words)}, {format_time(time)}"
     return RevokedVote(motion.motion, description, f"moot assent {short_id(motion.motion)}", repeat)

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries import assent_operations
+from node.api.queries import assent_operations, motion_drafts
 from node.api.schemas import ProposalAnswer
 from node.cli.actions import motions
 from tests.homes import PATIENCE, run_in_thread
@@ -47,6 +47,7 @@ def move_separately(hall: Hall, who: str, *args: str) -> str:
     """
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(motions, "identical_motions", lambda voice, effect: [])
+        patch.setattr(motion_drafts, "_list_open_motions", lambda council, effect, now: [])
         patch.setattr(assent_operations, "_list_equal_motions", lambda council, motion: [council.motions[motion]])
         motion: str = hall.sign(who, *args, "--json").json["motion"]
     return motion
