@@ -9,7 +9,7 @@ from node.api.queries.ballots import build_ballot_answer
 from node.api.queries.mandates import list_retired_keys
 from node.api.queries.motions import build_motion_answer
 from node.api.queries.obsolete_motions import find_obsolete_reason
-from node.api.queries.parent_membership import find_prior_join_motion
+from node.api.queries.parent_membership import find_prior_join_motion, list_join_motions
 from node.api.queries.proposal_status import is_reserved
 from node.api.queries.seats import list_applications
 from node.api.queries.twins import group_twins
@@ -52,7 +52,8 @@ def check_motion_plan(
         raise Refused("delegate-unknown", f"This recall would have no effect: {describe_failure(reason)}.")
     if isinstance(effect, Mandated):
         pending = council.pending().motions
-        if any(find_prior_join_motion(council, pending[parse_operation_id(id)]) for id in plan.assent):
+        decides = any(find_prior_join_motion(council, pending[parse_operation_id(id)]) for id in plan.assent)
+        if decides and not _agrees_to_join(council, effect.parent):
             raise Refused("mandate-early", _TOO_EARLY)
         if plan.effect is not None and not dry_run:
             _check_new_mandate(service, council, effect)
@@ -127,6 +128,13 @@ def _check_applicant(service: CouncilSource, council: Council, effect: SeatChild
             raise Refused("seat-program", f"{one.name} uses a version of Folkmoot that is too old for the rules here.")
 
 
+def _agrees_to_join(council: Council, parent: bytes) -> bool:
+    """Return whether enough members agree to join `parent`, even if the council is still too small to decide it."""
+    return parent in council.coming().parents or any(
+        council.count(one).met for one in list_join_motions(council, parent)
+    )
+
+
 def _check_new_mandate(service: CouncilSource, council: Council, effect: Mandated) -> None:
     eligible, retired = list_eligible_delegates(council.coming()), list_retired_keys(service, council, effect.parent)
     for delegate in effect.delegates:
@@ -141,7 +149,7 @@ def _check_new_mandate(service: CouncilSource, council: Council, effect: Mandate
     if find_waiting(council, Join(effect.parent)) is not None:
         return  # The member councils are asked about both.
     reason = find_obsolete_reason(council, effect, service.clock())
-    has_joined = effect.parent in council.coming().parents
+    has_joined = _agrees_to_join(council, effect.parent)
     if reason == NOT_A_PARENT or (not has_joined and preview_assent_count(council, effect).needed <= 1):
         raise Refused("mandate-early", _TOO_EARLY)
     if reason is not None:
