@@ -63,9 +63,20 @@ def build_vote_progress(service: CouncilSource, council: Council, ballot: Ballot
         return failure
     if counted is not None:
         return _LATE
+    if _has_lost_mandate(service, council, ballot, cast):
+        return ProgressAnswer.pending("This delegate was recalled or replaced. The ballot has not heard of that yet.")
     if (seen := len(ballot.seen.get(id, ()))) < ballot.profile.q:
         return ProgressAnswer.pending(f"{seen} of the {ballot.profile.q} tellers needed have confirmed this vote.")
     return _CONFIRMED
+
+
+def _has_lost_mandate(service: CouncilSource, parent: Council, ballot: Ballot, cast: CastVote) -> bool:
+    """Return whether the log of a delegate's own council is here, is ahead of the parent, and has ended the mandate."""
+    link = parent.head.seats.get(ballot.now(Membership(cast.voter)))
+    if link is None or (child := service.councils.get(link.council)) is None or child.head.number <= link.number:
+        return False
+    mandate = child.head.mandates.get(parent.id)
+    return mandate is None or cast.device != mandate.delegates[0][1]
 
 
 def _find_vote_failure(
