@@ -10,13 +10,11 @@ import shutil
 import subprocess
 from importlib.metadata import version
 from pathlib import Path
-from typing import Final, get_type_hints
+from typing import Final
 
 import node.web
-from node.client.signer import ID_TYPES
 from node.web.static_files import find_static_file, list_scripts, read_script
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
-from protocol.log.operation import PART
+from scripts.javascript_kinds import generate_kinds
 from scripts.typescript_types import generate_types
 
 __all__ = ["assemble", "pack"]
@@ -41,31 +39,13 @@ def assemble(folder: Path) -> None:
         assert words is not None
         text = json.dumps(gzip.decompress(words.gzipped).decode(), ensure_ascii=False)
         (folder / name).with_suffix(".js").write_text(f"export default {text};\n")
-    fields = json.dumps(_list_special_fields(), indent=2)
-    (folder / "kinds.js").write_text(
-        f"// The fields that `Program.sign` converts, for each kind.\nexport const FIELDS = {fields};\n"
-    )
-    todo, paths = ["index.js", "program.js"], {path.name: path for path in list_scripts()}
+    (folder / "kinds.js").write_text(generate_kinds())
+    todo, paths = [path.name for path in _SOURCE.glob("*.js")], {path.name: path for path in list_scripts()}
     while todo:
         for used in _IMPORT.findall((folder / todo.pop()).read_text()):
             if not (folder / used).exists():
                 (folder / used).write_text(read_script(paths.get(used, _STATIC / used)), encoding="utf-8")
                 todo.append(used)
-
-
-def _list_special_fields() -> dict[str, dict[str, str]]:
-    """Return which fields of each kind of operation hold ids, attachments or parts, which are attachments that cannot
-    be erased: kind -> field -> `id`, `attachment` or `part`.
-    """
-    fields: dict[str, dict[str, str]] = {}
-    for kind, body in OPERATION_KINDS.items():
-        contents = {
-            name: "part" if field_type == PART else "attachment" for name, field_type in CONTENT_FIELDS[body].items()
-        }
-        ids = {name: "id" for name, hint in get_type_hints(body).items() if hint in ID_TYPES}
-        names = dict(zip(body.__struct_fields__, body.__struct_encode_fields__, strict=True))
-        fields[kind] = {names[name]: sort for name, sort in (ids | contents).items()}
-    return fields
 
 
 def pack(folder: Path) -> Path:

@@ -12,7 +12,6 @@ import msgspec
 from node.api.app import build_litestar_application
 from node.api.routes.openapi import complete_schema
 from node.api.schemas.events import EVENTS
-from node.client.signer import ID_TYPES
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 
 __all__ = ["TOOLS", "build_schema", "generate_types", "run_tool"]
@@ -86,7 +85,7 @@ def _describe_fields(kind: str, *, is_read: bool) -> _Schema:
         if name in CONTENT_FIELDS[body]:
             content = "string | null" if is_read else "string | Uint8Array"
             return {"tsType": _format_type(info, {msgspec.inspect.IntType: content})}
-        binary = "string" if is_read else "string | Uint8Array" if hints[name] in ID_TYPES else "Uint8Array"
+        binary = "string" if is_read else "string | Uint8Array"
         numbers = "number" if is_read else "number | bigint"
         return {"tsType": _format_type(info, {msgspec.inspect.BytesType: binary, msgspec.inspect.IntType: numbers})}
 

@@ -20,6 +20,20 @@ export const isNodeDown = (error) => error instanceof Refused && ["no-node", "no
 const FIRST_PAUSE = 50;  // ms
 const LONGEST_PAUSE = 1000;
 
+// Return the node's answer, or null if it does not have what was asked for.
+export const unlessUnknown = (request) => request.catch((error) => (error.rule?.startsWith("unknown-") ? null : Promise.reject(error)));
+
+// Repeat `ask` until `isEnough` accepts its result, or `seconds` have passed. Return the last result.
+export async function pollFor(ask, isEnough, seconds) {
+  const deadline = performance.now() + 1000 * seconds;
+  for (let pause = FIRST_PAUSE; ; pause = Math.min(2 * pause, LONGEST_PAUSE)) {
+    const result = await ask();
+    const left = deadline - performance.now();
+    if (isEnough(result) || left <= 0) return result;
+    await sleep(Math.min(pause, left));
+  }
+}
+
 // A client that repeats requests until the node answers. All its requests are safe to repeat.
 export class NodeClient {
   #home;
@@ -40,6 +54,19 @@ export class NodeClient {
       return response.json().catch(() => {
         throw stopped();
       });
+    });
+  }
+
+  // Return the answer to a GET request, or null where `ask` would wait for the node.
+  peek(path) {
+    return new NodeClient(this.#home, false).ask("GET", path).catch((error) => (isNodeDown(error) && this.#shouldWait() ? null : Promise.reject(error)));
+  }
+
+  // Return the bytes of a file.
+  download(path) {
+    return this.#repeat(async () => {
+      const response = await this.#fetch("GET", path);
+      return new Uint8Array(await response.arrayBuffer().catch(() => Promise.reject(stopped())));
     });
   }
 

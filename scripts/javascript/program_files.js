@@ -59,6 +59,18 @@ export class CursorFile {
   }
 }
 
+const pathOf = (folder, name) => join(folder, createHash("sha256").update(name).digest("hex"));
+
+// Return the id that `act` returned when it first succeeded under this name.
+// act: has to sign only what is missing, because it runs again if the program was stopped before it returned.
+export async function runOnce(folder, name, act) {
+  const saved = await read(pathOf(folder, name));
+  if (saved !== null) return saved.trim();
+  const id = await act();
+  await write(pathOf(folder, name), `${id}\n`);
+  return id;
+}
+
 const toBase64 = (bytes) => Buffer.from(bytes).toString("base64");
 const fromBase64 = (text) => Buffer.from(text, "base64");
 
@@ -68,7 +80,7 @@ export class OnceFile {
   #path;
 
   constructor(folder, name) {
-    this.#path = join(folder, createHash("sha256").update(name).digest("hex"));
+    this.#path = pathOf(folder, name);
   }
 
   async load() {

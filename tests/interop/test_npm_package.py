@@ -74,8 +74,9 @@ def test_signed_bytes_can_be_sent_with_fetch() -> None:
 
 def test_fields_have_the_names_of_the_specification(tmp_path: Path) -> None:
     assemble(tmp_path / "folkmoot")
-    kinds = json.loads((tmp_path / "folkmoot" / "kinds.js").read_text().partition(" = ")[2].rstrip(";\n"))
-    assert (kinds["topic.idea"]["from"], kinds["proxy.cast"]["for"]) == ("id", "id")
+    table = re.search(r"KINDS = (.*);", (tmp_path / "folkmoot" / "kinds.js").read_text())[1]
+    fields = {kind: one["shape"][0]["fields"] for kind, one in json.loads(table).items()}
+    assert fields["topic.idea"]["from"][0]["type"] == fields["proxy.cast"]["for"][0]["type"] == "bytes"
 
 
 def test_package_matches_the_vectors(tmp_path: Path) -> None:

@@ -1,0 +1,45 @@
+// Check and sign new ballots and votes.
+import { Buffer } from "node:buffer";
+
+import { readId } from "./arguments.js";
+import { checkTicks, isData, readChoice } from "./choices.js";
+import { decode } from "./codec.js";
+import { unhex } from "./ids.js";
+import { pollFor, Refused } from "./node_client.js";
+import { castOf } from "./votes.js";
+
+const SETTLING_SECONDS = 20;  // for tellers to put earlier decisions into effect, or to ask the member councils themselves
+
+// Return the node's plan for a ballot. asked: the fields of `BallotAsked`.
+export async function draftBallot(signer, asked) {
+  const ask = () => signer.post("/ballots/draft", { ...asked, membership: signer.me.membership });
+  const draft = await pollFor(ask, ({ ready, running }) => ready || running, SETTLING_SECONDS);
+  if (draft.ready || asked.endorses) return draft;
+  throw new Refused("ballot-epoch", "A recent decision changes who can vote, and has not taken effect yet. Try again later.");
+}
+
+export function buildBallot(signer, { body, needs, texts }) {
+  const fields = decode(new Uint8Array(Buffer.from(body, "base64")));
+  return signer.buildSigned("ballot.open", (header) => ({ ...fields, epoch: unhex(header.epoch_digest) }), needs, { texts });
+}
+
+export async function buildVote(signer, ballot, answer, reason) {
+  readId(ballot, "ballot");
+  const { question, hidden, secret, endorsement } = await signer.get(`/ballots/${ballot}`);
+  const isPrivate = hidden || secret;
+  if (endorsement) throw new Refused("cast-endorsement", "The member councils answer this ballot. Their members call endorse().");
+  if (typeof (reason ?? "") !== "string") throw new Refused("field", "`reason` has to be a text.");
+  if (reason && isPrivate) throw new Refused("cast-reason", "A hidden or secret vote cannot have a reason, since everyone could read it.");
+  // The node converts and checks an open choice. It must not see a hidden or a secret one.
+  const asked = isPrivate || !answer || isData(answer) || question.answers.length ? { choice: readChoice(question, answer) } : { answer };
+  const draft = await signer.post(`/ballots/${ballot}/draft`, { membership: signer.me.membership, ...(!isPrivate && asked) }).catch((error) => {
+    const endsWithCommand = ["ballot-closed", "cast-mandate"].includes(error.rule);
+    throw endsWithCommand ? new Refused(error.rule, error.message.replace(/(?<=\.) [^.]*: moot .*$/, "")) : error;
+  });
+  const choice = asked.choice ?? draft.choice;
+  if (draft.ticks_only) checkTicks(question, choice);
+  if (draft.against_instruction) throw new Refused("overridden", "This vote would not count: the council has instructed its delegate otherwise.");
+  const { body, parts } = await castOf(ballot, draft, choice);
+  const texts = reason?.trim() ? [reason] : [];
+  return signer.buildSigned("ballot.cast", texts.length ? { ...body, reason: 0 } : body, draft.needs, { texts, parts });
+}

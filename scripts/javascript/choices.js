@@ -1,0 +1,139 @@
+// Convert a choice to the data that a vote stores (docs/protocol.md, 10.4), and check it. This cannot be left to the
+// node, which must not see hidden or secret votes. A test compares it with the client for Python.
+import { inspect } from "node:util";
+
+import { CHOICE_FORMS } from "./kinds.js";
+import { Refused } from "./node_client.js";
+
+const BLANK_WORDS = ["", "none", "nobody", "nothing"];
+
+const normalize = (text) => text.normalize("NFC").toLowerCase().trim().replace(/\s+/g, " ");
+const ascending = (numbers) => numbers.toSorted((one, other) => one - other);
+const isWhole = (value, most = Infinity) => (Number.isSafeInteger(value) || typeof value === "bigint") && value >= 0 && value <= most;
+const isAscending = (numbers) => numbers.every((number, index) => !index || numbers[index - 1] < number);
+const hasText = (value) => typeof value === "string" || (Array.isArray(value) && value.some(hasText));
+const parseWhole = (text) => (/^\s*\d+\s*$/.test(text) ? Number(text) : NaN);
+
+// Return whether a choice is already in the form that is signed.
+export const isData = (choice) => Array.isArray(choice) && !hasText(choice);
+
+// Return the data for a `Choice` (program.d.ts), or throw `Refused`. question: as the API gives it.
+export function readChoice(question, choice) {
+  const { answers, rule } = question;
+  if (answers.length) {
+    const answer = typeof choice === "string" && normalize(choice);
+    if (answers.includes(answer)) return answer;
+    throw new Refused("choice", `${typeof choice === "string" ? JSON.stringify(choice) : inspect(choice)} is not an answer to this question. Answer one of ${answers.join(", ")}.`);
+  }
+  if (!CHOICE_FORMS[rule]) throw new Refused("choice", `A ballot with the rule ${rule} takes no votes from this package.`);
+  const { convert, isValid } = READERS[CHOICE_FORMS[rule]];
+  const data = isData(choice) ? choice : convert(question, choice);
+  if (!isValid(question, data)) throw refusal(question, `${inspect(choice)} is not a valid choice under the rule ${rule}.`);
+  return data;
+}
+
+const READERS = {
+  approvals: {
+    convert: (question, choice) => findOptions(question, choice, ","),
+    isValid: (question, data) => areOptions(question, data) && isAscending(data),
+  },
+  rankings: {
+    convert: (question, choice) => (question.election && !isRanking(question, choice) ? readTicks : readRanking)(question, choice),
+    isValid: (question, data) => data.every((tier) => Array.isArray(tier) && tier.length) && areOptions(question, data.flat()),
+  },
+  grades: {
+    convert(question, choice) {
+      if (question.round) return readPledge(question, choice);
+      const grades = new Map(readValues(question, choice, NaN));
+      return question.options.map((_, number) => grades.get(number) ?? null);
+    },
+    isValid: ({ options, settings }, data) => data.length === options.length && data.every((grade) => grade === null || isWhole(grade, settings.best)),
+  },
+  budget: {
+    convert: (question, choice) => readValues(question, choice, 1).sort(([one], [other]) => one - other),
+    isValid: (question, data) => data.every((pair) => Array.isArray(pair) && pair.length === 2 && isWhole(pair[1])) && READERS.approvals.isValid(question, data.map(([number]) => number)),
+  },
+};
+
+// Throw `Refused` unless a valid ranking abstains, or only says yes or no to each candidate.
+export function checkTicks(question, ranking) {
+  const tiers = ranking.map((tier) => ascending(tier.map(Number)));
+  if (tiers.length && JSON.stringify(tiers) !== JSON.stringify(rankTicks(question, tiers[0]))) throw new Refused("cast-election", "This election takes no ranking. Pass an array of the candidates whom you want.");
+}
+
+const refusal = ({ how }, problem) => new Refused("choice", `${problem} Write: ${how}`);
+const areOptions = ({ options }, numbers) => numbers.every((number) => isWhole(number, options.length - 1)) && new Set(numbers.map(Number)).size === numbers.length;
+const isName = ({ options }, text) => options.map(normalize).includes(normalize(text));
+const isRanking = (question, choice) => typeof choice === "string" && split(question, choice, ">").length > 1;
+const findOptions = (question, choice, separator) => ascending(split(question, choice, separator).map((name) => findOption(question, name)));
+
+// Return the items of a list, or of a text with separators. An option's name stays whole.
+function split(question, choice, separator) {
+  if (Array.isArray(choice)) return choice;
+  if (typeof choice !== "string") throw refusal(question, `${inspect(choice)} is not a choice under the rule ${question.rule}.`);
+  const items = choice.split(separator);
+  if (!isName(question, choice)) return BLANK_WORDS.includes(normalize(choice)) ? [] : items;
+  if (items.length > 1 && items.every((item) => isName(question, item))) throw new Refused("choice", `${inspect(choice)} is the name of one option, but also a list of others. Pass an array of names.`);
+  return [choice];
+}
+
+// Return the index of an option that is given by its name, or by a text with its number from 1, such as "#2".
+function findOption({ options }, name) {
+  if (typeof name === "string") {
+    const wanted = normalize(name);
+    const named = options.includes(name) ? options.indexOf(name) : options.map(normalize).indexOf(wanted);
+    const index = named < 0 || /^#\d+$/.test(wanted) ? parseWhole(wanted.replace(/^#/, "")) - 1 : named;
+    if (index in options) return index;
+  }
+  throw new Refused("choice", `${inspect(name)} is not an option. The options are ${JSON.stringify(options)}.`);
+}
+
+function readRanking(question, choice) {
+  const tiers = split(question, choice, ">").map((tier) => findOptions(question, Array.isArray(choice) ? [tier].flat() : tier, "="));
+  // The rule would accept the vote, but ignore everything from the tie on.
+  if (question.rule.startsWith("stv-") && tiers.some((tier) => tier.length > 1)) throw refusal(question, "With this counting rule, two options cannot share a place.");
+  // Schulze's method does not rank omitted options below the others, but voters expect that.
+  const omitted = [...question.options.keys()].filter((number) => !tiers.flat().includes(number));
+  return question.rule.startsWith("schulze-") && tiers.length && omitted.length ? [...tiers, omitted] : tiers;
+}
+
+// In an election, the last option stands for no one. Ticked candidates rank above it, and all others below it.
+function rankTicks({ options }, ticked) {
+  const candidates = [...options.keys()];
+  const noOne = candidates.pop();
+  return [candidates.filter((number) => ticked.includes(number)), [noOne], candidates.filter((number) => !ticked.includes(number))].filter((tier) => tier.length);
+}
+
+function readTicks(question, choice) {
+  if (typeof choice === "string" && !isName(question, choice) && ["", "abstain"].includes(normalize(choice))) return [];
+  const ticked = findOptions(question, choice, ",");
+  if (ticked.length > 1 && ticked.includes(question.options.length - 1)) throw refusal(question, "Name candidates or no one, not both.");
+  return rankTicks(question, ticked);
+}
+
+// Return [option, value] for "Oak=3, Ash=1" or {Oak: 3, Ash: 1}. fallback: the value of an option that is only named.
+function readValues(question, choice, fallback) {
+  const readItem = (item) => {
+    const match = typeof choice === "string" && /^(.*)=(.*)$/s.exec(item);
+    return match ? [match[1], parseWhole(match[2])] : [item, fallback];
+  };
+  const isObject = Object.prototype.toString.call(choice) === "[object Object]";
+  const named = isObject ? Object.entries(choice) : split(question, choice, ",").map(readItem);
+  const pairs = named.map(([name, value]) => [findOption(question, name), value]);
+  if (new Map(pairs).size < pairs.length) throw refusal(question, "An option is named twice.");
+  return pairs;
+}
+
+// Convert "60, 75, 80" to the grades 60, 15 and 5. Semicolons separate the pledges for several things.
+function readPledge(question, text) {
+  if (typeof text !== "string") throw refusal(question, "A pledge has to be text.");
+  return text.split(";").flatMap((part, index) => {
+    const amounts = part.split(/,\s/).map(parseWhole);
+    const [easy, more = easy, most = more] = amounts;
+    const { budget, costs, best } = question.settings;
+    const worth = costs[3 * index];
+    const limit = Math.min(Math.ceil([budget].flat()[index] / worth), best) * worth;
+    if (amounts.length > 3 || most > limit) throw refusal(question, `Give one to three amounts of at most ${limit}.`);
+    return [easy, more - easy, most - more].map((increase) => increase / worth);
+  });
+}

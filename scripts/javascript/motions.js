@@ -1,0 +1,122 @@
+// Support a change: the program builds it, and the node checks it and says which signatures are missing.
+import { Buffer } from "node:buffer";
+
+import { readCopiedText, readDuration, readId } from "./arguments.js";
+import { readChoice } from "./choices.js";
+import { encode } from "./codec.js";
+import { readBody } from "./fields.js";
+import { hex, operationText, personText } from "./ids.js";
+import { Refused, unlessUnknown } from "./node_client.js";
+
+const DAY = 86400000;
+
+// Propose a change, or agree if someone has, and return the motion's id.
+// address: a comment that has to come before a new motion.
+export async function support(signer, change, reason, address) {
+  const { effect } = readBody("motion.move", { effect: change }).body;
+  const plan = await signer.post("/motions/draft", { membership: signer.me.membership, effect: Buffer.from(encode(effect)).toString("base64") });
+  return signPlan(signer, plan, effect, reason, address);
+}
+
+export async function assent(signer, to, reason) {
+  const id = readId(to, "to");
+  const isText = (await signer.get(`/operations/${to}`)).kind.startsWith("proposal.");
+  const plan = await signer.get(`/agreeing/${to}`, { membership: signer.me.membership, version: isText ? to : null, check: true });
+  return signPlan(signer, plan, isText ? { ...plan.effect, kind: "adopt", version: id } : { kind: "admit", request: id }, reason);
+}
+
+async function signPlan(signer, plan, effect, reason, address) {
+  const fetchMotions = () => Promise.all(plan.motions.map((id) => signer.get(`/motions/${id}`)));
+  if (typeof (reason ?? "") !== "string") throw new Refused("field", "`reason` has to be a text.");
+  const text = reason?.trim() ? reason : undefined;
+  const motions = await fetchMotions();
+  if (!plan.effect && !motions.length) throw new Refused("decided-before", "The council has already decided this in a vote.");
+  if (plan.effect || plan.assent.length) await checkSay(signer, motions);
+
+  for (const id of plan.back) await signer.sign("motion.withdraw", { assent: id });
+  if (plan.effect) {
+    if (address) await signer.sign("comment.write", { on: signer.council, text: address });
+    return signer.sign("motion.move", { effect, reason: text }, { needs: plan.needs });
+  }
+  for (const motion of plan.assent) await signer.sign("motion.assent", { motion });
+  const isNewReason = text && motions.every((motion) => motion.reason !== text);
+  if (plan.assent.length && isNewReason) await signer.sign("comment.write", { on: plan.motions[0], text });
+  const decided = motions.length > 1 && (await fetchMotions()).find(({ state }) => state === "effective" || state === "waiting");
+  return (decided || motions[0]).motion;
+}
+
+async function checkSay(signer, motions) {
+  const me = (await signer.get("/roll")).find(({ membership }) => membership === signer.me.membership);
+  if (me?.has_vote === false && !me.sits) throw new Refused("no-say", "This member has no shares, so the agreement would not count.");
+  const concerned = motions.map(({ kind, effect }) => (kind === "remove" || kind === "rekey" ? effect.membership : effect.seat));
+  if (concerned.includes(hex(readId(signer.me.membership, "membership")))) throw new Refused("no-say", "This motion is about the member who signs, so the agreement would not count.");
+}
+
+export function federate(signer, invitation, reason) {
+  const { text, values: [parent, name] } = readCopiedText(invitation, "mootway1", "an invitation to a common council");
+  return support(signer, { kind: "join", parent }, reason, `The way to ${name}: ${text}`);
+}
+
+// The node checks the offers' signatures, which cover both councils.
+export async function buildMandate(signer, texts, term) {
+  const length = term === undefined ? undefined : 1000 * readDuration(term, "term");
+  const offers = texts.map((text) => readCopiedText(text, "mootdelegate1", "a delegate's offer").values);
+  if (!offers.length) throw new Refused("delegates", "A mandate needs at least one offer.");
+  const [[, parent]] = offers;
+  const delegates = offers.map(([, , person, device, grant, possession]) => ({ person, device, grant, possession }));
+  const people = delegates.map(({ person }) => personText(person));
+  if (new Set(people).size < people.length) throw new Refused("delegate-twice", "Two of these offers are by the same person.");
+  const [mandate] = await signer.get("/mandates", { parent: operationText(parent) });
+  const isServing = mandate.state === "running" && listDevices(mandate.delegates) === listDevices(delegates, personText);
+  if (!isServing && people.some((person) => mandate.resting.includes(person))) throw new Refused("delegate-terms", "One of these people has had as many terms in a row as the charter allows.");
+  const known = length === undefined && (isServing ? mandate : await findProposedTerm(signer, mandate, delegates));
+  const { since, until } = known || (await buildTerm(signer, mandate, people, length));
+  return { kind: "mandate", parent, delegates, since, until };
+}
+
+const listDevices = (delegates, format = String) => delegates.map(({ device }) => format(device)).join();
+
+// Return the term for which the same delegates are proposed, if they are.
+async function findProposedTerm(signer, mandate, delegates) {
+  const terms = (await signer.get("/motions"))
+    .filter(({ kind, state, yes }) => kind === "mandate" && yes && (state === "open" || state === "waiting"))
+    .map(({ effect }) => effect)
+    .filter((effect) => listDevices(effect.delegates) === listDevices(delegates, hex) && effect.until > Date.now() && effect.since >= (mandate.since ?? 0));
+  const [first] = terms;
+  if (terms.every(({ since, until }) => until === first.until || until - since === first.until - first.since)) return first;
+  throw new Refused("mandate-term", "They have been proposed for different terms. Pass `term`, or `assent` to one of the motions.");
+}
+
+async function buildTerm(signer, { limits }, people, length = limits ? limits.term * 1000 : 365 * DAY) {
+  if (!length) throw new Refused("mandate-term", "`term` has to be longer than 0.");
+  if (limits && length > limits.term * 1000) throw new Refused("mandate-term", `Under the charter, a mandate can last at most ${limits.term} seconds.`);
+  // Members who propose the same on the same day then make equal motions.
+  const now = Date.now();
+  const since = length < 7 * DAY ? now : now - (now % DAY);
+  // A member council's delegate cannot represent this council for longer than their own.
+  const [roll, voices] = [await signer.get("/roll"), await signer.get("/voices")];
+  const ends = people
+    .filter((person) => roll.every((member) => member.person !== person))
+    .map((person) => voices.filter((voice) => voice.person === person && voice.state === "speaks").map(({ until }) => until));
+  if (ends.some((own) => !own.length)) throw new Refused("delegate-stranger", "One of these offers is by someone who is not a member.");
+  return { since, until: Math.min(since + length, ...ends.map((own) => Math.max(...own))) };
+}
+
+export async function buildInstruction(signer, ballot, choice) {
+  readId(ballot, "ballot");
+  for (const { parent } of await signer.get("/mandates")) {
+    const found = await unlessUnknown(signer.client.ask("GET", `/v1/councils/${parent}/ballots/${ballot}`));
+    if (found) return { kind: "instruct", parent, ballot, split: [[1, 1, readChoice(found.question, choice)]] };
+  }
+  throw new Refused("unknown-ballot", "No common council of this council has such a ballot on this node.");
+}
+
+export async function buildEndorsement(signer, subject, answer, why) {
+  if (!["yes", "no", "abstain"].includes(answer)) throw new Refused("choice", '`answer` has to be "yes", "no" or "abstain".');
+  if (typeof why !== "string") throw new Refused("field", "`why` has to be a text.");
+  const row = (await signer.get("/endorsements")).asked.find(({ endorsement: one }) => one.state === "asked" && [one.subject, one.ballot].includes(subject));
+  if (!row) throw new Refused("unknown-endorsement", "No common council is asking this council about that now.");
+  if (row.passes) throw new Refused("endorsement", "This council passes the question on. Its member councils answer it.");
+  const { council: parent, ballot } = row.endorsement;
+  return { kind: "instruct", parent, ballot, split: [[1, 1, answer]], why: why.trim().replace(/\s+/g, " ") || undefined };
+}

@@ -1,0 +1,100 @@
+// Sign operations with a program's key, and submit them to one council.
+import { encode } from "./codec.js";
+import { readBody } from "./fields.js";
+import { parseOperation } from "./ids.js";
+import { KINDS } from "./kinds.js";
+import { isNodeDown, Refused, unlessUnknown } from "./node_client.js";
+import { envelope } from "./operation.js";
+import { OWN_KIND, encodeOwnFields } from "./own_kinds.js";
+import { OnceFile, runOnce } from "./program_files.js";
+
+const ABOUT_OTHER_COUNCILS = ["talk.about", "talk.pass"];  // Their fields name operations of another log.
+
+const isOwnKind = (kind) => OWN_KIND.test(kind) && !Object.keys(KINDS).some((known) => known.split(".")[0] === kind.split(".")[0]);
+
+export class Signer {
+  #key;
+  #onceFolder;
+
+  constructor(client, key, council, me, onceFolder) {
+    [this.client, this.#key, this.council, this.me, this.#onceFolder] = [client, key, council, me, onceFolder];
+  }
+
+  get(path, query = {}) {
+    const params = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
+    return this.client.ask("GET", `/v1/councils/${this.council}${path}${params.length ? `?${new URLSearchParams(params)}` : ""}`);
+  }
+
+  // needs: the ids of further operations on which it builds.
+  sign(kind, fields, { once, needs = [] } = {}) {
+    return this.write(kind, () => this.#buildOperation(kind, fields, needs), once);
+  }
+
+  // Return the id from `act`, which signs only what is missing, or the one that is saved under the name `once`.
+  decide(verb, act, once) {
+    return once === undefined || once === null ? act() : runOnce(this.#onceFolder, `${this.council} ${verb} ${once}`, act);
+  }
+
+  async #buildOperation(kind, fields, further) {
+    if (isOwnKind(kind)) return this.#buildOwn(kind, fields);
+    if (!Object.hasOwn(KINDS, kind)) throw new Refused("kind", `There is no kind of operation called ${JSON.stringify(kind)}. A kind of your own begins with your domain in reverse, such as org.example.seeds.offer.`);
+    const { body, named, ...contents } = readBody(kind, fields);
+    // The node refuses the draft if one of these is missing. Other values may be keys, digests or foreign ids.
+    const direct = ABOUT_OTHER_COUNCILS.includes(kind) ? [] : Object.values(fields).flat();
+    const needs = new Set([...further, ...named.filter((id) => direct.includes(id))]);
+    const others = named.filter((id) => !needs.has(id));
+    // A body can name more memberships than fit into `deps`.
+    const memberships = others.length ? (await this.get("/roll")).map(({ membership }) => membership) : [];
+    for (const id of others) if (!memberships.includes(id) && (await unlessUnknown(this.get(`/operations/${id}`)))) needs.add(id);
+    return this.buildSigned(kind, body, [...needs], contents);
+  }
+
+  #buildOwn(kind, fields) {
+    try {
+      const { body, texts, needs } = encodeOwnFields(fields);
+      return this.buildSigned(kind, body, needs, { texts });
+    } catch (error) {
+      throw error.rule ? new Refused(error.rule, error.message) : error;
+    }
+  }
+
+  post(path, body) {
+    return this.client.ask("POST", `/v1/councils/${this.council}${path}`, JSON.stringify(body));
+  }
+
+  // Sign an operation, and return it as `OnceFile` takes it. needs: the ids that its body refers to.
+  // body: the body, or a function that builds it from the node's `DraftAnswer`.
+  async buildSigned(kind, body, needs, contents) {
+    const header = await this.post("/draft", { needs });
+    const { depth, deps } = header;
+    if (typeof body === "function") body = body(header);
+    const operation = await envelope({ council: parseOperation(this.council), author: this.#key, depth, deps: deps.map(parseOperation), kind, body, ...contents });
+    return { bytes: operation.bytes, later: operation.later.map(([index, content]) => [index, encode(content)]) };
+  }
+
+  // Submit the operation that `build` signs, or the one that is saved under the name `once`, and return its id.
+  async write(kind, build, once) {
+    const file = once === undefined || once === null ? null : new OnceFile(this.#onceFolder, `${this.council} ${kind} ${once}`);
+    const saved = await file?.load();
+    const operation = saved ?? (await build());
+    if (file && !saved && !(await file.create(operation))) return this.write(kind, build, once);
+    const forget = () => (saved ? undefined : file?.delete());
+    const outcome = await this.client.ask("POST", "/v1/operations", operation.bytes).catch(async (error) => {
+      if (!isNodeDown(error)) await forget();
+      throw error;
+    });
+    const { id, state, rule, message, without_effect: reason } = outcome;
+    if (state === "waiting" && saved) return id;  // A restore has lost operations on which it builds.
+    if (state !== "accepted" && state !== "known") {
+      await forget();
+      throw new Refused(rule ?? state, message);
+    }
+    for (const [index, content] of operation.later) {
+      await this.client.ask("PUT", `/v1/councils/${this.council}/operations/${id}/contents/${index}`, content).catch((error) => {
+        if (error.rule !== "erased") throw error;
+      });
+    }
+    if (reason) throw new Refused("without-effect", `This was recorded, but has no effect: ${reason}`);
+    return id;
+  }
+}
