@@ -12,9 +12,8 @@ from node.api.schemas import MemberAnswer
 from node.client.signer import AttachmentList, MemberSigner, build_body
 from node.errors import Refused
 from protocol.codec import encode
-from protocol.council.operations.ballot_effects import Elect
 from protocol.council.operations.base import Body
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
+from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect, Elect
 from protocol.council.operations.seats import ElectDelegates
 from protocol.errors import Malformed, Misuse
 from protocol.ids import format_operation_id, parse_did_key, parse_node_key, parse_operation_id

@@ -111,7 +111,7 @@ def build_instruction_progress(
     seat = next((id for id, member in ballot.roll.items() if member.seat and member.person == council.id), None)
     if seat is None or ballot.body.hidden:
         return ProgressAnswer.failed("without-effect", "That ballot does not take instructions from this council.")
-    own = apply_instruction({}, epoch, entry).get((parent.id, ballot.id))
+    own = apply_instruction({}, epoch, dict(entry)).get((parent.id, ballot.id))
     if own is None or any(check_choice(ballot.body.question, choice) is not None for choice in own.choices):
         return ProgressAnswer.failed("without-effect", "This instruction is not a valid answer in that ballot.")
     compliance = ballot.obedience().get(seat)
