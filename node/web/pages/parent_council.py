@@ -2,15 +2,17 @@
 
 from typing import Final
 
-from litestar import Response, get
+from litestar import Response, get, post
 from litestar.params import FromPath
 
 from node.api.messages import parent_council as words
 from node.api.queries.asked import fetch_asked_lines
 from node.api.queries.councils import count_voters
 from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegates, list_substitutes
+from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.seat_status import list_seat_standings
 from node.api.queries.seats import build_seats, find_seat
+from node.api.schemas import AgreeingAnswer
 from node.api.schemas.mandates import MandateAnswer, StandAnswer
 from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.web.components.parent_council import describe_missing_vote, describe_parent_decisions, get_mandate
@@ -19,7 +21,8 @@ from node.web.components.tellers import describe_parent_silence
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.council import Council
-from protocol.ids import format_did_key, format_operation_id, parse_operation_id
+from protocol.council.operations.seats import Recall
+from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
 from protocol.light_client.mandate import MAX_DELEGATES
 
 _MAX_LATEST: Final = 5
@@ -115,4 +118,10 @@ def _describe_standing(visit: Visit, standing: StandAnswer) -> str:
     )
 
 
-ROUTES = [show_parent_council]
+@post("/c/{council:str}/recall/{parent:str}/{person:str}", status_code=200, sync_to_thread=False)
+def draft_recall(visit: VisitDependency, parent: FromPath[str], person: FromPath[str]) -> AgreeingAnswer:
+    """Return what a member has to sign in order to recall the delegate with this `did:key` from a parent council."""
+    return build_motion_plan(visit.council, Recall(parse_operation_id(parent), parse_did_key(person)), visit.me)
+
+
+ROUTES = [show_parent_council, draft_recall]

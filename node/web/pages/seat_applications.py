@@ -12,6 +12,7 @@ from litestar.params import FromPath, RawBody
 
 from node.api.messages.reach import has_failed_check
 from node.api.queries.councils import list_invitation_addresses
+from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.peers import build_reach
 from node.api.queries.seats import list_applications, list_missing_rules
 from node.api.schemas import Accepted
@@ -24,6 +25,7 @@ from node.web.components.parent_membership import can_leave_to_communes
 from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
+from protocol.council.operations.seats import SeatChild
 from protocol.ids import format_operation_id, parse_operation_id
 
 _MAX_APPLICATION_BYTES: Final = 16 << 20
@@ -37,12 +39,14 @@ class SeatGrant(msgspec.Struct, frozen=True):
     motions: the ids of the motions to agree to.
     founding, epochs: if the application is not in the log, the council's founding operation and signed states, in hex,
         which prove its identity.
+    moves: whether a new motion is needed.
     """
 
     application: str | None
     motions: list[str]
     founding: str = ""
     epochs: list[str] = []
+    moves: bool = True
 
 
 class _Applicant(NamedTuple):
@@ -198,7 +202,8 @@ def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
     """
     for application in list_applications(visit.service, visit.council, visit.names):
         if application.council == child and application.belongs:
-            return SeatGrant(application.application, application.motions)
+            plan = build_motion_plan(visit.council, SeatChild(parse_operation_id(application.application)), visit.me)
+            return SeatGrant(application.application, plan.assent, moves=plan.effect is not None)
     id = parse_operation_id(child)
     stored = next(
         (

@@ -17,7 +17,7 @@ export async function askBelow({ path, say }, { subject, pinned, question, title
 
 // Give another council a seat here. The first member who agrees publishes its application for the others.
 export async function letIn({ path, council, say }, { child }) {
-  const { application, motions, founding, epochs } = await call(`${path}/communes/${child}`, {});
+  const { application, motions, founding, epochs, moves } = await call(`${path}/communes/${child}`, {});
   const readFounding = (id) => findRecord(council, id).then((record) => readPart(record, record.body.founding));
   const insistIsChild = async (bytes) => insistMatches((await parseEnvelope(bytes)).id === hex(parseOperation(child)));
   await insistIsChild(application ? await readFounding(parseOperation(application)) : unhex(founding));
@@ -35,7 +35,7 @@ export async function letIn({ path, council, say }, { child }) {
     }
   }
   for (const motion of motions) await say("motion.assent", { motion: parseOperation(motion) }, { needs: [motion] });
-  if (!motions.length) await say("motion.move", { effect: { kind: "seat", application: parseOperation(applicationId) } }, { needs: [applicationId] });
+  if (moves) await say("motion.move", { effect: { kind: "seat", application: parseOperation(applicationId) } }, { needs: [applicationId] });
 }
 
 export const bringApplication = async ({ path }, _, formData) => {

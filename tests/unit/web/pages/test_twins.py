@@ -167,6 +167,8 @@ async def test_members_are_led_to_one_application_of_a_council(tmp_path: Path) -
             == build_assent_plan(service, council, other, cases.membership(BEN)).assent
             == [format_operation_id(best)]
         )
+        _, again = await hall.press(DAN, f"/communes/{format_operation_id(child.council.id)}", {})
+        assert (again["motions"], again["moves"]) == ([], False)
         assert (await hall.page(BEN, "/communes")).count("Take a look") == 1
         cases.assent(BEN, best)
         cases.epoch()
