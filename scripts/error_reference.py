@@ -21,6 +21,7 @@ _CREATORS = {
     "RefusalFrame": 0,
     "UnknownPath": 0,
     "_EmptyTokenFile": 0,
+    "failed": 0,  # of ProgressAnswer, whose rule `wait_for` raises
     "LineError": 1,
     "raise_file_error": 1,
 }

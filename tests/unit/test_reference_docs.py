@@ -85,6 +85,7 @@ def test_the_list_of_error_rules_is_up_to_date() -> None:
         ('RULE: Final = "a"\ndef f(): raise Refused(RULE, "No.")', ["a"]),
         ('def fail(line, rule, message): ...\nfail(1, "a", "No.")\npartial(fail, 1, "b", "No.")', ["a", "b"]),
         ('class Late(Refused):\n def __init__(self): super().__init__("a", "No.")', ["a"]),
+        ('ProgressAnswer.failed("a", "No.")', ["a"]),
         ('{"rule": "a", "message": "No."}', ["a"]),
         ('{"rule": "approval/1", "seats": 1}', []),
     ],

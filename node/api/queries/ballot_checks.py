@@ -30,18 +30,22 @@ _MAX_SECONDS: Final = 366 * 86_400
 _UNSIGNED: Final = bytes(32)
 """Stands for the id and the key of an operation that does not exist yet."""
 _DECLINES: Final = {
-    "hidden": "Votes cannot be hidden here, because member councils could then not instruct or recall their delegates.",
-    "lot": "A lot can only fill a vacant role without special rights.",
-    "lots": "Another lot is about to fill this role, or you have filled too many roles by lot within 30 days.",
-    "text": "The text has been deleted.",
-    "supporters": "The supporters have asked for a vote on another proposal.",
-    "notice": "That leaves too little time to vote.",
-    "too long": "That vote would last too long.",
-    "asked": "The member councils are being asked about this already.",
-    "relay": "This does not match the parent council's question.",
+    "hidden": Refusal(
+        "ballot-hidden",
+        "Votes cannot be hidden here, because member councils could then not instruct or recall their delegates.",
+    ),
+    "lot": Refusal("ballot-lot", "A lot can only fill a vacant role without special rights."),
+    "lots": Refusal(
+        "ballot-lot", "Another lot is about to fill this role, or you have filled too many roles by lot within 30 days."
+    ),
+    "text": Refusal("ballot-text", "The text has been deleted."),
+    "supporters": Refusal("ballot-supporters", "The supporters have asked for a vote on another proposal."),
+    "notice": Refusal("ballot-notice", "That leaves too little time to vote."),
+    "too long": Refusal("ballot-deadline", "That vote would last too long."),
+    "asked": Refusal("endorsement-asked", "The member councils are being asked about this already."),
+    "relay": Refusal("ballot-relay", "This does not match the parent council's question."),
 }
-"""The rule by which tellers decline a ballot -> the reason."""
-_RENAMED_RULES: Final = {"lots": "ballot-lot", "too long": "ballot-deadline", "asked": "endorsement-asked"}
+"""The rule by which tellers decline a ballot -> the error for its opener."""
 
 
 def find_obstacle(
@@ -91,7 +95,7 @@ def check_ballot(
     if obstacle == "lot" and not isinstance(read_effect(body.effect), Elect):
         raise Refused("ballot-lot", "A lot alone cannot appoint delegates.")
     if obstacle is not None:
-        raise Refused(_RENAMED_RULES.get(obstacle, f"ballot-{obstacle}"), _DECLINES[obstacle])
+        raise Refused(_DECLINES[obstacle].rule, _DECLINES[obstacle].message)
 
 
 def read_deadline(asked: BallotAsked, notice: int, now: int) -> int | None:

@@ -13,6 +13,7 @@ class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
     membership: str
     """The member who will sign."""
     title: str = ""
+    """The question."""
     text: str | None = None
     """An explanation below the title."""
     lasts: Annotated[int, msgspec.Meta(ge=0, le=1 << 40)] | None = None
@@ -30,6 +31,7 @@ class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
     adopts: str | None = None
     """The id of the exact version of a text that a yes adopts."""
     secret: bool = False
+    """True for a secret ballot."""
     terms: bytes | None = None
     """Further fields of `ballot.open`, as a CBOR map. A `question` there replaces the options and the rule."""
     needs: tuple[str, ...] = ()
