@@ -56,10 +56,12 @@ def _describe_class(owner: type) -> Iterator[str]:
     if attributes := dict.fromkeys(fields, "") | attributes:
         yield "Keys:" if typing.is_typeddict(owner) else "Attributes:"
         yield "\n".join(f"- `{name}`: {text}".removesuffix(": ") for name, text in attributes.items())
-    for name, member in members.items():
-        if inspect.isroutine(member):
-            yield f"### {owner.__name__}.{name}"
-            yield from _describe_function(f"{owner.__name__}.{name}" if inspect.ismethod(member) else name, member)
+    methods = {name: member for name, member in members.items() if inspect.isroutine(member)}
+    if methods:
+        yield "Methods: " + ", ".join(f"[`{name}`](#{owner.__name__.lower()}{name})" for name in methods) + "."
+    for name, method in methods.items():
+        yield f"### {owner.__name__}.{name}"
+        yield from _describe_function(f"{owner.__name__}.{name}" if inspect.ismethod(method) else name, method)
 
 
 def _describe_function(name: str, function: Callable[..., Any]) -> list[str]:

@@ -16,7 +16,8 @@ from node.client import Client
 from node.client.program import Program
 from node.home.config import load_config
 from node.home.recovery_words import seed_to_words
-from node.testing import hall_at
+from node.testing import hall_at, people
+from protocol.council.voting.certificate import WHOSE_TELLERS
 from protocol.ids import format_operation_id
 from scripts.npm import assemble
 from tests.warm_moot import PreloadedMoot
@@ -25,6 +26,10 @@ from .terminal import Step, Terminal, parse_steps
 
 PAGE = Path(__file__).parents[2] / "docs" / "guides" / "programs.md"
 _PROGRAM = re.compile(r"```js\n// (\w+\.mjs)\n(.*?)```", re.DOTALL)
+
+
+def read_python(name: str) -> str:
+    return PAGE.read_text().split(f"```python\n# {name}\n")[1].split("```")[0]
 
 
 @pytest.fixture
@@ -37,6 +42,33 @@ def terminal(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Terminal]:
     terminal = Terminal(home, {"ana": "what ana knows"}, folder, warm=warm_moot)
     yield terminal
     terminal.close()
+
+
+def test_the_guide_begins_with_the_ferry_and_shows_the_examples_as_they_are() -> None:
+    blocks = re.findall(r"(?ms)^```\w*\n(.*?)^```$", PAGE.read_text())
+    examples = PAGE.parents[1] / "examples"
+    assert blocks[0] == (examples / "ferry.py").read_text()
+    assert (examples / "delegate.py").read_text() in blocks
+    assert (examples / "delegate.mjs").read_text() in blocks
+
+
+@pytest.mark.long
+def test_recipe_for_verifying_accepts_only_the_known_tellers_and_ids(capsys: pytest.CaptureFixture[str]) -> None:
+    recipe: dict[str, Any] = {}
+    exec(read_python("verify.py"), recipe)
+    with people("ana", "ben") as (ana, ben):
+        app = ana.at(ana.found("Mill", ben, durations={"notice": 0, "grace": 1}))
+        # No one votes in a draw, so no vote can miss the deadline.
+        ballot = app.open_ballot("Which tree?", options=["Oak", "Ash"], rule="sortition", lasts="5s")
+        app.wait_for(ballot)
+        proof, tellers = app.certificate(ballot), [one["key"] for one in app.get(f"/ballots/{ballot}")["tellers"]]
+    recipe["verify"](proof, app.council, ballot, tellers)
+    assert WHOSE_TELLERS not in capsys.readouterr().out
+    with pytest.raises(ValueError, match="not those whose keys you gave"):
+        recipe["verify"](proof, app.council, ballot, [ana.id])
+    for wrong in app.council, ballot:
+        with pytest.raises(ValueError, match="another council or ballot"):
+            recipe["verify"](proof, wrong, wrong, tellers)
 
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the programs are for it")
@@ -82,10 +114,8 @@ Program.prototype.events = async function* () {
 @pytest.mark.usefixtures("preloaded_commands")
 def test_bots_of_the_guide_comment_on_a_new_vote_and_greet_a_new_member(tmp_path: Path) -> None:
     text = PAGE.read_text()
-    python = re.search(r"```python\n(.*?)```", text, re.DOTALL)
-    assert python is not None
-    (tmp_path / "reminder.py").write_text(_READY["py"] + python[1])
-    (tmp_path / "greeter.py").write_text(text.split("```python\n# greeter.py\n")[1].split("```")[0])
+    (tmp_path / "reminder.py").write_text(_READY["py"] + read_python("reminder.py"))
+    (tmp_path / "greeter.py").write_text(read_python("greeter.py"))
     (tmp_path / "greeter.cursor").write_text("start")
     (tmp_path / "ready.mjs").write_text(_READY["mjs"])
     (tmp_path / "reminder.mjs").write_text(dict(_PROGRAM.findall(text))["reminder.mjs"])
@@ -125,7 +155,7 @@ def test_bots_of_the_guide_comment_on_a_new_vote_and_greet_a_new_member(tmp_path
 @pytest.mark.long
 @pytest.mark.usefixtures("preloaded_commands")
 def test_embedded_node_of_the_guide_serves_a_program(tmp_path: Path) -> None:
-    (tmp_path / "embedded.py").write_text(PAGE.read_text().split("```python\n# embedded.py\n")[1].split("```")[0])
+    (tmp_path / "embedded.py").write_text(read_python("embedded.py"))
     with hall_at(tmp_path / "hall", "ana") as hall:
         hall.by(
             "ana", "device", "program", "Bot", "--may", "propose", "--key", str(tmp_path / "Welcome bot.key"), "--wait"
@@ -140,7 +170,7 @@ def test_embedded_node_of_the_guide_serves_a_program(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_recipe_for_testing_a_program_works(tmp_path: Path) -> None:
     recipe: dict[str, Any] = {}
-    exec(re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)[1], recipe)
+    exec(read_python("test_bot.py"), recipe)
     recipe["test_bot"](tmp_path)
 
 

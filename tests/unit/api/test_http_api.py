@@ -214,7 +214,7 @@ def test_every_path_of_the_api_is_documented(here: RunningNode) -> None:
     text = (Path(__file__).parents[3] / "docs" / "reference" / "api.md").read_text()
     for path, methods in json.loads(body)["paths"].items():
         for method in methods:
-            assert f"### `{method.upper()} {path}`" in text.replace("…", "/v1/councils/{council}"), f"{method} {path}"
+            assert f"### `{method.upper()} {path}`" in text, f"{method} {path}"
 
 
 def test_refusals_are_typed(here: RunningNode, council: str) -> None:
