@@ -5,8 +5,7 @@ from typing import Any, Final
 
 from msgspec import inspect
 
-from protocol.council.operations.ballot_effects import Elect
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
+from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect, Elect
 from protocol.council.operations.seats import ElectDelegates
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.rules import COUNTING_RULES

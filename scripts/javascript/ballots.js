@@ -39,7 +39,9 @@ export async function buildVote(signer, ballot, answer, reason) {
   const choice = asked.choice ?? draft.choice;
   if (draft.ticks_only) checkTicks(question, choice);
   if (draft.against_instruction) throw new Refused("overridden", "This vote would not count: the council has instructed its delegate otherwise.");
-  const { body, parts } = await castOf(ballot, draft, choice);
+  const { body, parts } = await castOf(ballot, draft, choice).catch((error) => {
+    throw error.message === "long" ? new Refused("cast-length", "This choice is too large to be encrypted. Name fewer options, or use smaller numbers.") : error;
+  });
   const texts = reason?.trim() ? [reason] : [];
   return signer.buildSigned("ballot.cast", texts.length ? { ...body, reason: 0 } : body, draft.needs, { texts, parts });
 }

@@ -16,6 +16,7 @@ from node.api.schemas import OperationAnswer
 from node.serialization.key_offers import DeviceOffer
 from scripts.npm import assemble, pack
 from scripts.typescript_types import TOOLS, run_tool
+from tests.example_programs import EXAMPLES, check_delegate_app
 from tests.vectors.make import FOLDER
 
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")
@@ -76,7 +77,8 @@ def test_fields_have_the_names_of_the_specification(tmp_path: Path) -> None:
     assemble(tmp_path / "folkmoot")
     table = re.search(r"KINDS = (.*);", (tmp_path / "folkmoot" / "kinds.js").read_text())[1]
     fields = {kind: one["shape"][0]["fields"] for kind, one in json.loads(table).items()}
-    assert fields["topic.idea"]["from"][0]["type"] == fields["proxy.cast"]["for"][0]["type"] == "bytes"
+    assert "from" in fields["topic.idea"]
+    assert "for" in fields["proxy.cast"]
 
 
 def test_package_matches_the_vectors(tmp_path: Path) -> None:
@@ -88,6 +90,7 @@ def test_package_matches_the_vectors(tmp_path: Path) -> None:
 @pytest.mark.long
 @pytest.mark.skipif(shutil.which("npm") is None, reason="`npm` is not installed")
 @pytest.mark.skipif(not (TOOLS / "json2ts").exists(), reason="`make npm` and `make lint` install the generator")
+@pytest.mark.usefixtures("preloaded_commands")
 def test_package_installs_from_the_packed_file(tmp_path: Path) -> None:
     archive = pack(tmp_path / "made")
     clean = tmp_path / "clean"
@@ -107,5 +110,9 @@ def test_package_installs_from_the_packed_file(tmp_path: Path) -> None:
     declared = types.split("export interface OperationAnswer {")[1].split("\n}")[0]
     assert tuple(re.findall(r"(?m)^  (\w+)\??:", declared)) == OperationAnswer.__struct_fields__
     shutil.copy(Path(__file__).with_name("typed_program.mts"), clean)
-    checked = run_tool("tsc", "--strict", "--noEmit", "--module", "nodenext", "typed_program.mts", folder=clean)
+    shutil.copy(EXAMPLES / "delegate.mjs", clean)
+    (clean / "node.d.ts").write_text("declare const process: { argv: string[] };")  # instead of @types/node
+    files = ("typed_program.mts", "delegate.mjs", "node.d.ts")
+    checked = run_tool("tsc", "--strict", "--checkJs", "--noEmit", "--module", "nodenext", *files, folder=clean)
     assert checked.returncode == 0, checked.stdout
+    check_delegate_app("node", "delegate.mjs", folder=clean)

@@ -47,3 +47,14 @@ await bot.sign("comment.write", { on: id, text: "Hello", txt: "Hello" });
 await bot.sign("comment.write", { on: id });
 // @ts-expect-error
 await bot.sign("comment.write", { on: id, text: 1 });
+
+const ballot = await bot.openBallot("Which wood?", { lasts: "3d", options: ["Oak", "Ash"], settings: { best: 5 } });
+await bot.waitFor([await bot.vote(ballot, { Oak: 5 }), await bot.instruct(ballot, [["Oak", "Ash"]])], { timeout: null });
+await bot.assent(await bot.mandate(["offer"], { term: "30d", once: id }), { reason: "She knows boats." });
+new Blob([await bot.certificate(ballot)]);
+// @ts-expect-error
+await bot.endorse(id, "perhaps");
+// @ts-expect-error
+await bot.openBallot("Which wood?", { lasts: 3 });
+// @ts-expect-error
+await bot.waitFor(id, ballot);

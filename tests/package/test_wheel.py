@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.example_programs import EXAMPLES, check_delegate_app, run_program
 from tests.package.disposable_computer import ROOT
 from tests.package.repositories import git
 
@@ -44,6 +45,14 @@ def install(folder: Path, source: Path | str, *options: str) -> Path:
     return python
 
 
+@pytest.fixture(scope="module")
+def python(repository: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The Python of a new environment, in which the wheel is installed."""
+    folder = tmp_path_factory.mktemp("wheel")
+    subprocess.run([*PIP, "wheel", *OFFLINE, "-w", folder, repository], check=True)
+    return install(folder / "clean", next(folder.glob("*.whl")))
+
+
 def check_version(python: Path, repository: Path) -> None:
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
     shown = subprocess.check_output([python.with_name("moot"), "--version"], env=environment, text=True)
@@ -54,11 +63,9 @@ def test_installation_from_a_git_url_names_its_commit(repository: Path, tmp_path
     check_version(install(tmp_path / "clean", f"git+{repository.as_uri()}", "--no-compile"), repository)
 
 
-def test_demo_runs_from_the_installed_wheel(repository: Path, tmp_path: Path) -> None:
+def test_demo_runs_from_the_installed_wheel(python: Path, repository: Path, tmp_path: Path) -> None:
     """It runs from any folder, whatever files are in it."""
-    wheel_dir, folder = tmp_path / "made", tmp_path / "some where"
-    subprocess.run([*PIP, "wheel", *OFFLINE, "-w", wheel_dir, repository], check=True)
-    python = install(tmp_path / "clean", next(wheel_dir.iterdir()))
+    folder = tmp_path / "some where"
     check_version(python, repository)
     folder.mkdir()
     (folder / "cli.py").write_text("raise SystemExit('this is somebody else\\'s')")
@@ -73,3 +80,19 @@ def test_demo_runs_from_the_installed_wheel(repository: Path, tmp_path: Path) ->
     )
     assert result.returncode == 0, result.stderr
     assert json.loads(result.stdout)["decided"] is True
+
+
+def test_ferry_example_runs_from_the_installed_wheel(python: Path, tmp_path: Path) -> None:
+    result = run_program(python, EXAMPLES / "ferry.py", folder=tmp_path, home=tmp_path / "home")
+    assert result.returncode == 0, result.stderr
+    assert result.stdout.startswith("Verified.\n")
+
+
+@pytest.mark.usefixtures("preloaded_commands")
+def test_delegate_example_runs_from_the_installed_wheel(python: Path, tmp_path: Path) -> None:
+    check_delegate_app(python, EXAMPLES / "delegate.py", folder=tmp_path)
+
+
+def test_examples_match_the_types_of_the_installed_wheel(python: Path, tmp_path: Path) -> None:
+    result = run_program(python, "-m", "mypy", "--strict", *EXAMPLES.glob("*.py"), folder=tmp_path, home=tmp_path)
+    assert result.returncode == 0, result.stdout + result.stderr

@@ -1,0 +1,160 @@
+"""JavaScript programs take a council into a common council and decide there, together with programs in Python."""
+
+import json
+import shutil
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from folkmoot import Person
+from folkmoot.testing import people
+
+from node.demo.village import Home
+from scripts.npm import assemble
+from tests.example_programs import QUICK, export_key, run_program
+
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.usefixtures("preloaded_commands"),
+    pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it"),
+]
+
+CALL = """
+import { Program } from "./folkmoot/program.js";
+const [key, method, values] = process.argv.slice(1);
+const program = await Program.open(key);
+const [sent, send] = [[], fetch];
+globalThis.fetch = (url, request) => {
+  if (typeof request.body === "string") sent.push(...Object.keys(JSON.parse(request.body)));
+  return send(url, request);
+};
+const outcome = await program[method](...JSON.parse(values)).then(
+  (result) => ({ result: result instanceof Uint8Array ? [...result] : (result ?? null) }),
+  (error) => ({ error: `${error.rule ?? error.name}: ${error.message}` }),
+);
+console.log(JSON.stringify({ ...outcome, sent }));
+"""
+
+
+@dataclass
+class Script:
+    """Calls the methods of a JavaScript `Program`, each in a new process."""
+
+    person: Person
+    council: str
+    key: Path
+
+    def __post_init__(self):
+        export_key(self.person, self.council, self.key)
+
+    def run(self, method, values, options):
+        words = (CALL, self.key, method, json.dumps([*values, options]))
+        done = run_program("node", "--input-type=module", "-e", *words, folder=self.key.parent, home=self.person.home)
+        assert done.returncode == 0, done.stderr
+        return json.loads(done.stdout)
+
+    def __call__(self, method, *values, **options):
+        outcome = self.run(method, values, options)
+        assert "error" not in outcome, outcome["error"]
+        return outcome["result"]
+
+    def list_signed(self):
+        operations = self.person.at(self.council).get("/operations", cursor="start", limit=1000)
+        return [
+            one["id"]
+            for one in operations
+            if one["kind"].startswith(("motion.", "comment.", "ballot.open", "ballot.cast"))
+        ]
+
+    def refuses(self, error, method, *values, **options):
+        """Check that a call fails with an error that begins like this, and signs nothing."""
+        before = self.list_signed()
+        assert self.run(method, values, options)["error"].startswith(error)
+        assert self.list_signed() == before
+
+
+def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    with people("ana", "ben") as (ana, ben):
+        mill = ana.found("Mill", ben, **QUICK)
+        last_word = {"threshold": "at_least:2/3", "notice": 0}
+        valley = ana.found("Valley", template="federation", endorsement=last_word, **QUICK)
+        founder, python, script = ana.at(valley), ana.at(mill), Script(ben, mill, tmp_path / "mill.key")
+
+        invitation, offers = founder.invite_councils(), [ben.stand(mill, valley), ana.stand(mill, valley)]
+        script.refuses("offer:", "federate", offers[0])
+        joining = script("federate", f"Dear Mill,\n{invitation[:-20]}\n{invitation[-20:]} Yours, Ana", reason="Boats.")
+        script.refuses("TimeoutError:", "waitFor", joining, timeout=0)
+        assert python.get(f"/motions/{joining}")["reason"] == "Boats."
+        assert python.federate(invitation) == joining
+        script("waitFor", joining)
+
+        script.refuses("offer-checksum:", "mandate", offers[0][:-1])
+        script.refuses("field: The last argument", "mandate", *offers)
+        script.refuses("field:", "mandate", offers, trem="30d")
+        script.refuses("duration:", "mandate", offers, term=30)
+        mandate = script("mandate", offers, term="30d")
+        assert script("mandate", offers) == python.mandate(*offers) == mandate
+        founder.wait_for(*founder.seat(mill))
+        assert script("mandate", offers) == mandate
+        assert [one["until"] - one["since"] for one in python.get("/mandates")] == [30 * 86_400_000]
+        founder.wait_for(ana.leave(valley))
+
+        delegate = Script(ben, valley, tmp_path / "valley.key")
+        ballot = delegate(
+            "openBallot", "Which wood?", lasts="1d", options=["Oak", "Ash"], rule="score", settings={"best": 5}
+        )
+        delegate.refuses("choice:", "vote", ballot, {"Fir": 1})
+        delegate("waitFor", vote := delegate("vote", ballot, {"Oak": 5}, reason="It lasts."))
+        cast = ben.at(valley).get(f"/ballots/{ballot}")["votes"][0]["cast"]
+        assert (cast["choice"], cast["reason"]) == ([5, None], "It lasts.")
+        first = script("instruct", ballot, "Oak=1", once="wood")
+        assert script("instruct", ballot, "Oak=2", once="wood") == first
+        instruction = python.instruct(ballot, "Ash=4")
+        assert script("instruct", ballot, {"Ash": 4}) == instruction
+        script("waitFor", [instruction, mandate])
+        assert python.get(f"/motions/{first}")["yes"] == 0
+        delegate.refuses("overridden:", "waitFor", vote)
+
+        text = delegate("propose", "A ferry", "One boat.")
+        script.refuses("unknown-endorsement:", "endorse", text, "yes")
+        delegate("assent", text)
+        asked = ben.at(valley).ask_councils(text, lasts="1d")
+        assert delegate("askCouncils", text, lasts="1d") == asked
+        answer = script("endorse", text, "no", why="Too\nsmall.")
+        assert python.get(f"/motions/{answer}")["effect"]["why"] == "Too small."
+        assert python.endorse(text, "no") == answer
+
+        script("waitFor", python.assent(script("recall", ben.id, valley)))
+        assert [one["person"] for one in python.get("/mandates")[0]["delegates"]] == [ana.id]
+
+
+def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    with people("ana", "ben") as (ana, ben):
+        mill = ana.found("Mill", **QUICK)
+        python, script = ana.at(mill), Script(ana, mill, tmp_path / "mill.key")
+        text = python.propose("A bench", "Of larch.")
+        adoption = {"kind": "adopt", "proposal": text, "version": text}
+        for error, effect in {
+            "field: motion.move.effect needs the field `version`": {"kind": "adopt", "proposal": text},
+            "field: motion.move.effect has no field `titel`": adoption | {"titel": ""},
+            "field: `motion.move.effect` has to be": adoption | {"kind": "adapt"},
+            "field: The length of `motion.move.effect.version`": adoption | {"version": "abcd"},
+            "operation-text:": adoption | {"version": text[:-1]},
+        }.items():
+            script.refuses(error, "sign", "motion.move", {"effect": effect})
+        script("waitFor", [script("sign", "motion.move", {"effect": adoption}), text])
+
+        options = ("--option", "Oak", "--option", "Ash", "--hidden", "--in", "1d")
+        hidden = Home("hall", ana.home).moot_as("ana", "ballot", "open", "Which wood?", *options)["ballot"]
+        script.refuses("choice:", "vote", hidden, [2])
+        script.refuses("cast-reason:", "vote", hidden, "Ash", reason="I like ash.")
+        voted = script.run("vote", [hidden, "Ash"], {})
+        assert voted["sent"] == ["membership", "needs"]
+        script("waitFor", voted["result"])
+
+        script.refuses("no-quorum:", "waitFor", ballot := script("openBallot", "A lamp?", lasts="10s"))
+        assert bytes(script("certificate", ballot)) == python.certificate(ballot)
+        script("waitFor", script("assent", ben.join(python.invite())))
+        assert {one["person"] for one in python.get("/roll")} == {ana.id, ben.id}
