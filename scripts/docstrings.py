@@ -35,7 +35,7 @@ def read_attribute_docs(owner: type) -> dict[str, str]:
 
     A description is the string below an attribute, or else a note in the docstring of its class.
     """
-    docs = {}
+    docs: dict[str, str] = {}
     for base in reversed(owner.__mro__):
         if not base.__module__.startswith(("node.", "protocol.")):
             continue
