@@ -14,6 +14,9 @@ function readAsPlainMarkdown(markdown) {
     const render = rules[name];
     rules[name] = (...args) => render(...args).replaceAll("{{", "&#123;&#123;");
   }
+  const renderCode = rules.code_inline;
+  // On a phone, a route would otherwise break in the middle of a word.
+  rules.code_inline = (...args) => renderCode(...args).replace(/\/v1\/[^<]+/, (path) => path.replaceAll("/", "<wbr>/"));
   const renderLink = rules.link_open;
   rules.link_open = (tokens, index, ...rest) => {
     // VitePress would look for a page behind a link to a file such as board.blt.
@@ -22,12 +25,17 @@ function readAsPlainMarkdown(markdown) {
   };
 }
 
+/** Wraps the long lines of example programs, except on phones, where too little of each line would fit. */
+const WRAPPED_PROGRAMS = `@media (min-width: 640px) {
+  :is(.language-python, .language-js) .line { display: inline-block; white-space: pre-wrap; padding-left: 16ch; text-indent: -16ch; }
+}`;
+
 export default {
   title: "Folkmoot",
   description: "Discuss and decide together, without a central server.",
   lang: "en",
   base: process.env.SITE_BASE ?? "/",
-  head: [["link", { rel: "icon", href: "data:," }]],
+  head: [["link", { rel: "icon", href: "data:," }], ["style", {}, WRAPPED_PROGRAMS]],
   srcExclude: ["public/**"],
   markdown: {
     anchor: { slugify: (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-") },

@@ -13,6 +13,7 @@ from scripts import docs
 
 # This needs no hall, so it can run beside the two long groups of page tests.
 pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.xdist_group("site")]
+_LIST_CUT_OFF = "all => all.filter(one => one.scrollWidth > one.clientWidth + 1).map(one => one.innerText.slice(0, 60))"
 
 
 def find_broken_links(folder):
@@ -39,6 +40,7 @@ def address(tmp_path):
 def test_the_site_has_working_links_and_a_search(tmp_path, address, browser) -> None:
     docs.build(tmp_path)
     assert list(find_broken_links(tmp_path)) == []
+    assert [path.name for path in tmp_path.rglob("*.html") if "did\N{KEY}" in path.read_text()] == []
 
     with browser.new_context() as context:
         page, foreign = context.new_page(), []
@@ -56,4 +58,9 @@ def test_the_site_has_working_links_and_a_search(tmp_path, address, browser) -> 
         ]:
             page.locator("#localsearch-input").fill(question)
             expect(page.locator("a.result").first).to_have_attribute("href", re.compile(first))
+        for name in "api", "library":
+            page.goto(f"{address}docs/reference/{name}.html")
+            for width in 360, 1280:
+                page.set_viewport_size({"width": width, "height": 700})
+                assert page.locator("html, main :is(h3, p, li)").evaluate_all(_LIST_CUT_OFF) == []
     assert foreign == []

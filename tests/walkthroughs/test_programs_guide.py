@@ -59,7 +59,7 @@ def test_recipe_for_verifying_accepts_only_the_known_tellers_and_ids(capsys: pyt
     with people("ana", "ben") as (ana, ben):
         app = ana.at(ana.found("Mill", ben, durations={"notice": 0, "grace": 1}))
         # No one votes in a draw, so no vote can miss the deadline.
-        ballot = app.open_ballot("Which tree?", options=["Oak", "Ash"], rule="sortition", lasts="5s")
+        ballot = app.open_ballot("Which tree?", options=["Oak", "Ash"], rule="sortition", lasts="10s")
         app.wait_for(ballot)
         proof, tellers = app.certificate(ballot), [one["key"] for one in app.get(f"/ballots/{ballot}")["tellers"]]
     recipe["verify"](proof, app.council, ballot, tellers)
