@@ -30,6 +30,11 @@ def read_duration(value: object, name: str) -> int:
         raise Refused("duration", message) from refused
 
 
+def read_wait(value: float | Duration, name: str) -> float:
+    """Do what `read_duration` does, but also take a number of seconds, as is usual for timeouts."""
+    return value if isinstance(value, int | float) else read_duration(value, name)
+
+
 def read_threshold(value: object, name: str) -> list[str | int]:
     """Return a `Share` in the form `["at_least", 2, 3]`. Raise `Refused` for anything else.
 

@@ -113,7 +113,7 @@ def test_a_program_moves_an_adoption_with_ids_as_text(bot):
     assert answer["state"] == "open"
     assert proposal in bot.get(f"/operations/{bot.sign('motion.move', effect=answer['effect'])}")["deps"]
     with pytest.raises(TimeoutError, match="1 of the 2 needed agree"):
-        bot.wait_for(motion, timeout=0)
+        bot.wait_for(motion, timeout="0s")
 
 
 @pytest.mark.long
