@@ -11,7 +11,9 @@ from litestar.params import JSONBody, RawBody
 
 from node.api.routes.signed_operations import raise_if_rejected
 from node.errors import Refused
+from node.serialization.key_offers import parse_seat_invitation
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
+from node.web.components.commune_invitation import build_council_address, format_invitation, format_join_reason
 from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
@@ -34,9 +36,16 @@ class NewParentCouncil(msgspec.Struct, frozen=True):
 
 
 class FoundedCouncil(msgspec.Struct, frozen=True):
-    """The id of the parent council that was founded."""
+    """A parent council that was founded, and what the founder needs to ask her own council to join it.
+
+    council: its id.
+    reason: the message of its invitation.
+    way: that message together with its address.
+    """
 
     council: str
+    reason: str
+    way: str
 
 
 @post("/c/{council:str}/above/draft", status_code=200, sync_to_thread=False)
@@ -72,7 +81,11 @@ async def submit_founding(visit: VisitDependency, body: RawBody) -> FoundedCounc
     ):
         raise Refused("councils", "This hall cannot have more councils.")
     raise_if_rejected(*await submit_from_browser(visit.hall, [body]))
-    return FoundedCouncil(format_operation_id(operation.id))
+    founded = format_operation_id(operation.id)
+    parent_visit = visit.hall.get_visit(visit.browser, founded)
+    invitation = format_invitation(parent_visit, build_council_address(parent_visit).text(), visit.names.language)
+    address, message = parse_seat_invitation(invitation)
+    return FoundedCouncil(founded, message, format_join_reason(address, message))
 
 
 ROUTES = [draft_founding, submit_founding]

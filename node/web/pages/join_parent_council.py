@@ -23,7 +23,8 @@ from node.api.queries.seats import list_parents
 from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import MandateAnswer
 from node.parsing.durations import DEFAULT_TERM_SECONDS
-from node.serialization.key_offers import CouncilAddress, parse_seat_invitation
+from node.serialization.key_offers import parse_seat_invitation
+from node.web.components.commune_invitation import format_join_reason
 from node.web.components.parent_membership import encode_delegates
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -52,15 +53,20 @@ class _DelegateConsent(NamedTuple):
     others: str
 
 
+def _get_term(visit: Visit) -> int:
+    """Return the length of the term that the pages propose for a new delegate, in seconds."""
+    limits = visit.council.charter.mandates
+    return DEFAULT_TERM_SECONDS if limits is None else limits.term
+
+
 def _build_delegate_consent(visit: Visit, parent: bytes, others: Sequence[Delegate]) -> _DelegateConsent:
     council = visit.council
-    limits = council.charter.mandates
     spent = list_used_delegate_keys(council, parent) | list_retired_keys(visit.service, council, parent)
     return _DelegateConsent(
         format_operation_id(parent),
         format_did_key(visit.person),
         " ".join(format_did_key(device) for device in sorted(spent)),
-        DEFAULT_TERM_SECONDS if limits is None else limits.term,
+        _get_term(visit),
         encode_delegates(others),
     )
 
@@ -99,17 +105,11 @@ def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") ->
         words=message,
         means=describe_joining(name, get_reader(visit).language),
         speaking=consent,
-        term=consent and format_term(0, consent.term * 1000, visit.names.language),
-        said=None if address is None else _format_reason(address, message),
+        person=format_did_key(visit.person),
+        seconds=_get_term(visit),
+        term=format_term(0, _get_term(visit) * 1000, visit.names.language),
+        said=None if address is None else format_join_reason(address, message),
     )
-
-
-def _format_reason(address: CouncilAddress, message: str) -> str:
-    """Return the reason to store with a motion to join a parent council.
-
-    It consists of the invitation's message and the parent council's address, from which our nodes can fetch its log.
-    """
-    return f"{message}\n\n{address.text()}".strip()
 
 
 @get("/c/{council:str}/together/{parent:str}", sync_to_thread=False)

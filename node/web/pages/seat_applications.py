@@ -11,16 +11,14 @@ from litestar import Response, get, post
 from litestar.params import FromPath, RawBody
 
 from node.api.messages.reach import has_failed_check
-from node.api.queries.councils import list_invitation_addresses
 from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.peers import build_reach
 from node.api.queries.seats import list_applications, list_missing_rules
 from node.api.schemas import Accepted
 from node.federation.seat_applications import build_application, verify_application
-from node.i18n.languages import Language
-from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application, read_application
 from node.support.peer_addresses import is_local_only
+from node.web.components.commune_invitation import build_council_address, format_invitation
 from node.web.components.parent_membership import can_leave_to_communes
 from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import get_reader, render_page
@@ -71,9 +69,9 @@ class _Applicant(NamedTuple):
 def show_seat_applications(visit: VisitDependency) -> Response[str]:
     """Show which councils want to belong to this one, and the invitation for others."""
     language = get_reader(visit).language
-    way, head = _build_council_address(visit), visit.council.head
+    way, head = build_council_address(visit), visit.council.head
     address = way.text()
-    invitation = _format_invitation(visit, address, language)
+    invitation = format_invitation(visit, address, language)
     failed = visit.service.node if has_failed_check(build_reach(visit.hall.local)) else None
     return render_page(
         visit,
@@ -112,51 +110,6 @@ def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
             getattr(motion.effect, "parent", None) == visit.council.id for motion in other.pending().motions.values()
         )
     ]
-
-
-def _build_council_address(visit: Visit) -> CouncilAddress:
-    """Return this council's name and the addresses of its nodes, with which another council can find and join it."""
-    council = visit.council
-    name = " ".join(council.charter.name.split())
-    return CouncilAddress(council.id, name, list_invitation_addresses(visit.service, council, visit.hall.local.network))
-
-
-def _format_invitation(visit: Visit, address: str, language: Language) -> str:
-    """Return the text that invites another council to join this one, with instructions and the address.
-
-    address: this council's address, in the form that the other council's pages parse.
-    """
-    council, names = visit.council, visit.names
-    name = " ".join(council.charter.name.split())
-    communes = sorted(names.council(link.council) for link in council.head.seats.values())
-    if communes:
-        opening = language.ngettext(
-            "%(communes)s is a member of %(council)s. Will you join us there, to decide together what affects us all?",
-            "%(communes)s decide together in %(council)s. Will you join us there, to decide with us what affects us all?",
-            len(communes),
-            communes=language.format_list(communes),
-            council=name,
-        )
-    else:
-        opening = language.gettext(
-            "Will you join us in %(council)s, to decide together what affects us all?", council=name
-        )
-    endorsement_note = language.gettext(
-        "What is decided there only comes into force once enough of the communes agree."
-    )
-    instructions = language.gettext(
-        "On your pages, open “Us”, “All voting rules” and “Decide with other communes”, and paste this whole invitation there."
-    )
-    purpose = " ".join(council.charter.purpose.split())
-    # All members of the other council see the text before the address. Only the recipient sees what follows it.
-    parts = [
-        opening,
-        purpose,
-        endorsement_note if council.charter.endorsement is not None else "",
-        address,
-        instructions,
-    ]
-    return "\n\n".join(filter(None, parts))
 
 
 def _list_applicants(visit: Visit) -> list[_Applicant]:

@@ -2,7 +2,7 @@
 import { consent, mandate } from "./parent_council.js";
 import { decode } from "../base/codec.js";
 import { keep, kept } from "../base/browser_storage.js";
-import { operationText, parseOperation, unhex } from "../base/ids.js";
+import { operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope } from "../base/operation.js";
 import { person } from "../keys/person_key.js";
 import { leaving, proofs } from "../keys/proofs.js";
@@ -30,12 +30,14 @@ export async function part({ path, say }, { parent }) {
 // Open an invitation that was pasted or scanned with the camera.
 export const invited = async (_, __, formData) => ({ go: `${location.pathname}?${new URLSearchParams({ text: formData.get("text").trim() })}` });
 
-// Found a parent council. The member who does so leaves it once communes have seats there: both operations are signed
-// now, while the person key is available. If the response is lost, the next press sends the same founding operation.
+// Found a parent council, and ask the founder's own council to join it. The founder leaves it when it starts: that is
+// signed now too, so that she types her words only once. After a failure, the next press continues with the same council.
 let pending = null;
-export async function foundAbove({ path, council, device }, { me }, formData) {
+export async function foundAbove(context, { me, ...terms }, formData) {
+  const { path, council, device } = context;
   if (!pending) {
     const personKey = await person(formData.get("words"));
+    if (personText(personKey.publicKey) !== terms.person) throw new Error("wrong");
     const draft = await call(`${path}/above/draft`, { name: formData.get("name"), purpose: formData.get("purpose") });
     const { grant } = await proofs(personKey, device, unhex(draft.nonce));
     const body = { ...decode(unhex(draft.body)), person: personKey.publicKey, grant, name: 0 };
@@ -43,13 +45,14 @@ export async function foundAbove({ path, council, device }, { me }, formData) {
     pending = await envelope({ council: new Uint8Array(), author: device, depth: 0, deps: [], kind: "council.found", body, texts: [me], time });
     await keep(`leave ${operationText(pending.id)}`, await leaving(personKey, pending.id, pending.id));
   }
-  try {
-    const { council: founded } = await call(`${path}/above/found`, pending.bytes, "application/cbor");
-    return { go: `/c/${founded}/communes` };
-  } catch (error) {
+  const parent = operationText(pending.id);
+  const { way, reason } = await call(`${path}/above/found`, pending.bytes, "application/cbor").catch((error) => {
     if (!(error instanceof Away)) pending = null;
     throw error;
-  }
+  });
+  await together(context, { ...terms, parent, way, reason, spent: "" }, formData);
+  pending = null;
+  return { go: `/c/${parent}/communes` };
 }
 
 // The founder leaves the parent council, so that only the communes remain in it.
