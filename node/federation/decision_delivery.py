@@ -56,7 +56,8 @@ class DecisionCarrier(TellerTask[_Trace]):
         for parent_id in sorted(council.head.parents & self._service.councils.keys()):
             parent = self._service.councils[parent_id]
             decided = {ballot.id for ballot in parent.box.ballots.values() if ballot.certified}
-            for ballot in sorted((decided | set(parent.fold.brought.values())) - delivered):
+            brought = set(parent.fold.brought.values()) - parent.head.parents  # These name addresses, not ballots.
+            for ballot in sorted((decided | brought) - delivered):
                 if (trace := _Trace(council.id, parent_id, ballot)) not in self._tried:
                     yield trace
 

@@ -13,6 +13,7 @@ from protocol.council.operations.base import Body
 from protocol.council.operations.seats import (
     Apply,
     Believe,
+    Bring,
     Carry,
     ElectDelegates,
     HandUp,
@@ -133,6 +134,8 @@ def describe_seat_operation(council: Council, names: NameLookup, id: bytes, body
             return f"submitted the application of {_get_council_name(council, names, id)}"
         case Carry(seat):
             return f"passed on the decisions of {_get_council_name(council, names, seat)}"
+        case Bring(parent) if parent in council.head.parents:
+            return f"recorded the addresses of {names.council(parent)}"
         case Tell(seat=seat):
             return f"passed on to a vote what {_get_council_name(council, names, seat)} decided"
         case _:
