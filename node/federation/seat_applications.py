@@ -17,14 +17,22 @@ from node.councils.council_service import CouncilService
 from node.councils.event_feed import EventSubject
 from node.councils.seat_applications import ReceivedApplication, has_left, was_rescued
 from node.federation.parent_councils import list_parent_addresses
+from node.federation.teller_offers import TellerOfferExchange
 from node.federation.unreported_replacements import read_rescue
-from node.serialization.seat_application import pack_application, read_application
+from node.serialization.seat_application import (
+    is_offer_alone,
+    pack_application,
+    pack_offer,
+    read_application,
+    read_offer,
+)
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import unpack_epochs
 from protocol.council.federation.epochs_to_carry import ApplicationParts, build_seat_application
 from protocol.council.operation_outcomes import EpochEntered
+from protocol.council.operations.kinds import TellerKeys
 from protocol.errors import Malformed, Refusal
 from protocol.ids import format_node_key, format_operation_id
 from protocol.light_client.epoch_link import EpochLink, follow_epoch
@@ -92,8 +100,11 @@ def verify_application(
         raise Malformed("seat-early", "That council has not decided to join this one yet, so it cannot get a seat.")
     if peer is not None and peer not in {*link.nodes, *(node for _, node in link.tellers)}:
         raise Malformed("seat-node", "Only a council's own nodes can submit its application.")
+    offer = read_offer(data, parent.id)
+    if offer is not None and peer not in (None, offer.node):
+        raise Malformed("offer-node", "A node can offer only itself as a teller.")
     name = founding.operation.body["charter"].get("name")
-    return ReceivedApplication(link, " ".join(str(name or "").split())[:80], data, service.clock())
+    return ReceivedApplication(link, " ".join(str(name or "").split())[:80], data, service.clock(), offer)
 
 
 class SeatApplicationExchange:
@@ -105,6 +116,7 @@ class SeatApplicationExchange:
     every: seconds between checks.
     contact: connects to a peer that may have ended its process because it had nothing to do.
     received: called with a council that has received a valid application.
+    sign_offer: returns this node's offer to count for a parent council. None if the node cannot offer itself.
     """
 
     def __init__(
@@ -117,7 +129,9 @@ class SeatApplicationExchange:
         faults: FaultCounter | None = None,
         contact: Callable[[bytes], object] = lambda _: None,
         received: Callable[[bytes], None] = lambda _: None,
+        sign_offer: Callable[[bytes], TellerKeys] | None = None,
     ) -> None:
+        self._offers = TellerOfferExchange(service, send, contact, sign_offer)
         self._received = received
         self._service = service
         self._send = send
@@ -128,7 +142,7 @@ class SeatApplicationExchange:
         self._interval = every
         self._faults = faults or FaultCounter()
         self._delivered: dict[tuple[bytes, bytes, bytes], tuple[bytes, float]] = {}
-        """(peer, parent, child) -> the latest epoch that was sent there, and when."""
+        """(peer, parent, child) -> the latest epoch and offer that were sent there, and when."""
 
     async def run(self) -> None:
         """Send the applications of this node's councils to the parent councils that they want to join, until cancelled.
@@ -137,6 +151,8 @@ class SeatApplicationExchange:
         is sent again when the council's signed state changes, or after ten minutes.
         """
         self._restore()
+        self._offers.restore()
+        self._service.seat_applications.send_soon = self._wake
         with self._service.subscribe(subjects=_TRIGGERS) as feed:
             async with trio.open_nursery() as nursery:
                 tasks = IsolatedNursery(nursery, "carrying", self._faults)
@@ -146,6 +162,9 @@ class SeatApplicationExchange:
                     feed.drain()
                     self._woken.set()
                 nursery.cancel_scope.cancel()
+
+    def _wake(self) -> None:
+        self._woken.set()
 
     def _restore(self) -> None:
         """Reload and verify the saved applications by which other councils asked to join this node's councils."""
@@ -180,6 +199,9 @@ class SeatApplicationExchange:
             for child, parent in self._list_due():
                 with self._faults.isolate("carrying", f"an application to {format_operation_id(parent)}"):
                     await self._send_application(child, parent)
+            for council in list(self._service.councils.values()):
+                with self._faults.isolate("carrying", f"an offer to {format_operation_id(council.id)}"):
+                    await self._offers.send_own(council, self._connected())
             with trio.move_on_after(self._interval):
                 await self._woken.wait()
 
@@ -209,7 +231,8 @@ class SeatApplicationExchange:
         )
         nodes, connected = {node for node, _ in address.nodes} if address is not None else set(), self._connected()
         peers = nodes & connected
-        now, digest = trio.current_time(), child.head.digest
+        offer = self._offers.build_own(parent)
+        now, digest = trio.current_time(), child.head.digest + pack_offer(parent, offer)
         for peer in nodes - connected - {self._service.node}:
             if (peer, parent, child.id) not in self._delivered:
                 self._contact(peer)
@@ -217,7 +240,7 @@ class SeatApplicationExchange:
         due_peers = [peer for peer in sorted(peers | own_node) if self._is_due((peer, parent, child.id), digest, now)]
         if not due_peers:
             return
-        data = pack_application(build_application(self._service, child))
+        data = pack_application(build_application(self._service, child), {parent: offer})
         for peer in due_peers if len(data) <= MAX_BYTES else []:
             self._delivered[peer, parent, child.id] = digest, now
             if peer == self._service.node:
@@ -250,6 +273,8 @@ class SeatApplicationExchange:
         if parent is None or not parent.entitled(self._service.node):
             return _CLOSED_REFUSAL
         try:
+            if is_offer_alone(data):
+                return self._offers.receive(parent, data, peer)
             application = verify_application(self._service, parent, data, peer)
         except Malformed as error:
             return Refusal(error.rule, error.message)
@@ -260,6 +285,7 @@ class SeatApplicationExchange:
             applications.note_split(council, child, rescue.tip)
             return Refusal("seat-split", f"The seat follows an epoch that this history lacks: {rescue.tip.hex()}")
         applications.add(council, application, is_rescue=rescue is not None)
+        self._offers.receive(parent, data, peer)
         self._save()
         self._received(council)
         return None

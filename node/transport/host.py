@@ -113,6 +113,8 @@ class Host:
         self._bound = [listener.socket.getsockname() for listener in listeners]
         self._list_addresses = list_addresses
         self._addresses = list_addresses(())
+        self.shared_addresses: list[str] = []
+        """The addresses at gateways at which other nodes answer too."""
         self._gateway_addresses: list[str] = []
         self._mapped_addresses: list[str] = []
         self._network = network

@@ -6,12 +6,11 @@ from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
 from node.api.queries import seats
+from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.seat_repair import build_repair
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.seats import BranchLine, RepairAnswer, SeatsAnswer
 from node.errors import Refused
-from node.federation.seat_applications import build_application
-from node.serialization.seat_application import pack_application
 from protocol.ids import parse_operation_id
 
 _BASE: Final = "/v1/councils/{council:str}"
@@ -38,8 +37,7 @@ def seat_repair(
 @get(f"{_BASE}/application", media_type="application/cbor", sync_to_thread=False)
 def application(local: NodeDependency, council: FromPath[str]) -> Response[bytes]:
     """Return the council's application to become a member of another one, as a file (docs/protocol.md, chapter 12)."""
-    built = build_application(local.service, local.get_council(council))
-    return Response(pack_application(built), media_type="application/cbor")
+    return Response(build_application_file(local, local.get_council(council)), media_type="application/cbor")
 
 
 @get(f"{_BASE}/arrived/{{child:str}}", media_type="application/cbor", sync_to_thread=False)
