@@ -57,6 +57,12 @@ def _name_answer(service: CouncilSource) -> str:
     return f"stays on {service.node.hex()}"  # Another computer that inherits the database has to ask again.
 
 
+def list_counted_communes(service: CouncilSource) -> list[Council]:
+    """Return the councils that have joined a parent and have this node as a teller."""
+    joined = (council for council in service.councils.values() if council.head.parents)
+    return [council for council in joined if any(teller.node == service.node for teller in council.head.tellers)]
+
+
 def sign_offer(teller_seed: bytes, node: bytes, addresses: list[str], parent: bytes) -> TellerKeys:
     """Return the keys with which a node can become a teller of `parent`."""
     key = derive_public_key(teller_seed)

@@ -24,10 +24,19 @@ from node.api.schemas import (
     PeerAnswer,
     PetnameAsked,
 )
-from node.api.schemas.nodes import PluginLine, PortAsked, ProgramAnswer, ProgramAsked, ReachAnswer
+from node.api.schemas.nodes import (
+    PluginLine,
+    PortAsked,
+    ProgramAnswer,
+    ProgramAsked,
+    ReachAnswer,
+    StaysOnAnswer,
+    StaysOnAsked,
+)
 from node.api.schemas.ways import WaysAnswer, WaysAsked
 from node.councils.program_limits import limit_program
 from node.errors import Refused
+from node.federation.teller_offers import get_stays_on, set_stays_on
 from node.plugins.loading import load_plugins
 from node.support.build import COMMIT, get_version
 from node.support.peer_addresses import parse_address
@@ -83,6 +92,22 @@ async def set_port(local: NodeDependency, data: JSONBody[PortAsked]) -> ReachAns
     reach = _get_reach(local)
     await reach.answer_port_question(open_port=data.open)
     return ReachAnswer(**reach.report()._asdict())
+
+
+@get("/v1/node/stays-on", sync_to_thread=False)
+def show_stays_on(local: NodeDependency) -> StaysOnAnswer:
+    """Return whether this computer offers to count the votes of parent councils."""
+    return StaysOnAnswer(stays_on=get_stays_on(local.service))
+
+
+@put("/v1/node/stays-on", sync_to_thread=False)
+def answer_stays_on(local: NodeDependency, data: JSONBody[StaysOnAsked]) -> StaysOnAnswer:
+    """Offer this computer as a teller to the parents of the councils whose votes it counts, or take that back.
+
+    A teller that has been chosen already remains one until the parent council replaces it.
+    """
+    set_stays_on(local.service, data.stays_on)
+    return StaysOnAnswer(stays_on=data.stays_on)
 
 
 @post("/v1/node/reach", status_code=200)
@@ -214,6 +239,7 @@ def limit(local: NodeDependency, device: FromPath[str], data: JSONBody[ProgramAs
 ROUTES = [
     about,
     add_peer,
+    answer_stays_on,
     check_reach,
     check_ways,
     forget_peer,
@@ -224,4 +250,5 @@ ROUTES = [
     petname,
     proofs,
     set_port,
+    show_stays_on,
 ]

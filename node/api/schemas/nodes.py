@@ -146,6 +146,19 @@ class PortAsked(Answer, frozen=True):
     open: bool
 
 
+class StaysOnAsked(Answer, frozen=True):
+    """The owner's answer to whether this computer runs day and night."""
+
+    stays_on: bool
+
+
+class StaysOnAnswer(Answer, frozen=True):
+    """Whether this computer offers to count for the parents of the councils whose teller it is."""
+
+    stays_on: bool | None
+    """Whether its owner says that it runs day and night; null if they have not answered."""
+
+
 class NodeAnswer(Answer, frozen=True):
     """The running node: its keys, addresses, councils and problems."""
 

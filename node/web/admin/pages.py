@@ -27,11 +27,12 @@ from node.api.queries.peers import build_reach
 from node.api.queries.ways import survey_ways
 from node.api.schemas import Accepted
 from node.api.schemas.maintenance import Finding
-from node.api.schemas.nodes import PortAsked, ReachAnswer
+from node.api.schemas.nodes import PortAsked, ReachAnswer, StaysOnAsked
 from node.api.schemas.ways import WaysAsked
 from node.api.streaming import build_stream
 from node.councils.visitor_view import VisitorView
 from node.errors import Refused
+from node.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
 from node.home.backup_reminder import find_last_copy_time, record_copy
 from node.home.replace_home import confirm_incoming_home, prepare_incoming_home
 from node.i18n.languages import Language
@@ -45,6 +46,7 @@ from node.web.admin.restored_backup import list_restored_councils as back_here
 from node.web.admin.start_over import can_start_over
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
 from node.web.rendering import render_public_page
+from node.web.stays_on import StaysOnQuestion
 from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
 
 _CHUNK_BYTES: Final = 1 << 18
@@ -149,12 +151,15 @@ def show_admin_page(hall: HallDependency, request: BrowserRequest) -> Response[s
     if not hall.service.councils:
         return Redirect("/")
     is_admin = is_administrator(find_request_user(request.scope), hall.local.config.hall_path)
+    question = StaysOnQuestion(get_stays_on(hall.service), is_owner=is_admin, is_hosted=False)
+    is_asked = question.answer is not None or bool(list_counted_communes(hall.service))
     return render_public_page(
         hall,
         request,
         "admin.html",
         200 if is_admin else 403,
         keeps=is_admin,
+        find_stays_on_question=lambda **_: question if is_asked else None,
         anew=can_start_over(hall, request),
         returned=back_here(hall, request),
         newer=list_newer_copies(hall, request),
@@ -232,6 +237,14 @@ async def set_port(hall: HallDependency, request: BrowserRequest, data: JSONBody
     if hall.local.reach is None:
         raise AccessDenied
     await hall.local.reach.answer_port_question(open_port=data.open)
+    return Accepted()
+
+
+@post("/keeper/stays-on", status_code=200, sync_to_thread=False)
+def answer_stays_on(hall: HallDependency, request: BrowserRequest, data: JSONBody[StaysOnAsked]) -> Accepted:
+    """Offer this computer as a teller of federations, or take that back."""
+    _check_administrator(hall, request)
+    set_stays_on(hall.local.service, data.stays_on)
     return Accepted()
 
 
@@ -365,6 +378,7 @@ async def restore_backup(hall: HallDependency, request: BrowserRequest) -> Respo
 
 
 ROUTES = [
+    answer_stays_on,
     show_restore_page,
     create_backup,
     confirm_clock,

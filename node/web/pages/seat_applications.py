@@ -12,11 +12,12 @@ from litestar.params import FromPath, RawBody
 
 from node.api.messages.reach import has_failed_check
 from node.api.queries.motion_drafts import build_motion_plan
+from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.peers import build_reach
 from node.api.queries.seats import list_applications, list_missing_rules
 from node.api.schemas import Accepted
-from node.federation.seat_applications import build_application, verify_application
-from node.serialization.seat_application import pack_application, read_application
+from node.federation.seat_applications import verify_application
+from node.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
 from node.web.components.commune_invitation import build_council_address, format_invitation
 from node.web.components.parent_membership import can_leave_to_communes
@@ -189,7 +190,7 @@ def download_application(visit: VisitDependency) -> Response[bytes]:
     """
     name = format_operation_id(visit.council.id)[-8:]
     return Response(
-        pack_application(build_application(visit.hall.local.service, visit.council)),
+        build_application_file(visit.hall.local, visit.council),
         media_type="application/cbor",
         headers={"content-disposition": f'attachment; filename="{name}.seat"'},
     )

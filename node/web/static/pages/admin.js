@@ -65,6 +65,11 @@ async function showPassphraseField() {
 }
 byId("restore")?.elements.file.addEventListener("change", showPassphraseField);
 
+async function answerStaysOn(staysOn) {
+  await call("/keeper/stays-on", { stays_on: staysOn });
+  location.reload();
+}
+
 const actions = {
   async again(_, statusLine) {
     await call("/keeper/again", {});
@@ -95,6 +100,8 @@ const actions = {
     await call("/keeper/port", { open: false });
     await runChecks();
   },
+  "stays-on-yes": () => answerStaysOn(true),
+  "stays-on-no": () => answerStaysOn(false),
   async restore(form, statusLine) {
     const { file: { files: [file] }, passphrase } = form.elements, isEncrypted = await showPassphraseField();
     if (!form.reportValidity()) return;
