@@ -178,6 +178,7 @@ class NodeProcess:
         body: dict[str, Any],
         texts: Sequence[str] = (),
         needs: Sequence[str] = (),
+        device: int = 0,
     ) -> OperationId:
         """Sign an operation as `who` and submit it to the node; return its id once it is accepted.
 
@@ -192,7 +193,8 @@ class NodeProcess:
         deps = tuple(sorted(parse_operation_id(dep) for dep in draft["deps"]))
         contents = tuple(attachment(text) for text in texts)
         now = time.time_ns() // 1_000_000
-        signed = Draft(council, who.device(), draft["depth"], deps, now, kind, body, contents).signed(who.device_seed())
+        unsigned = Draft(council, who.device(device), draft["depth"], deps, now, kind, body, contents)
+        signed = unsigned.signed(who.device_seed(device))
         outcome = self.ask("POST", "/v1/operations", signed.encode(), "application/cbor")
         if outcome["state"] != "accepted":
             raise InvariantError(f"node {self.place} did not take what it drafted itself: {outcome}")
