@@ -246,6 +246,24 @@ class MemberSigner:
             self.note_submitted(operation)
         return operations
 
+    def build_chain(self, steps: "Sequence[tuple[str, Body, Sequence[bytes]]]") -> "list[Envelope]":
+        """Return signed operations that each build on the one before, which fixes their order. Submit none.
+
+        steps: the kind and body of each, with the ids of the stored operations that it names.
+        """
+        from node.home.signing_key import sign_draft
+        from protocol.ids import format_operation_id
+        from protocol.log.operation import Draft
+
+        (kind, body, needs), *rest = steps
+        chain, key = [self._build_signed(kind, body, (), map(format_operation_id, needs))], self.device_key
+        for kind, body, needs in rest:
+            last = chain[-1].operation
+            deps = tuple(sorted([last.id, *needs]))
+            draft = Draft(last.council, last.author, last.depth + 1, deps, last.time, kind, body.data(), ())
+            chain.append(sign_draft(draft, key))
+        return chain
+
     def note_submitted(self, operation: str) -> None:
         """Do nothing. A subclass can act here on each operation that the node has accepted, given its id."""
 

@@ -1,5 +1,7 @@
 """The API's descriptions of a council's member councils, its parent councils, and councils that apply to join it."""
 
+from typing import Literal
+
 import msgspec
 
 from node.api.schemas.base import Answer
@@ -115,6 +117,17 @@ class ApplicationAnswer(Answer, frozen=True):
     """
 
 
+class ApplicationReceipt(Answer, frozen=True):
+    """What this node has found in another council's application."""
+
+    council: str
+    name: str
+    state: Literal["applicant", "seated", "rescued", "split"]
+    """`applicant`: the council has no seat. `seated`: it has one, and there is nothing to decide. `rescued`: its members
+    have replaced its tellers, which the delegates have to accept. `split`: it first has to resume a lost epoch.
+    """
+
+
 class ArrivedAnswer(Answer, frozen=True):
     """A council whose application to join this council has reached this node, but is not in the log yet.
 
@@ -164,6 +177,10 @@ class ParentAnswer(Answer, frozen=True):
     """True if the parent follows decisions that this council has lost, and so ignores its new ones."""
     codes: list[str] | None = None
     """If `unbelieved`, the codes by which the parent's members can tell this council's new tellers from impostors."""
+    unreported: bool = False
+    """True if `unbelieved`, and this node has not been able to tell any of the parent's nodes since it started."""
+    code: str | None = None
+    """Until this council has a seat, the code by which the parent's founder tells its application from an impostor's."""
 
 
 class RepairStep(Answer, frozen=True):

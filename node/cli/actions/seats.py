@@ -284,6 +284,13 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
         print_lines(f"  Ask the members there to type: moot seat believe {short_id(council)}{codes}")
     elif parent.behind:
         print_lines(f"  {pluralize(parent.behind, 'epoch')} still to be sent there. This happens automatically.")
+    if parent.code is not None and not parent.lost:
+        print_lines(f"  {describe_own_code(parent)}")
+
+
+def describe_own_code(parent: ParentAnswer) -> str:
+    """Say with which code an applicant identifies itself to the founder of `parent`."""
+    return f"If the founder of {clean_text(parent.name)} asks for your council's code, it is: {parent.code}"
 
 
 def _show_founders(answer: SeatsAnswer) -> None:

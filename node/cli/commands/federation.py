@@ -1,16 +1,17 @@
-"""`moot federation`: show all councils that this node knows, each below its parent council."""
+"""`moot federation`: start a federation, and show all councils that this node knows, each below its parent council."""
 
 import click
 
 from node.api.schemas.seats import BranchLine
 from node.cli.actions.signing import connect_to_node
+from node.cli.commands._federation_start import start
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_tree
 
 
 @click.group("federation", short_help="Show which councils belong to which common council.")
 def command() -> None:
-    """Show which councils belong to which common council.
+    """Show which councils belong to which common council, or start one.
 
     Together, a common council and its member councils are called a federation.
     """
@@ -52,3 +53,6 @@ def _describe_council(line: BranchLine) -> str:
     elif line.delegates:
         parts.append(f"represented by {clean_text(line.delegates[0])}")
     return ", ".join(parts)
+
+
+command.add_command(start)

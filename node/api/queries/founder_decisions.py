@@ -1,0 +1,66 @@
+"""Find what the founder of a federation decided alone, apart from starting it.
+
+Her own node refuses to mix other decisions into the start, but she can run any program. So the nodes of the member
+councils check the signed epochs themselves.
+"""
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from node.api.messages.effects import describe_effect
+from node.api.messages.people import PeopleNames
+from node.api.queries.cache import cached_by_epochs
+from node.councils.visitor_view import CouncilSource
+from protocol.council.charter import Charter, parse_charter
+from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
+
+OWN_ACTS: Final = frozenset(
+    {"enrol-device", "enrol-node", "enrol-program", "revoke-device", "revoke-node", "absent", "return"}
+)
+"""The kinds of entries in an epoch that concern only one member, and end with her membership."""
+_HARMLESS: Final = OWN_ACTS | {"seat", "believe", "leave", "carried", "lapse", "referred", "returned"}
+
+
+def lower_minimum(charter: Charter) -> dict[str, Any]:
+    """Return a charter's data with a minimum size of 1. A council below its minimum cannot believe new tellers."""
+    data = charter.data()
+    return {**data, "size": {**data["size"], "min": 1}}
+
+
+def describe_lone_decisions(service: CouncilSource, parent: Council) -> list[str]:
+    """Describe what a council's founder decided alone, apart from the start, in sentences without full stops."""
+    names = PeopleNames(service, parent)
+    return [describe_effect(service, parent, names, entry) for entry in list_lone_decisions(parent)]
+
+
+@cached_by_epochs
+def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
+    """List the entries of epochs by which a council's founder alone changed something that a start does not change."""
+    links, entries = parent.branch.links, list[Mapping[str, Any]]()
+    alone = {link.digest for link in links if link.members.keys() == {parent.id}}
+    for link in links[1:]:
+        for entry in link.effects:
+            if entry["kind"] in _HARMLESS or entry.get("referred") or "endorsed" in entry:
+                continue
+            ballot = parent.box.ballots.get(entry.get("ballot", b""))
+            is_lone = (
+                links[link.number - 1].digest in alone
+                or set(map(parent.membership_of, entry.get("assents", ()))) == {parent.id}
+                or (ballot is not None and ballot.body.epoch in alone)
+            )
+            if is_lone and not _belongs_to_start(parent, link, entry):
+                entries.append(entry)
+    return entries
+
+
+def _belongs_to_start(parent: Council, link: BranchEpoch, entry: Mapping[str, Any]) -> bool:
+    """Return whether an entry chooses one teller each of member councils, or lowers the minimum for a belief."""
+    if entry["kind"] == "tellers":
+        chosen = {(one["key"], one["node"]) for one in entry["tellers"]}
+        seats = [seat for epoch in parent.branch.links[link.number :] for seat in epoch.seats.values()]
+        owners = {seat.council for seat in seats if chosen.intersection(seat.tellers)}
+        return len(owners) >= len(chosen) and chosen <= {teller for seat in seats for teller in seat.tellers}
+    if entry["kind"] == "charter" and any(other["kind"] == "believe" for other in link.effects):
+        return bool(entry["charter"] == parse_charter(lower_minimum(parent.charters[link.number - 1])).digest())
+    return False
