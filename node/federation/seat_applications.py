@@ -2,14 +2,14 @@
 
 A council applies once it has decided to join and has chosen a delegate. The parent's nodes keep the application until
 one of its members enters it in the log, which only members can do. It is resent from time to time, in case these nodes
-have lost it.
+have lost it. A rescued council reports its new teller in the same way.
 """
 
 import logging
 import re
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
-from typing import Final
+from typing import Final, Literal
 
 import trio
 
@@ -45,7 +45,7 @@ MAX_BYTES: Final = 600 * 1024
 """The largest application that is sent automatically, in bytes. People have to bring larger ones as a file."""
 _RETRY_INTERVAL: Final = 600.0
 """The time, in seconds, after which an application is sent again to the same node."""
-_TRIGGERS: Final[frozenset[EventSubject]] = frozenset({EpochEntered, "comment.write"})
+_TRIGGERS: Final[frozenset[EventSubject]] = frozenset({EpochEntered, "comment.write", "trace.bring"})
 """Events after which a council may have to apply for a seat (a council's place in another council).
 
 It may have decided to join a parent council, or have learned its address.
@@ -72,6 +72,10 @@ def build_application(service: CouncilService, council: Council) -> ApplicationP
     return build_seat_application(council, founding, partial(service.get_epoch_parts, council.id))
 
 
+def _list_nodes(link: EpochLink) -> set[bytes]:
+    return {*link.nodes, *(node for _, node in link.tellers)}
+
+
 def verify_application(
     service: CouncilService, parent: Council, data: bytes, peer: bytes | None = None
 ) -> ReceivedApplication:
@@ -80,8 +84,7 @@ def verify_application(
     Raises `Malformed` with the reason if it is invalid.
 
     data: the application, as a file.
-    peer: the node that sent it, which has to belong to the applying council. None if a member of `parent` submits it,
-        who may do so for any council.
+    peer: the node that sent it, which has to belong to one of the two councils. None if a member of `parent` submits it.
     """
     application = read_application(data)
     founding = decode_envelope(application.founding)
@@ -98,13 +101,46 @@ def verify_application(
         raise Malformed(link.rule, link.message)
     if parent.id not in link.parents:
         raise Malformed("seat-early", "That council has not decided to join this one yet, so it cannot get a seat.")
-    if peer is not None and peer not in {*link.nodes, *(node for _, node in link.tellers)}:
+    is_own = peer in _list_nodes(link)
+    if peer is not None and not is_own and peer not in parent.head.entitled():
         raise Malformed("seat-node", "Only a council's own nodes can submit its application.")
     offer = read_offer(data, parent.id)
-    if offer is not None and peer not in (None, offer.node):
+    if offer is not None and is_own and peer != offer.node:
         raise Malformed("offer-node", "A node can offer only itself as a teller.")
     name = founding.operation.body["charter"].get("name")
     return ReceivedApplication(link, " ".join(str(name or "").split())[:80], data, service.clock(), offer)
+
+
+def keep_application(
+    service: CouncilService, parent: Council, application: ReceivedApplication
+) -> Literal["applicant", "seated", "rescued", "split"]:
+    """Save a verified application and act on it, whether it came from a node, a page or a command.
+
+    Return the state of its council, as `ApplicationReceipt` describes it.
+    """
+    child, applications = application.link.council, service.seat_applications
+    seat = next((seat for seat, link in parent.head.seats.items() if link.council == child), b"")
+    rescue = read_rescue(parent, seat, application.file_data)
+    if rescue is not None and rescue.goal is None:
+        applications.note_split(parent.id, child, rescue.tip)
+        return "split"
+    applications.add(parent.id, application, is_rescue=rescue is not None)
+    _save_applications(service)
+    applications.carry_soon(parent.id)
+    applications.send_soon()
+    if rescue is not None:
+        return "rescued"
+    return "seated" if seat else "applicant"
+
+
+def _save_applications(service: CouncilService) -> None:
+    """Save the latest received applications, since the process of a hosted council ends several times a day."""
+    rows, size = [], 0
+    for parent, application in service.seat_applications.list_all():
+        size += len(application.file_data)
+        if size <= _MAX_SAVED_BYTES:
+            rows.append([parent, application.file_data, application.time])
+    service.save_fact(_FACT_NAME, encode(rows))
 
 
 class SeatApplicationExchange:
@@ -132,7 +168,7 @@ class SeatApplicationExchange:
         sign_offer: Callable[[bytes], TellerKeys] | None = None,
     ) -> None:
         self._offers = TellerOfferExchange(service, send, contact, sign_offer)
-        self._received = received
+        service.seat_applications.carry_soon = received
         self._service = service
         self._send = send
         self._contact = contact
@@ -174,19 +210,7 @@ class SeatApplicationExchange:
                 with self._faults.isolate("carrying", f"a saved application to {format_operation_id(parent)}"):
                     application = verify_application(self._service, council, data)
                     self._service.seat_applications.add(parent, application._replace(time=time))
-                    self._received(parent)
-
-    def _save(self) -> None:
-        """Save the latest applications to join that other councils have sent, so that they survive a restart.
-
-        The process of a hosted council ends several times a day.
-        """
-        rows, size = [], 0
-        for parent, application in self._service.seat_applications.list_all():
-            size += len(application.file_data)
-            if size <= _MAX_SAVED_BYTES:
-                rows.append([parent, application.file_data, application.time])
-        self._service.save_fact(_FACT_NAME, encode(rows))
+                    self._service.seat_applications.carry_soon(parent)
 
     async def _watch_connections(self) -> None:
         while True:
@@ -200,6 +224,8 @@ class SeatApplicationExchange:
                 with self._faults.isolate("carrying", f"an application to {format_operation_id(parent)}"):
                     await self._send_application(child, parent)
             for council in list(self._service.councils.values()):
+                with self._faults.isolate("carrying", f"the applications to {format_operation_id(council.id)}"):
+                    await self._pass_on(council)
                 with self._faults.isolate("carrying", f"an offer to {format_operation_id(council.id)}"):
                     await self._offers.send_own(council, self._connected())
             with trio.move_on_after(self._interval):
@@ -230,6 +256,8 @@ class SeatApplicationExchange:
             list_parent_addresses(self._service, child).get(parent),
         )
         nodes, connected = {node for node, _ in address.nodes} if address is not None else set(), self._connected()
+        if parent_council is not None:
+            nodes |= {teller.node for teller in parent_council.head.tellers}
         peers = nodes & connected
         offer = self._offers.build_own(parent)
         now, digest = trio.current_time(), child.head.digest + pack_offer(parent, offer)
@@ -246,7 +274,7 @@ class SeatApplicationExchange:
             if peer == self._service.node:
                 self.receive_application(parent, data, peer)
             elif (answer := await self._send(peer, parent, data)) is True:
-                self._service.seat_applications.note_split(parent, child.id, None)
+                self._service.seat_applications.note_delivery(parent, child.id)
                 log.info("%s has asked %s for a seat.", child.charter.name, format_node_key(peer))
             else:
                 del self._delivered[peer, parent, child.id]
@@ -256,6 +284,19 @@ class SeatApplicationExchange:
                     and (tip := _SPLIT_DIGEST.search(answer.message))
                 ):
                     self._service.seat_applications.note_split(parent, child.id, bytes.fromhex(tip[0]))
+
+    async def _pass_on(self, parent: Council) -> None:
+        """Send the waiting applications to the parent's tellers, of which an old invitation may name only one."""
+        for application in self._service.seat_applications.list_waiting(parent):
+            link, data, now = application.link, application.file_data, trio.current_time()
+            if link.council in self._service.councils and self._service.node in dict(link.tellers).values():
+                continue  # This node sends it as its own.
+            for peer in sorted({teller.node for teller in parent.head.tellers} & self._connected()):
+                key = peer, parent.id, link.council
+                is_due = len(data) <= MAX_BYTES and self._is_due(key, link.digest, now)
+                # Earlier releases refuse it, however often it is sent.
+                if is_due and await self._send(peer, parent.id, data) is not False:
+                    self._delivered[key] = link.digest, now
 
     def _is_due(self, key: tuple[bytes, bytes, bytes], digest: bytes, now: float) -> bool:
         sent_digest, sent_at = self._delivered.get(key, (b"", 0.0))
@@ -278,14 +319,13 @@ class SeatApplicationExchange:
             application = verify_application(self._service, parent, data, peer)
         except Malformed as error:
             return Refusal(error.rule, error.message)
-        child, applications = application.link.council, self._service.seat_applications
-        seat = next((seat for seat, link in parent.head.seats.items() if link.council == child), b"")
-        rescue = read_rescue(parent, seat, data)
-        if rescue is not None and rescue.goal is None:
-            applications.note_split(council, child, rescue.tip)
-            return Refusal("seat-split", f"The seat follows an epoch that this history lacks: {rescue.tip.hex()}")
-        applications.add(council, application, is_rescue=rescue is not None)
-        self._offers.receive(parent, data, peer)
-        self._save()
-        self._received(council)
+        link, applications = application.link, self._service.seat_applications
+        is_own, known = peer in _list_nodes(link), applications.find(council, link.council)
+        if not is_own and known is not None and known.link.number >= link.number:
+            return None  # A copy that was passed on must not replace what the applicant has sent since.
+        if keep_application(self._service, parent, application) == "split":
+            tip = applications.find_split(council, link.council) or b""
+            return Refusal("seat-split", f"The seat follows an epoch that this history lacks: {tip.hex()}")
+        if is_own:
+            self._offers.receive(parent, data, peer)
         return None

@@ -112,6 +112,13 @@ def is_belief_proposed(parent: Council, effect: Believe) -> bool:
     return any(parent.count(motion).yes for motion in motions) or find_waiting(parent, effect) is not None
 
 
+def is_reported(service: CouncilSource, council: Council, parent: bytes) -> bool:
+    """Return whether a parent that has yet to believe a council's new tellers is known to have heard of them."""
+    applications = service.seat_applications
+    has_answered = (parent, council.id) in applications.delivered or applications.find_split(parent, council.id)
+    return parent in service.councils or bool(has_answered)
+
+
 def list_unbelieving_parents(service: CouncilSource, council: Council) -> dict[bytes, list[str]]:
     """Map each parent that has yet to believe a council's new tellers to the codes of the epochs that it may believe.
 

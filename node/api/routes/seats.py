@@ -1,17 +1,20 @@
 """API routes for links between councils: memberships, applications, and the tree of all councils known here."""
 
-from typing import Final
+from typing import Any, Final
 
-from litestar import Response, get
-from litestar.params import FromPath, FromQuery
+from litestar import Request, Response, get, post
+from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.queries import seats
 from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.seat_repair import build_repair
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.seats import BranchLine, RepairAnswer, SeatsAnswer
+from node.api.routes.log import CborOperation, get_cbor_body
+from node.api.schemas.seats import ApplicationReceipt, BranchLine, RepairAnswer, SeatsAnswer
 from node.errors import Refused
-from protocol.ids import parse_operation_id
+from node.federation.seat_applications import keep_application, verify_application
+from node.serialization.seat_application import MAX_APPLICATION_BYTES
+from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE: Final = "/v1/councils/{council:str}"
 
@@ -56,10 +59,27 @@ def arrived(local: NodeDependency, council: FromPath[str], child: FromPath[str])
     return Response(application.file_data, media_type="application/cbor")
 
 
+@post(
+    f"{_BASE}/arrived",
+    status_code=200,
+    request_max_body_size=MAX_APPLICATION_BYTES,
+    operation_class=CborOperation,
+    sync_to_thread=False,
+)
+def bring_application(
+    local: NodeDependency, request: Request[Any, Any, Any], council: FromPath[str], body: RawBody
+) -> ApplicationReceipt:
+    """Hand in another council's application as a file, with the same effect as if its own node had sent it."""
+    parent = local.get_council(council)
+    received = verify_application(local.service, parent, get_cbor_body(request, body))
+    state = keep_application(local.service, parent, received)
+    return ApplicationReceipt(council=format_operation_id(received.link.council), name=received.name, state=state)
+
+
 @get("/v1/federation", sync_to_thread=False)
 def federation(local: NodeDependency) -> list[BranchLine]:
     """List all councils that this node knows, each below its parent."""
     return seats.list_council_tree(local.service)
 
 
-ROUTES = [application, arrived, federation, list_seats, seat_repair]
+ROUTES = [application, arrived, bring_application, federation, list_seats, seat_repair]
