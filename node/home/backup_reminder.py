@@ -8,6 +8,8 @@ from node.errors import Refused
 from node.home.config import Config
 from node.support import private_files
 
+RECENT_BACKUP_MS: Final = 30 * 86_400_000
+"""The age up to which a backup counts as recent, in ms."""
 _COPY_FILE: Final = "copied"
 _BACKUP_FILE: Final = "backed-up"
 

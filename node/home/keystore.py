@@ -43,6 +43,7 @@ class HashingCost:
     memory: int
 
 
+FIRST_KEY_ADVICE: Final = "If you are a member in a browser, enter your 24 recovery words: moot key import NAME. Otherwise create a key: moot key new NAME"
 INTERACTIVE_COST: Final = HashingCost(argon2id.OPSLIMIT_INTERACTIVE, argon2id.MEMLIMIT_INTERACTIVE)
 """libsodium's cost for interactive use: 2 passes over 64 MiB, about 0.1 s on a small computer."""
 _MAX_COST: Final = HashingCost(16, 1 << 31)
@@ -178,7 +179,7 @@ class Keystore:
         """
         names = self.names()
         if not names:
-            raise Refused("key-none", "No one has a key here yet. To create yours: moot key new NAME")
+            raise Refused("key-none", f"No one has a key here yet. {FIRST_KEY_ADVICE}")
         if name is None:
             if len(names) > 1:
                 raise Refused(

@@ -24,7 +24,7 @@ class EffectSheet(Body, frozen=True):
     names: those of the people, councils, computers or texts that it is about, in the effect's order.
     parent: the name of the parent council that it is about.
     answer: an instruction's vote, in words.
-    before: the charter that a new one replaces.
+    before: the charter that a new one replaces; for new tellers, only its field `tellers`.
     """
 
     effect: Effect

@@ -38,6 +38,17 @@ _SECRET_CAUSES: Final = {
 _DECIDED_TOGETHER: Final = gettext_noop("You cannot answer this alone: your council decides it together.")
 
 REFUSAL_MESSAGES: Final = {
+    "start-over": PAGE_OUTDATED,
+    "start-size": PAGE_OUTDATED,
+    "start-changed": gettext_noop(
+        "Nothing was started, because the communes or their computers have changed. Check them, and press again."
+    ),
+    "start-further": gettext_noop(
+        "Nothing was started, because something else that you agreed to here would be decided too. Withdraw that agreement under “Topics”, and press again."
+    ),
+    "start-lapse": gettext_noop(
+        "Nothing was started, because one of the steps would fail. The administrator can see which with “moot federation start”."
+    ),
     "admitted": gettext_noop("They are already a member."),
     "adopted": gettext_noop("That has already been decided."),
     "amend": PAGE_OUTDATED,
@@ -57,6 +68,10 @@ REFUSAL_MESSAGES: Final = {
     "ballot-closed": gettext_noop("This vote is over, so you can no longer vote."),
     "ballot-committee": gettext_noop("Only members of that committee can ask it questions."),
     "ballot-forming": gettext_noop("There are too few of you to vote yet: more people have to join first."),
+    "ballot-petition": gettext_noop(
+        "Under our rules, more of us first have to ask for this recall. Press “Ask the others”."
+    ),
+    "mandate-changed": gettext_noop("Our delegate or their term has changed in the meantime. Reload the page."),
     "ballot-opener": gettext_noop("Under your rules, not everyone here can open votes. Ask someone who can."),
     "ballot-supporters": gettext_noop(
         "Under your rules, more people have to support a question before everyone is asked."
@@ -161,6 +176,7 @@ REFUSAL_MESSAGES: Final = {
         "These are more people than can join under your rules. Shorten the list, or change the rules first."
     ),
     "invite-none": gettext_noop("Write at least one name."),
+    "tellers-changed": gettext_noop("The computers have changed. Open this page again."),
     "move-copy": gettext_noop("The new computer is still copying everything. Try again in a few minutes."),
     "move-text": gettext_noop("Part of the address is missing. Press the button on the other page again."),
     "moving": gettext_noop(

@@ -353,7 +353,9 @@ def test_a_taken_name_is_refused_before_anything_is_asked(moot: Moot, lines: lis
 
 def test_an_empty_key_list_explains_how_to_make_one(moot: Moot) -> None:
     assert moot("key", "list") == CommandResult(
-        0, "No one has a key here yet. To create yours: moot key new NAME\n", ""
+        0,
+        "No one has a key here yet. If you are a member in a browser, enter your 24 recovery words: moot key import NAME. Otherwise create a key: moot key new NAME\n",
+        "",
     )
     assert json.loads(moot("key", "list", "--json").out) == {"people": []}
 

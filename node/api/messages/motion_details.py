@@ -12,6 +12,7 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.phrases import format_task, format_term
 from node.api.messages.reader_context import join_names
 from node.api.messages.secret_ballots import format_secrecy_option, list_teller_administrators
+from node.api.messages.tellers import describe_handover
 from node.i18n.languages import Language, gettext_noop
 from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES, Threshold
 from protocol.council.council import Council
@@ -239,11 +240,12 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
             return [language.gettext("No one will then represent us there until we choose someone.")]
         case Mandated():
             return _describe_mandate(council, names, effect, language)
-        case TellersChange():
+        case TellersChange(profile):
             return [
                 language.gettext(
                     "It counts our votes and puts our decisions into effect, so it has to be on. It decides nothing itself."
-                )
+                ),
+                *describe_handover(council.head.profile, profile, language),
             ]
         case SetShares():
             return [*filter(None, [describe_share_risk(council, language)])]

@@ -7,6 +7,7 @@ from node.api.messages.motion_details import describe_rule_changes
 from node.api.messages.people import short_council, short_key
 from node.api.messages.phrases import format_term
 from node.api.messages.referrals import find_referral
+from node.api.messages.tellers import describe_handover
 from node.api.messages.waiting_effects import (
     AskedEffect,
     build_sheet,
@@ -82,6 +83,7 @@ def _list_details(sheet: EffectSheet, language: Language) -> Iterator[str]:
         case TellersChange(profile) if profile in TELLER_PROFILES:
             terms = TELLER_PROFILES[profile]
             yield language.gettext("Computers that have to sign: %(needed)s of %(all)s.", needed=terms.q, all=terms.n)
+            yield from describe_handover(str((sheet.before or {}).get("tellers")), profile, language)
         case Rekey(person=person):
             yield language.gettext("The new key: %(key)s", key=short_key(format_did_key(person)))
         case Join(parent):

@@ -173,6 +173,8 @@ def build_sheet(service: CouncilSource, council: Council, data: Mapping[str, Any
     if isinstance(effect, CharterChange):
         replaced = (one for one in reversed(council.charters) if one.digest() == effect.replaces)
         before = next(replaced, council.charter).data()
+    elif isinstance(effect, TellersChange) and effect.replaces == council.head.tellers_digest():
+        before = {"tellers": council.head.profile}
     return msgspec.structs.replace(
         sheet,
         names=_list_names(service, council, names, effect),

@@ -67,4 +67,10 @@ def describe_resuming(local: NodeContext, council: Council) -> str:
         return f"{names} may have decisions that are missing here. If you know that nothing has been decided since the backup: {command}"
     if DOUBT_PREFIX in (local.teller.find_silence_reason(council.id) or ""):
         return f"If the clock is right: {command}"
+    if len(council.head.tellers) > 1 and local.teller.find_possible_sources(council.id):
+        return (
+            "A computer that is gone for good never answers. Going on without it is safe if you moved this node's "
+            "latest data. After a restore, first let all remaining counting computers answer: you then rely on their "
+            f"honesty. To go on: {command}"
+        )
     return f"If you know that nothing is missing: {command}"

@@ -1,8 +1,10 @@
-"""The warning that former tellers have certified a ballot out of term."""
+"""Warn in the terminal about a council's tellers: a result from former ones, or a change that is due."""
 
-from node.api.messages.tellers import REAPPOINT_COMMAND, describe_alarm
+from node.api.messages.tellers import REAPPOINT_COMMAND, advise_on_exchange, describe_alarm
 from node.api.schemas import CouncilAnswer
 from node.cli.terminal.formatting import one_line, short_id
+from node.client import Client
+from node.client.teller_exchange import fetch_teller_exchange
 from node.i18n.languages import TERMINAL_LANGUAGE
 
 
@@ -16,3 +18,13 @@ def format_alarm(answer: CouncilAnswer, council_option: str = "") -> list[str]:
         *(f"  To see the vote: moot ballot show {short_id(id)}{council_option}" for id in answer.out_of_term),
         f"  To sign, which also cancels all open votes: {REAPPOINT_COMMAND}{council_option}",
     ]
+
+
+def format_exchange_advice(client: Client, council: str, council_option: str) -> list[str]:
+    """Return the lines that say why and how a council should change its tellers. Usually there are none."""
+    exchange = fetch_teller_exchange(client, council)
+    if not exchange.reasons or exchange.settled:
+        return []
+    answer = client.get(f"/v1/councils/{council}", CouncilAnswer, digest="false")
+    reasons = one_line(f"{answer.name}: {' '.join(exchange.reasons)}")
+    return [reasons, f"  {advise_on_exchange(exchange, answer)}{council_option}"]

@@ -9,7 +9,7 @@ import click
 from node.cli.terminal import passphrase
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option, print_json
 from node.errors import Refused
-from node.home.keystore import Person
+from node.home.keystore import FIRST_KEY_ADVICE, Person
 from node.support.text_width import measure_width, pad_text
 
 _DAY_SECONDS = 86_400
@@ -75,7 +75,7 @@ def list_(caller: CommandContext) -> None:
     if caller.as_json:
         print_json({"people": [asdict(person) for person in people]})
     elif not keystore.names():
-        click.echo("No one has a key here yet. To create yours: moot key new NAME")
+        click.echo(f"No one has a key here yet. {FIRST_KEY_ADVICE}")
     else:
         width = max((len(person.name) for person in people), default=0)
         for person in people:

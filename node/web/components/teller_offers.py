@@ -8,14 +8,15 @@ from litestar import post
 from litestar.params import JSONBody, RawBody
 
 from node.api.queries.councils import list_rival_epochs
+from node.api.queries.teller_exchange import plan_sole_teller
 from node.api.queries.teller_replacements import find_reappointment, list_open_replacements, offer_replacement
 from node.api.routes.signed_operations import raise_if_rejected, submit_signed
 from node.api.schemas import Accepted, ReplacementAnswer
 from node.web.components.tellers import (
     SigningStep,
     build_epoch_step,
-    build_teller_change,
     can_become_teller,
+    describe_replacement,
     find_offer_step,
     has_signed,
 )
@@ -31,12 +32,14 @@ class ShownOffer(NamedTuple):
     computers: the names of the new tellers; empty if they are the present ones.
     can_sign: whether the reader has something to sign, short of leaving this node's branch.
     effect: the change, as plain data.
+    happens: how many tellers remain, and which votes end.
     """
 
     offer: ReplacementAnswer
     computers: list[str]
     can_sign: bool
     effect: Mapping[str, Any]
+    happens: list[str]
 
 
 class OfferRequest(msgspec.Struct, frozen=True):
@@ -67,6 +70,7 @@ def list_shown_offers(visit: Visit) -> list[ShownOffer]:
             [visit.names.computer(teller["node"]) for teller in tellers],
             is_asked if offer.signed < offer.needed else not offer.lost,
             record.effects[0],
+            describe_replacement(visit, len(offer.tellers)),
         )
     return list(shown.values())
 
@@ -76,7 +80,7 @@ def get_offer_step(visit: VisitDependency, data: JSONBody[OfferRequest]) -> Sign
     """Return a phone's next step for an offer. It is empty if there is none, or if the offer has lapsed."""
     local, council, offer_id = visit.hall.local, visit.council, data.what
     if data.what in ("here", "same"):
-        own = build_teller_change(local, council) if can_become_teller(local, council) else None
+        own = plan_sole_teller(local, council) if can_become_teller(local, council) else None
         change = own if data.what == "here" else find_reappointment(local, council)
         if change is None:
             raise AccessDenied

@@ -6,6 +6,7 @@ from litestar import Response, get, post
 from litestar.params import FromQuery, JSONBody
 from msgspec import Struct, json
 
+from node.api.messages.tellers import describe_handover
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import list_invitation_addresses
 from node.api.queries.group_moves import get_groups_status, list_open_votes, save_planned_move
@@ -57,6 +58,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         known=home is not None,
         copied=home is not None and visit.hall.local.network.has_copy(council.id, bytes.fromhex(home.node)),
         tellers=[] if home is None else [{"key": bytes.fromhex(home.teller), "node": bytes.fromhex(home.node)}],
+        happens=describe_handover(council.head.profile, "1", visit.names.language),
         asked=_find_motion(visit),
         groups=get_groups_status(visit.hall.local),
     )

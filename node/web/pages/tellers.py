@@ -1,5 +1,7 @@
 """The page about the computers that count votes (tellers): their state, and a button that adds this computer."""
 
+from typing import Any, NamedTuple
+
 from litestar import Response, get
 
 from node.api.messages.motion_details import preview_assent_count
@@ -7,30 +9,59 @@ from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import count_voters
 from node.api.queries.group_moves import has_lost_its_server
 from node.api.queries.teller_alarm import describe_council_alarm, list_alarming_ballots
+from node.api.queries.teller_exchange import (
+    describe_exchange,
+    find_change_motion,
+    plan_own_change,
+    plan_sole_teller,
+    plan_teller_exchange,
+)
 from node.api.queries.teller_replacements import find_reappointment
+from node.api.queries.teller_silence import find_silence_start
 from node.web.components.teller_offers import list_shown_offers
 from node.web.components.tellers import (
-    build_teller_change,
     can_become_teller,
-    find_silence_start,
-    find_teller_motion,
+    describe_change,
+    describe_replacement,
+    identify_change,
     list_teller_status,
 )
 from node.web.rendering import get_reader, render_page
-from node.web.visits import VisitDependency
+from node.web.visits import Visit, VisitDependency
 from protocol.council.council import Council
+from protocol.council.operations.kinds import TellersChange
 from protocol.ids import format_operation_id
+
+
+class _ShownChange(NamedTuple):
+    """A change of tellers that the reader can propose.
+
+    happens: how many tellers remain, and which votes end.
+    motion: the id of an open motion that proposes it.
+    """
+
+    id: str
+    effect: dict[str, Any]
+    happens: list[str]
+    motion: str | None
+
+
+def _show_change(visit: Visit, change: TellersChange) -> _ShownChange:
+    motion = find_change_motion(visit.council, change)
+    motion_id = None if motion is None else format_operation_id(motion)
+    return _ShownChange(identify_change(change), change.data(), describe_change(visit, change), motion_id)
 
 
 @get("/c/{council:str}/computers", sync_to_thread=False)
 def show_tellers(visit: VisitDependency) -> Response[str]:
-    """Show which computers count votes.
+    """Show which computers count votes, and the change that this node advises.
 
     If this one does not, a button asks the other members to make it a teller.
     """
     local, council = visit.hall.local, visit.council
     is_eligible, since = can_become_teller(local, council), find_silence_start(local, council)
     tellers = list_teller_status(local, council, visit.names)
+    exchange, sole = plan_teller_exchange(local, council), plan_sole_teller(local, council)
     return render_page(
         visit,
         "tellers.html",
@@ -38,14 +69,16 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         counts=tellers,
         ours=next((teller for teller in tellers if teller.here), None),
         may=is_eligible,
-        own_change=build_teller_change(local, council).data() if is_eligible else None,
+        own=_show_change(visit, plan_own_change(local, council)) if is_eligible else None,
+        reasons=describe_exchange(exchange, visit.names) if exchange else [],
+        prepared=_show_change(visit, exchange.change) if exchange and exchange.change else None,
+        is_waiting=any(isinstance(one.effect, TellersChange) for one in council.head.pending.values()),
+        sole_change=sole.data(),
+        if_sole=describe_replacement(visit, 1),
+        if_reappointed=describe_replacement(visit, len(tellers)),
         since=since,
         has_moved=has_lost_its_server(local.service, council),
-        needed=_count_needed_signatures(council)
-        if since
-        else preview_assent_count(council, build_teller_change(local, council)).needed
-        if is_eligible
-        else 0,
+        needed=_count_needed_signatures(council) if since else preview_assent_count(council, sole).needed,
         of=len(council.head.members) if since else count_voters(council),
         replacements=list_shown_offers(visit),
         can_reappoint=find_reappointment(local, council) is not None,
@@ -54,8 +87,8 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
             (format_operation_id(ballot.id), find_ballot_title(visit.service, council, ballot))
             for ballot in list_alarming_ballots(council)
         ],
+        is_federation=bool(council.head.seats),
         has_parents=bool(council.head.parents),
-        asked=find_teller_motion(visit),
         person=council.head.members[visit.me].seat is None,
         alone=len(council.head.members) == 1,
     )

@@ -177,6 +177,16 @@ def test_doctor_reports_too_few_reachable_tellers(tmp_path: Path) -> None:
         submit_each(hall.home, *world.said)
         ((message, _),) = list_findings(hall.home, "tellers")
         assert "1 of the 4 counting computers can be reached from here, and 3 have to agree" in message
+        done = hall.home.moot("doctor")
+        assert done.code == 1
+        assert "moot council tellers replace OFFER OFFER OFFER OFFER" in done.out
+
+
+def test_doctor_ends_by_saying_that_a_council_cannot_decide(tmp_path: Path) -> None:
+    world = World(charter=small_charter(size={"min": 3, "max": 12, "reason": "a test"}))
+    with run_teller_node(tmp_path, world) as hall:
+        submit_each(hall.home, *world.said)
+        assert hall.home.moot("doctor").out.endswith("Decisions are on hold: see 'decisions' above.\n")
 
 
 def test_the_doctor_names_applicants_in_a_hall(tmp_path: Path) -> None:

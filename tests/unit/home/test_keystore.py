@@ -162,7 +162,7 @@ def test_key_name_is_unicode_normalised(keystore: Keystore) -> None:
 
 
 def test_pick_name_returns_the_only_or_the_named_key(keystore: Keystore) -> None:
-    with pytest.raises(Refused, match=r"No one has a key here yet\. To create yours: moot key new NAME"):
+    with pytest.raises(Refused, match=r"No one has a key here yet\. .*moot key import NAME.*moot key new NAME"):
         keystore.pick_name()
     keystore.create("ana", b"words")
     assert keystore.pick_name() == "ana"

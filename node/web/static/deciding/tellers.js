@@ -48,11 +48,11 @@ export async function followOffer(context, { what }) {
   return { go: `${context.path}/computers` };
 }
 
-// from: the page that offers a computer, if it is not the hall's own.
+// from: the address that names the new tellers.
 export async function letCount(context, { from = "computers" }) {
-  const { motion, profile, replaces, addresses, ...keys } = await call(`${context.path}/${from}`, {});
-  const teller = { ...Object.fromEntries(Object.entries(keys).map(([name, value]) => [name, unhex(value)])), ...(addresses.length && { addresses }) };
-  const effect = { kind: "tellers", profile, tellers: [teller], replaces: unhex(replaces) };
+  const { motion, profile, replaces, others, ...first } = await call(`${context.path}/${from}`, {});
+  const tellers = [first, ...others].map(({ key, node, possession, addresses }) => ({ key: unhex(key), node: unhex(node), possession: unhex(possession), ...(addresses.length && { addresses }) }));
+  const effect = { kind: "tellers", profile, tellers, replaces: unhex(replaces) };
   if (motion) await checkMotion(context.council, motion, { kind: "tellers" });
   const what = motion || (await context.say("motion.move", { effect }));
   await agreeThatItCounts(context, { what });
