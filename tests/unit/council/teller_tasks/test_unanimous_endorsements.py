@@ -1,18 +1,20 @@
-"""Tellers end an endorsement ten minutes after every council has said yes."""
+"""Tellers end an endorsement ten minutes after every council has said yes, or enough have and the rest abstain."""
 
 import pytest
 
+from protocol.council.teller_tasks.early_close import EarlyCloseTasks
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.delegate_federations import DelegateFederation
+from tests.endorsing_federations import found_commune, found_federation
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 CHECK = {"council": format_operation_id(b"r" * 32), "stay": 60, "questions": 2}
 
 
-def ask_for_a_week(**charter):
+def ask_for_a_week(*further, **charter):
     """Return a federation whose tellers receive each operation when it is signed, and its endorsement ballot."""
-    valley, witness = DelegateFederation("mill", "barn", **charter), PunctualWitness()
+    valley, witness = DelegateFederation("mill", "barn", *further, **charter), PunctualWitness()
     world = valley.world
     witness.received = lambda id: next(one.operation.time for one in reversed(world.said) if one.operation.id == id)
     valley.tellers = [TellerTasks(world.council, teller.seed, witness) for teller in world.tellers]
@@ -60,3 +62,56 @@ def test_a_reviewer_that_is_named_meanwhile_gets_its_time():
     assert valley.enact(valley.build_charter_change(check=CHECK))["kind"] == "charter"
     valley.answer(1, ballot, "yes")
     assert not is_counted_within(valley, ballot, 60)
+
+
+@pytest.mark.parametrize(
+    ("answers", "is_early"), [("yes abstain", True), ("yes no", False), ("yes", False), ("abstain abstain", False)]
+)
+def test_abstentions_end_it_only_if_the_yeses_suffice(answers, is_early):
+    valley, ballot = ask_for_a_week("quay")
+    for place, answer in enumerate(answers.split(), start=1):
+        valley.answer(place, ballot, answer)
+    assert not is_counted_within(valley, ballot, 9)
+    assert is_counted_within(valley, ballot, 2) is is_early
+    assert bool(valley.world.council.head.waiting()) is not is_early
+
+
+@pytest.mark.parametrize("case", ["usual", "too few people", "suspension", "relay"])
+def test_an_abstention_keeps_the_full_time_in_special_cases(case):
+    last = found_commune("quay", 2 if case == "too few people" else 1)
+    valley = found_federation(found_commune("mill", 1), found_commune("barn", 1), last)
+    subject, more = valley.adopt()[1], {}
+    if case == "suspension":
+        subject = valley.decide({"kind": "suspend", "seat": valley.seats[2], "suspended": True})["subject"]
+    elif case == "relay":
+        subject = b"t" * 32
+        more = {"effect": {"kind": "instruct", "parent": b"l" * 32, "ballot": b"b" * 32}}
+    ballot = valley.ask(subject, deadline=valley.world.clock + 86_400_000, **more)
+    for place, answer in enumerate(["yes", "yes", "abstain"]):
+        valley.answer(place, ballot, answer)
+    assert valley.world.council.box.ballots[ballot].accepted()
+    assert is_counted_within(valley, ballot, 60) is (case == "usual")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("older", [1, 2, 3])
+def test_tellers_that_wait_for_every_yes_only_delay_the_result(older, monkeypatch):
+    valley, ballot = ask_for_a_week("quay", halls=4)
+    keys, is_enough = {one.key for one in valley.world.tellers[:older]}, EarlyCloseTasks._is_enough
+    monkeypatch.setattr(
+        EarlyCloseTasks, "_is_enough", lambda self, *more: self.key not in keys and is_enough(self, *more)
+    )
+    valley.answer(1, ballot, "yes")
+    valley.answer(2, ballot, "abstain")
+    assert is_counted_within(valley, ballot, 20) is (older == 1)
+    assert is_counted_within(valley, ballot, 7 * 24 * 60)
+    assert valley.came_of(ballot)["kind"] == "in-force"
+
+
+def test_silence_in_a_duplicate_that_ends_first_does_not_overrule_the_answers():
+    valley = DelegateFederation("mill", "barn", "quay")
+    subject = valley.decide({"kind": "join", "parent": b"l" * 32})["subject"]
+    end = valley.world.clock + 600_000
+    silent, answered = (valley.ask(subject, deadline=end + later) for later in (0, 20_000))
+    assert valley.hear(answered, {0: "yes", 1: "yes"})["kind"] == "join"
+    assert is_counted_within(valley, silent, 2 * 24 * 60)
