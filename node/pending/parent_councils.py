@@ -56,6 +56,9 @@ _MANDATE_ENDS: Final = gettext_noop(
 _EFFECT_PROPOSED: Final = gettext_noop(
     "%(words)s asks whether we agree. We can answer %(until)s. Nothing changes unless enough councils agree."
 )
+_ASKED_AGAIN: Final = gettext_noop(
+    "%(words)s has to ask again: the earlier answers do not count. We can answer %(until)s."
+)
 _ASK_TO_CONTINUE: Final = gettext_noop("You represent us in %(words)s %(until)s. Would you like to carry on?")
 _DELEGATE_PHONE_LOST: Final = gettext_noop(
     "The phone you lost can still represent us in %(words)s. Use a new key there."
@@ -82,11 +85,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             and not snapshot.has_passed(text.deadline or snapshot.valid_until)
         ):
             is_decided = asked.answer.state != "deciding"
+            says = _ASKED_AGAIN if text.again else None if text.kind == "adopt" else _EFFECT_PROPOSED
             request = ActionRequest(
-                "endorse",
-                NO_MEMBERS,
-                words=text.council_name,
-                says=_ANSWER_DISPUTED if is_decided else None if text.kind == "adopt" else _EFFECT_PROPOSED,
+                "endorse", NO_MEMBERS, words=text.council_name, says=_ANSWER_DISPUTED if is_decided else says
             )
             yield _build_instruction_item(snapshot, parse_operation_id(text.ballot), request, is_decided)._replace(
                 title=text.title, until=text.deadline
@@ -295,7 +296,7 @@ def _build_instruction_item(
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     for who in snapshot.members if snapshot.council.head.parents else ():
         for parent, _ in list_delegate_seats(snapshot.service, snapshot.council, who):
-            page = f"above/{format_operation_id(parent.id)}"
+            page = f"federation/{format_operation_id(parent.id)}/delegate"
             yield Responsibility(
                 who, gettext_noop("You represent us in %(words)s"), page, snapshot.names.council(parent.id)
             )
@@ -305,11 +306,11 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     list_responsibilities=_list_responsibilities,
     item_kinds={
-        "instruct": ItemKind(4, gettext_noop("%(words)s is voting on this %(until)s. What should we say there?"), ("answer",), "asked/{id}", "moot mandate instruct {id} {how}"),
-        "endorse": ItemKind(4, gettext_noop("%(words)s decided this. Do we agree? We can answer %(until)s. If enough councils agree, it comes into force here too."), ("answer",), "asked/{id}", "moot endorse {id} yes | no | abstain"),
-        "unseen": ItemKind(6, gettext_noop("%(words)s is voting on this %(until)s, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone."), ("look",), "asked/{id}", "moot mandate check"),
-        "ask": ItemKind(4, gettext_noop("We decided this, but no one has asked the councils that have to agree before it comes into force."), ("ask-councils",), "below/{id}", "moot endorse ask {id} --in 7d"),
-        "speaker": ItemKind(5, _NOT_REPRESENTED, ("look",), "above/{id}", "moot mandate give me"),
+        "instruct": ItemKind(4, gettext_noop("%(words)s is voting on this %(until)s. What should we say there?"), ("answer",), "question/{id}", "moot mandate instruct {id} {how}"),
+        "endorse": ItemKind(4, gettext_noop("%(words)s decided this. Do we agree? We can answer %(until)s. If enough councils agree, it comes into force here too."), ("answer",), "question/{id}", "moot endorse {id} yes | no | abstain"),
+        "unseen": ItemKind(6, gettext_noop("%(words)s is voting on this %(until)s, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone."), ("look",), "question/{id}", "moot mandate check"),
+        "ask": ItemKind(4, gettext_noop("We decided this, but no one has asked the councils that have to agree before it comes into force."), ("ask-councils",), "question/{id}", "moot endorse ask {id} --in 7d"),
+        "speaker": ItemKind(5, _NOT_REPRESENTED, ("look",), "federation/{id}/delegate", "moot mandate give me"),
         "joining": ItemKind(5, _NOT_REPRESENTED, ("look",), "together/{id}", "moot mandate give me"),
         "question": ItemKind(4, gettext_noop("We have been asked: %(words)s"), ("answer",), "reviews#{id}", "moot review answer {id:.12} ANSWER"),
     },

@@ -20,14 +20,18 @@ _OUTCOME_TEXTS = {
     "refused": gettext_noop("This did not come into force, and %(council)s is discussing it again."),
     "soon": gettext_noop("Enough councils agree, so this will come into force here too."),
     "answered": gettext_noop("%(council)s has its answer. This comes into force once enough of the others agree."),
-    "lapsed": gettext_noop("This question has no result: another text replaced it, or the votes could not be counted."),
+    "lapsed": gettext_noop(
+        "These answers had no effect: the text, the communes or their rules changed meanwhile, or the count failed."
+    ),
 }
 _EFFECT_OUTCOME_TEXTS = {
     **_OUTCOME_TEXTS,
     "holds": gettext_noop("Enough councils agreed, and this took effect on %(date)s."),
     "refused": gettext_noop("Too few councils agreed, so nothing changes."),
     "soon": gettext_noop("Enough councils agree, but this has not taken effect yet."),
-    "lapsed": gettext_noop("This did not take effect: it was no longer possible, or the answers could not be counted."),
+    "lapsed": gettext_noop(
+        "This did not take effect: it was no longer possible, the communes changed meanwhile, or the count failed."
+    ),
 }
 """The same for decisions that are no texts."""
 

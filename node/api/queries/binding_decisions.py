@@ -9,9 +9,11 @@ from node.api.messages.waiting_effects import find_asked_effect, format_effect_t
 from node.api.queries.ballot_results import find_certificate
 from node.api.queries.endorsements import build_ballot_endorsement
 from node.api.queries.matters import is_bound_by
+from node.api.queries.repeated_endorsements import find_void_cause
 from node.api.schemas.endorsements import BindingAnswer
 from node.api.schemas.news import DecidedAnswer
 from node.councils.visitor_view import CouncilSource
+from node.federation.endorsement_ballots import is_dead_duplicate
 from protocol.council.council import Council
 from protocol.council.federation.adopted_texts import EndorsementResult
 from protocol.council.operations.ballot_effects import read_effect
@@ -84,15 +86,19 @@ def build_binding_answer(
 ) -> BindingAnswer | None:
     """Return the outcome of a ballot in which `parent` asked its member councils to endorse a text.
 
-    None until the ballot is counted. If `parent` only forwarded the question from its own parent council, return the
-    outcome in that higher council.
+    None until the result is recorded, and for a dead duplicate. If `parent` only forwarded the question from its own
+    parent council, return the outcome in that higher council.
 
     child: the member council for which the outcome is described.
     """
     certified, effect = find_certificate(ballot), read_effect(ballot.body.effect)
-    if certified is None:
+    if certified is None or is_dead_duplicate(parent, ballot):
         return None
     endorsement = build_ballot_endorsement(service, parent, ballot)
+    if find_void_cause(parent, ballot):
+        return BindingAnswer("lapsed", endorsement)
+    if endorsement.state == "asked":
+        return None
     if isinstance(effect, Instruct):
         grandparent = service.councils.get(effect.parent)
         top_ballot = None if grandparent is None else grandparent.box.ballots.get(effect.ballot)

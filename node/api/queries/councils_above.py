@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from node.councils.foreign_subjects import find_subject
 from node.councils.visitor_view import CouncilSource
+from node.federation.endorsement_ballots import list_running_endorsements
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
@@ -65,7 +66,13 @@ def list_questions(service: CouncilSource, home: Council) -> Iterator[tuple[Coun
 
 
 def is_running(service: CouncilSource, ballot: Ballot) -> bool:
-    """Return whether a ballot has neither ended nor been declined."""
+    """Return whether a ballot has neither ended nor been declined, and is no endorsement that needs no more answers."""
+    if (
+        ballot.endorsing
+        and not ballot.certified
+        and ballot not in list_running_endorsements(service.councils[ballot.council])
+    ):
+        return False
     return not ballot.certified and ballot.current.deadline > service.clock() and not ballot.declined()
 
 

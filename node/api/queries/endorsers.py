@@ -77,16 +77,6 @@ def list_future_endorsers(service: CouncilSource, council: Council, matter: str)
     return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
 
 
-def build_endorser(service: CouncilSource, council: Council, ballot: Ballot, seat: Membership) -> EndorserAnswer:
-    """Return whether a member council agrees to (endorses) the text in a ballot.
-
-    If that council's log is on this node, the answer also says how far the council is in deciding.
-
-    seat: the member council's membership.
-    """
-    return _build_endorser_answer(service, council, _EndorsingBallot.from_ballot(service, council, ballot), seat)
-
-
 def _build_endorser_answer(
     service: CouncilSource, council: Council, context: _EndorsingBallot, seat: Membership
 ) -> EndorserAnswer:

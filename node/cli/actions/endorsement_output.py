@@ -57,6 +57,10 @@ def _show_question(row: AskedAnswer) -> None:
     _show_review(endorsement)
     status = clean_text(answer.words)  # may end with text that members of that council wrote
     print_lines(f"  {clean_text(row.council_name)} {status}{'' if status.endswith(('.', '!', '?')) else '.'}")
+    if answer.earlier is not None:
+        print_lines(
+            f"  Its earlier answer ({answer.earlier}) does not count. To see why: moot endorse {short_id(endorsement.ballot)}"
+        )
     if not row.passes:
         print_lines(f"  {describe_answer_command(endorsement)}")
     elif not answer.councils:
