@@ -116,9 +116,12 @@ def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
         assert python.get(f"/motions/{first}")["yes"] == 0
         delegate.refuses("overridden:", "waitFor", vote)
 
-        text = delegate("propose", "A ferry", "One boat.")
-        script.refuses("unknown-endorsement:", "endorse", text, "yes")
-        delegate("assent", text)
+        draft = script("propose", "A ferry", "One boat.")
+        script.refuses("unknown-endorsement:", "endorse", draft, "yes")
+        assert script("proposeUp", draft) == python.propose_up(draft) == draft
+        assert [(one["state"], one["by"]["name"]) for one in python.get("/upward-proposals")] == [("waiting", "ben")]
+        text = delegate("proposeUp", draft)
+        assert delegate("proposeUp", draft) == ben.at(valley).propose_up(draft) == text
         asked = ben.at(valley).ask_councils(text, lasts="1d")
         assert delegate("askCouncils", text, lasts="1d") == asked
         answer = script("endorse", text, "no", why="Too\nsmall.")

@@ -36,6 +36,7 @@ class OwnAnswer(NamedTuple):
     is_again: whether the reader agreed to what this version replaces.
     decides: whether one more agreement is enough.
     warnings: what the reader has to know before agreeing.
+    needs_councils: whether the member councils are asked once it is adopted.
     """
 
     state: Literal["asked", "agrees", "objects"]
@@ -49,6 +50,7 @@ class OwnAnswer(NamedTuple):
     is_again: bool
     decides: bool
     warnings: list[str]
+    needs_councils: bool
 
 
 def build_own_answer(
@@ -102,6 +104,7 @@ def build_own_answer(
         not given and bool(replaced or (carried and visit.me in carried.supporters)),
         decides,
         warnings,
+        council.head.refers,
     )
 
 

@@ -21,6 +21,7 @@ from node.web.components.own_answer import format_ids
 from node.web.components.previews import PreviewRequest, build_first_preview, build_preview, list_unused_suggestions
 from node.web.components.proposal_editing import build_editing, get_proposal, get_version
 from node.web.components.text_comparisons import read_text
+from node.web.components.upward_proposals import map_parent_names
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
@@ -109,7 +110,7 @@ def show_talk_editor(visit: VisitDependency) -> Response[str]:
 
 
 def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
-    """Render the editor for a new proposal.
+    """Render the editor for a new proposal. With `?up=` and a parent council's id, it only offers to propose there.
 
     values: `filled`, `text` and `preview` as editor.html takes them; `talk`, the id of the talk from which it is made;
         `is_task`; and `instead`, why the member cannot have the vote that they asked for.
@@ -124,6 +125,8 @@ def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
         needed=charter.thresholds["adoption"].needed(count_voters(visit.council)),
         forming=visit.council.head.forming,
         endorsed=charter.endorsement is not None,
+        destinations=map_parent_names(visit),
+        destination=visit.browser.query_params.get("up"),
         smallest=charter.size.min,
         **values,
     )

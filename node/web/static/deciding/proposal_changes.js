@@ -44,15 +44,16 @@ export async function propose(context, { sources = "", talk, link, view }, formD
   const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";
   if (!written) return previewFirst(form);
   if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
-  return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, rule: formData.get("rule"), matter: formData.get("matter") });
+  return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, parent: button.dataset.parent, rule: formData.get("rule"), matter: formData.get("matter") });
 }
 
-export async function publishProposal(context, { written, sources, talk, link, isDraft, rule, matter }) {
+export async function publishProposal(context, { written, sources, talk, link, isDraft, parent, rule, matter }) {
   const proposal = await publishOpening(context, "proposal.open", written, { text: 0 }, sources.split(" ").filter(Boolean));
   const annotate = (kind, fields) => context.say(kind, { on: parseOperation(proposal), ...fields }, { needs: [proposal] });
   if (isDraft) await annotate("talk.draft", { draft: true });
   if (rule !== null) await annotate("talk.rule", { rule: rule === "yes" });
   await publishFileNames(context, proposal, written.files);
+  if (parent) await annotate("talk.about", { council: parseOperation(parent) });  // this asks our delegate to take it up
   if (!isDraft) await agree(context, { what: proposal, matter });
   if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
   return { go: `${context.path}/p/${proposal}` };

@@ -1,0 +1,38 @@
+"""API routes for texts that members propose to a parent council."""
+
+from litestar import get
+from litestar.params import FromPath, FromQuery
+
+from node.api.queries.upward_proposals import build_upward_plan, list_upward_proposals
+from node.api.routes.dependencies import NodeDependency
+from node.api.schemas.upward_proposals import UpwardPlanAnswer, UpwardProposalAnswer
+from protocol.ids import parse_operation_id
+
+_BASE = "/v1/councils/{council:str}/upward-proposals"
+
+
+@get(_BASE, sync_to_thread=False)
+def list_proposed_up(local: NodeDependency, council: FromPath[str]) -> list[UpwardProposalAnswer]:
+    """List the texts that members propose to parent councils, and whether the delegate has taken them up."""
+    return list_upward_proposals(local.service, local.get_council(council))
+
+
+@get(f"{_BASE}/{{version:str}}", sync_to_thread=False)
+def plan_proposing_up(
+    local: NodeDependency,
+    council: FromPath[str],
+    version: FromPath[str],
+    member: FromQuery[str],
+    parent: FromQuery[str | None] = None,
+) -> UpwardPlanAnswer:
+    """Return what a member needs to propose a text to a parent council, or a delegate to copy it into this one.
+
+    version: the id of the exact version, in the member's own council.
+    member: the id of the membership, or of the delegate's seat.
+    parent: the parent council's id, if there are several.
+    """
+    me, above = parse_operation_id(member), None if parent is None else parse_operation_id(parent)
+    return build_upward_plan(local.service, local.get_council(council), me, parse_operation_id(version), above)
+
+
+ROUTES = [list_proposed_up, plan_proposing_up]

@@ -1,0 +1,54 @@
+"""The API's answers about texts that members propose to a parent council."""
+
+from typing import Literal
+
+from node.api.schemas.base import Answer
+from node.api.schemas.decisions import FileAnswer
+from node.api.schemas.people import PersonAnswer
+
+
+class UpwardProposalAnswer(Answer, frozen=True):
+    """A text of a council, and whether its delegate has taken it up to a parent council."""
+
+    council: str
+    """The id of the council in which the text was written."""
+    council_name: str
+    """That council's name."""
+    parent: str
+    """The id of the parent council."""
+    parent_name: str
+    """The parent council's name."""
+    proposal: str
+    """The id of the proposal in `council`."""
+    version: str
+    """The id of the exact version that is to be copied."""
+    title: str | None
+    """Its title; null if that has not arrived."""
+    by: PersonAnswer | None
+    """The member who asks the delegate to take it up; null if no one does."""
+    time: int
+    """When that member asked, or 0."""
+    state: Literal["waiting", "taken up", "unknown"]
+    """`taken up`: `copy` has a delegate's agreement, was put to a vote, or was adopted.
+
+    `unknown`: this node lacks the parent's log, or a part of the text.
+    """
+    copy: str | None
+    """The id of the delegate's proposal in `parent` that has the same title, text and files; null if there is none."""
+    changed: str | None
+    """The id of a proposal in `parent` that began as a copy, but has other words now; null if there is a `copy`."""
+
+
+class UpwardPlanAnswer(Answer, frozen=True):
+    """What a member needs in order to propose a text to a parent council, or a delegate to take it up."""
+
+    status: UpwardProposalAnswer
+    """The text, and how far it has come."""
+    is_delegate: bool
+    """True if the member is the council's delegate in the parent."""
+    parts: list[tuple[str, int]]
+    """The title, the text and each file, as the id of an operation and the index of its attachment."""
+    copied_parts: list[tuple[str, int]]
+    """The same for the copy, if there is one."""
+    files: list[FileAnswer]
+    """The attached files."""

@@ -1,0 +1,58 @@
+"""Propose a council's text to its parent council: a member asks, and the delegate takes it up."""
+
+from node.api.schemas.upward_proposals import UpwardPlanAnswer
+from node.client.motions import build_first_adoption
+from node.client.signer import MemberSigner
+from node.errors import Refused
+from protocol.ids import parse_operation_id
+
+__all__ = ["ask_delegate", "fetch_upward_plan", "propose_up", "read_original", "take_up"]
+
+
+def fetch_upward_plan(signer: MemberSigner, version: str, parent: str | None = None) -> UpwardPlanAnswer:
+    """Ask the node how far a version has come on its way to a parent council."""
+    parse_operation_id(version)
+    path = f"{signer.path}/upward-proposals/{version}"
+    return signer.client.get(path, UpwardPlanAnswer, member=signer.me.membership, parent=parent)
+
+
+def propose_up(signer: MemberSigner, version: str, parent: str | None) -> str:
+    """Ask the delegate, or take the text up if `signer` signs in the parent. Return its id in the signer's council."""
+    plan = fetch_upward_plan(signer, version, parent)
+    if plan.status.parent == signer.council.council:
+        return take_up(signer, plan, read_original(signer, plan))
+    ask_delegate(signer, plan)
+    return version
+
+
+def ask_delegate(member: MemberSigner, plan: UpwardPlanAnswer) -> None:
+    """Ask the delegate to take a text up, unless someone has."""
+    if plan.status.by is None:
+        member.sign("talk.about", council=parse_operation_id(plan.status.parent), on=plan.status.version)
+
+
+def read_original(signer: MemberSigner, plan: UpwardPlanAnswer) -> list[bytes]:
+    """Return the title, the text and the files that are to be copied."""
+    return _read_parts(signer, plan.status.council, plan.parts)
+
+
+def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes]) -> str:
+    """Copy a text into the parent council and move its adoption, as far as that is not done. Return the copy's id.
+
+    Raise `Refused` if the node names an earlier copy that differs from `original`.
+    """
+    (title, text, *files), copy = original, plan.status.copy
+    if copy is None:
+        copy = delegate.sign("proposal.open", title=title, text=text, files=files or None)
+    elif _read_parts(delegate, plan.status.parent, plan.copied_parts) != original:
+        raise Refused("upward-changed", f"The copy in {plan.status.parent_name} differs. Withdraw it, and try again.")
+    if plan.status.state != "taken up":
+        if any(file.name for file in plan.files):
+            delegate.sign("talk.names", on=copy, names="\n".join(file.name or "" for file in plan.files))
+        delegate.sign("motion.move", effect=build_first_adoption(copy), needs=[copy])
+    return copy
+
+
+def _read_parts(signer: MemberSigner, council: str, parts: list[tuple[str, int]]) -> list[bytes]:
+    paths = (f"/v1/councils/{council}/operations/{id}/contents/{index}" for id, index in parts)
+    return [b"".join(signer.client.read(path)) for path in paths]

@@ -1,0 +1,43 @@
+// Propose a text to a parent council, and take it up there as the delegate. form_actions.js passes these functions on.
+import { kept } from "../base/browser_storage.js";
+import { compare, encode, join } from "../base/codec.js";
+import { attached, earlier, publishFileNames } from "../talk/files.js";
+import { operationText, parseOperation, unhex } from "../base/ids.js";
+import { insistMatches } from "../base/mismatch.js";
+import { hash } from "../base/operation.js";
+import { findRecord } from "../copy/signed_records.js";
+import { call, voice } from "../sending/submit_operation.js";
+
+export async function proposeUp({ say }, { parent, version }) {
+  await say("talk.about", { council: parseOperation(parent), on: parseOperation(version) }, { needs: [version] });
+}
+
+// Return the bytes of a version's title, text and files, each checked against the hash that its author signed.
+async function readWording(council, version, salts) {
+  async function read(record, index) {
+    if (record.contents[index]) return record.contents[index][1];  // `findRecord` has checked it
+    const id = operationText(unhex(record.id)), [, digest, size] = record.described[index];
+    const data = new Uint8Array(await (await earlier(`/c/${council}/operations/${id}/contents/${index}`)).arrayBuffer());
+    insistMatches(data.length === size && !compare(await hash(join(unhex(salts[`${id}/${index}`]), data)), digest));
+    return data;
+  }
+  const record = await findRecord(council, parseOperation(version));
+  insistMatches(["proposal.open", "proposal.amend"].includes(record.kind));
+  let titled = record;
+  while (!Number.isInteger(titled.body.title)) titled = await findRecord(council, titled.body.replaces);
+  return Promise.all([read(titled, titled.body.title), ...[record.body.text, ...(record.body.files ?? [])].map((index) => read(record, index))]);
+}
+
+// Copy the version and move its adoption. After a broken connection, the next press finds the copy and goes on.
+export async function takeUp({ path, council }, { parent, version }) {
+  const device = await kept(`above ${parent}`);
+  if (!device) throw new Error("keyless");
+  const { plan: { status, files }, salts } = await call(`${path}/up/${parent}/${version}`, {});
+  const original = await readWording(council, version, salts), above = voice(device, parent);
+  if (status.copy) insistMatches(!compare(encode(original), encode(await readWording(parent, status.copy, salts))));
+  if (status.state === "taken up") return;
+  const body = { title: 0, text: 1, ...attached(original.slice(0, 2), original.slice(2)) };
+  const copy = status.copy ?? (await above.say("proposal.open", body, { files: original }));
+  if (files.some(({ name }) => name)) await publishFileNames(above, copy, files);
+  await above.say("motion.move", { effect: { kind: "adopt", proposal: parseOperation(copy), version: parseOperation(copy) } }, { needs: [copy] });
+}

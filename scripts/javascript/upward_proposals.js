@@ -1,0 +1,28 @@
+// Propose a council's text to its common council: a member asks, and the delegate takes it up.
+import { readId } from "./arguments.js";
+import { Refused } from "./node_client.js";
+
+const readParts = ({ client }, council, parts) => Promise.all(parts.map(([id, index]) => client.download(`/v1/councils/${council}/operations/${id}/contents/${index}`)));
+const isSame = (first, second) => first.length === second.length && first.every((bytes, index) => !Buffer.compare(bytes, second[index]));
+
+// Sign what is missing, and return the text's id in the signer's council.
+export async function proposeUp(signer, version, parent) {
+  readId(version, "version");
+  const plan = await signer.get(`/upward-proposals/${version}`, { member: signer.me.membership, parent }), { status } = plan;
+  if (status.parent === signer.council) return takeUp(signer, plan);
+  if (!status.by) await signer.sign("talk.about", { council: status.parent, on: version }, { needs: [version] });
+  return version;
+}
+
+async function takeUp(signer, plan) {
+  const { status } = plan, original = await readParts(signer, status.council, plan.parts), [title, text, ...files] = original;
+  if (status.copy && !isSame(original, await readParts(signer, status.parent, plan.copied_parts))) {
+    throw new Refused("upward-changed", `The copy in ${status.parent_name} differs. Withdraw it, and try again.`);
+  }
+  const copy = status.copy ?? (await signer.sign("proposal.open", { title, text, ...(files.length && { files }) }));
+  if (status.state === "taken up") return copy;
+  const names = plan.files.map(({ name }) => name);
+  if (names.some(Boolean)) await signer.sign("talk.names", { on: copy, names: names.join("\n") });
+  await signer.sign("motion.move", { effect: { kind: "adopt", proposal: copy, version: copy } }, { needs: [copy] });
+  return copy;
+}

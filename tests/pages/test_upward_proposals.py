@@ -1,0 +1,35 @@
+"""In a browser, a member proposes a text to the federation, and the delegate takes it up."""
+
+import pytest
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id
+from tests.pages.halls import find_barriers, open_pending_item, wait_until_interactive
+from tests.pages.other_councils import FAY, GUS
+from tests.pages.test_parent_council import KEEP
+
+pytestmark = pytest.mark.long
+
+
+def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
+    valley = format_operation_id(hall.others["The Valley"].council.id)
+    fay = phones.of(FAY, council="Mill Row")
+    fay.goto(f"{hall.place(hall.others['Mill Row'])}/new?what=proposal")
+    wait_until_interactive(fay)
+    fay.locator("#title").fill("A seed library")
+    fay.locator("#text").fill("Each commune saves seeds for the others.")
+    fay.locator("#files").set_input_files({"name": "seeds.txt", "mimeType": "text/plain", "buffer": b"a" * 70_000})
+    fay.get_by_role("button", name="Preview").last.click()
+    fay.get_by_role("button", name="Propose to The Valley").click()
+    expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
+
+    gus = phones.of(GUS, council="Mill Row")
+    gus.evaluate(KEEP, [f"above {valley}", list(GUS.device_seed(5))])
+    open_pending_item(gus, "A seed library")
+    assert find_barriers(gus) == []
+    gus.route("**/contents/2", lambda route: route.fulfill(body=b"b" * 70_000), times=1)
+    gus.get_by_role("button", name="Take it up").click()
+    expect(gus.locator("#upward [role=status]")).to_contain_text("does not match")
+    gus.get_by_role("button", name="Take it up").click()
+    for phone in (gus, fay):
+        expect(phone.locator("#upward")).to_contain_text("Taken up to The Valley, word for word")
