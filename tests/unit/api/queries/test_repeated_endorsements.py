@@ -10,7 +10,6 @@ from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.endorsing_federations import found_commune, found_federation
 from tests.page_client import open_pages
-from tests.pages.halls import request_to_join
 from tests.small_councils import Person, wire
 from tests.vectors.council_histories import run_tellers
 
@@ -22,7 +21,7 @@ WEEK = 7 * 86_400_000
 def decide(valley, kind):
     if kind == "text":
         return valley.adopt()[1]
-    request = request_to_join(valley.world, Person("Zoe"))
+    request = valley.world.request(valley.world.invite(valley.world.founder), Person("Zoe"))
     return valley.decide({"kind": "admit", "request": request}, request)["subject"]
 
 
