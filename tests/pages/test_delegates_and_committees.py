@@ -13,7 +13,8 @@ from tests.pages.test_reviews import MINE, agree_at_terminal
 def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: RunningHall) -> None:
     quin = phones.of(QUIN, council="Reed Lane")
     quin.get_by_role("link", name="Us", exact=True).click()
-    quin.get_by_role("link", name="See their questions").click()
+    quin.get_by_role("link", name="See The Glen").click()
+    quin.get_by_role("link", name="You are our delegate").click()
     parent_url = quin.url
     quin.get_by_text("Cannot sign there on this phone?").click()
     words = quin.get_by_label("Your 24 recovery words")
@@ -33,7 +34,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
 
     pia = phones.of(PIA, council="Reed Lane")
     pia.goto(parent_url)
-    pia.get_by_text("Quin should step down").click()
+    pia.get_by_text("Propose to recall Quin").click()
     assert find_barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
@@ -43,7 +44,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     agree_at_terminal(hall, "Reed Lane", RAE, pia)
     pia.goto(parent_url)
     expect(pia.get_by_role("heading", name="Who could represent us?")).to_be_visible()
-    expect(pia.get_by_text("Quin should step down")).to_have_count(0)
+    expect(pia.get_by_text("Propose to recall Quin")).to_have_count(0)
 
     # All members together can overturn a committee's decision.
     pia.get_by_role("link", name="Us", exact=True).click()

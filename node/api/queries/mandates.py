@@ -8,7 +8,7 @@ import msgspec
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, VoiceAnswer
-from node.councils.visitor_view import CouncilSource
+from node.councils.visitor_view import CouncilSource, VisitorView
 from protocol.council.council import Council
 from protocol.council.federation.term_limits import TermHistory
 from protocol.ids import Membership, format_did_key, format_operation_id
@@ -201,12 +201,12 @@ def get_delegate_name(service: CouncilSource, parent: Council, child: bytes, per
     """Return the name of `person`, who is a delegate of the council `child` in the council `parent`.
 
     If this node has the log of `child`, the name comes from there. If `child` itself consists of councils, it comes
-    from the one that sent the delegate.
+    from the one that sent the delegate, except for visitors of the pages, who need not belong to that one.
     """
     child_council = service.councils.get(child)
     if child_council is None:
         return PeopleNames(service, parent).key_holder(person, child)
-    for link in child_council.head.seats.values():
+    for link in () if isinstance(service, VisitorView) else child_council.head.seats.values():
         mandate = link.mandates.get(child_council.id)
         if mandate is not None and person in dict(mandate.delegates) and link.council != parent.id:
             return get_delegate_name(service, child_council, link.council, person)

@@ -78,12 +78,10 @@ class OpenQuestions(NamedTuple):
     more: int
 
 
-def list_open_questions(visit: Visit, *, short: bool) -> OpenQuestions:
+def list_open_questions(visit: Visit) -> OpenQuestions:
     """List the votes, endorsements and surveys among the member communes that have no result yet.
 
-    Those that are still open come first, sorted by deadline.
-
-    short: return only as many as fit on the home page.
+    Those that are still open come first, sorted by deadline. Only those that fit on the home page are described.
     """
     faults, now = visit.service.faults, get_reader(visit).now
     surveys = hooks.list_commune_questions.collect(faults, visit)
@@ -96,7 +94,7 @@ def list_open_questions(visit: Visit, *, short: bool) -> OpenQuestions:
         *((survey.until, survey) for survey in surveys),
     ]
     questions.sort(key=lambda entry: (entry[0] <= now, entry[0]))
-    shown = [question for _, question in questions[: _MAX_HOME_QUESTIONS if short else None]]
+    shown = [question for _, question in questions[:_MAX_HOME_QUESTIONS]]
 
     def describe(question: Ballot | CommuneQuestion) -> AskedQuestion:
         if isinstance(question, CommuneQuestion):

@@ -54,7 +54,7 @@ def build_decision_path(
         )
     ]
     if seat is not None and seat.seat is not None:
-        address = f"{visit.path}/above/{parent}" if adopted is None else _get_item_path(visit, adopted)
+        address = f"{visit.path}/federation/{parent}/delegate" if adopted is None else _get_item_path(visit, adopted)
         steps.append(PathStep(words.describe_seat_vote(seat.seat, language), address))
     if ballot.endorsement is not None:
         return [*steps, PathStep(result_text, "#councils")]

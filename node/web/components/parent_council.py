@@ -1,42 +1,16 @@
-"""A parent council as the members of a member council see it: whether they belong to it, and what it decided."""
+"""A parent council as the members of a member council see it: whether they belong to it, and their delegate."""
 
-from typing import NamedTuple
-
-from node.api.messages import status
-from node.api.messages.binding_decisions import describe_parent_result
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import capitalize
-from node.api.messages.referrals import Referral, find_entry_referral
-from node.api.messages.waiting_effects import quote_effect
-from node.api.queries.ballot_results import find_epoch_effect
-from node.api.queries.binding_decisions import list_endorsement_results
 from node.api.queries.councils_above import list_questions
-from node.api.queries.decisions import list_decisions
 from node.api.queries.mandates import list_mandates
 from node.api.queries.seats import build_seats
-from node.api.schemas.mandates import MandateAnswer
-from node.api.schemas.news import DecidedAnswer
-from node.web.components.matters import get_ballot_matter
+from node.api.queries.upward_proposals import list_upward_proposals
+from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
+from node.api.schemas.upward_proposals import UpwardProposalAnswer
 from node.web.rendering import get_reader
 from node.web.visits import AccessDenied, Visit
 from protocol.council.council import Council
-from protocol.council.operations.kinds import Move
-from protocol.council.operations.seats import SeatChild
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import Membership, format_operation_id, parse_operation_id
-
-
-class ParentDecision(NamedTuple):
-    """A decision of a parent council, as it is listed for the people of a member council.
-
-    what: its title or description.
-    how: its outcome, in sentences.
-    address: the page on which the member council was asked about it, if it was.
-    """
-
-    what: str
-    how: str
-    address: str | None = None
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 def describe_missing_vote(visit: Visit, parent: Council | None, name: str) -> str | None:
@@ -65,84 +39,15 @@ def describe_missing_vote(visit: Visit, parent: Council | None, name: str) -> st
     )
 
 
-def describe_parent_decisions(visit: Visit, parent: Council) -> list[ParentDecision]:
-    """List the decisions of a parent council, the latest first.
-
-    If its member councils were asked whether they agree to a text, the description says whether the text is in force.
-    """
-    reader, own_id = get_reader(visit), visit.council.id
-    endorsements = [
-        decision
-        for decision in list_endorsement_results(visit.service, visit.council)
-        if parse_operation_id(decision.id) in parent.box.ballots
-    ]
-    listed_titles = {decision.title for decision in endorsements}
-    entries = [
-        (
-            decision.time,
-            ParentDecision(
-                decision.title or "",
-                status.describe_decision(decision, reader).words,
-                f"{visit.path}/asked/{decision.id}",
-            ),
-        )
-        for decision in endorsements
-    ]
-    for decision in list_decisions(visit.service, parent):
-        ballot = parent.box.ballots.get(parse_operation_id(decision.id))
-        if (ballot is not None and ballot.endorsing) or decision.kind in ("in-force", "returned"):
-            continue  # The endorsement results above already cover this.
-        settled = (
-            parent.settled.get(parse_operation_id(decision.id)) if ballot is None else find_epoch_effect(parent, ballot)
-        )
-        referral = None if settled is None else find_entry_referral(parent, settled[1])
-        if referral is not None and any(
-            one.above and one.above.endorsement.subject == referral.subject.hex() for one in endorsements
-        ):
-            continue
-        was_asked = ballot is not None and any(member.person == own_id for member in ballot.roll.values())
-        address = f"{visit.path}/asked/{decision.id}" if was_asked else None
-        if decision.kind != "adopt" or decision.title not in listed_titles:
-            day = capitalize(f"{reader.language.day(decision.time, reader.now)}.", reader.language)
-            summary = (
-                None
-                if decision.brief is None
-                else describe_parent_result(
-                    visit.names.council(parent.id),
-                    decision.brief,
-                    reader.language,
-                    "" if ballot is None else get_ballot_matter(parent, ballot),
-                )
-            )
-            outcome = summary or (status.describe_decision(decision, reader).words if decision.brief else day)
-            ended = f" {capitalize(decision.ended, reader.language)}." if decision.ended else ""
-            entries.append(
-                (
-                    decision.time,
-                    ParentDecision(_describe_decision(visit, parent, decision, referral), f"{outcome}{ended}", address),
-                )
-            )
-    return [decision for _, decision in sorted(entries, key=lambda entry: -entry[0])]
+def find_sitting_delegate(mandate: MandateAnswer) -> DelegateAnswer | None:
+    """Return the delegate who can act under a mandate now, if there is one."""
+    return mandate.delegates[0] if mandate.state == "running" and mandate.delegates and not mandate.void else None
 
 
-def _describe_decision(visit: Visit, parent: Council, decision: DecidedAnswer, referral: Referral | None) -> str:
-    """Return the heading under which this council's members see a parent council's decision.
-
-    That is its title, or else its description in quotes. An admitted council gets one like `Oakfield has a seat there`.
-    """
-    language, fact = get_reader(visit).language, parent.motions.get(parse_operation_id(decision.id))
-    if referral is not None:
-        return language.gettext("Proposed: %(what)s", what=quote_effect(visit.service, parent, referral.effect))
-    effect = fact.body.effect if fact is not None and isinstance(fact.body, Move) else None
-    if (
-        isinstance(effect, SeatChild)
-        and (name := PeopleNames(visit.service, parent).applicant_council(effect.application)) is not None
-    ):
-        if Membership(effect.application) in parent.head.members:
-            return language.gettext("%(council)s has a seat there", council=name)
-        return language.gettext("%(council)s no longer has a seat there", council=name)
-    # Quote the text, since "we" in it means the members of the parent council.
-    return decision.title or language.gettext("“%(title)s”", title=capitalize(decision.words, language))
+def list_waiting_proposals(visit: Visit, parent: str) -> list[UpwardProposalAnswer]:
+    """List the texts that our members have proposed to a parent council, and that our delegate has not taken up."""
+    proposals = list_upward_proposals(visit.service, visit.council)
+    return [one for one in proposals if one.parent == parent and one.state == "waiting"]
 
 
 def get_mandate(visit: Visit, parent: str) -> MandateAnswer:

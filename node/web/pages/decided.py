@@ -214,7 +214,7 @@ def _list_roles(visit: Visit) -> list[tuple[str, str, str]]:
         (
             mandate.delegates[0].name,
             language.gettext("Represents us in %(council)s", council=mandate.parent_name),
-            f"{visit.path}/above/{mandate.parent}",
+            f"{visit.path}/federation/{mandate.parent}/delegate",
         )
         for mandate in mandates
         if mandate.state == "running" and mandate.delegates and not mandate.void

@@ -1,0 +1,128 @@
+"""A federation's communes, computers and upper tier, as its page shows them.
+
+Nothing here reads what happens inside a commune, so a shared host shows what a separate computer would.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Final, Literal, NamedTuple
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.federation_questions import list_federation_questions
+from node.api.queries.seats import find_seat
+from node.web.components.federation_picture import PictureCommune, UpperTier
+from node.web.components.tellers import TellerStatus, list_teller_status
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_operation_id
+
+_MISSED_QUESTIONS: Final = 3
+
+
+class SeatRow(NamedTuple):
+    """A member council. reviews: whether it only asks questions about decisions."""
+
+    commune: PictureCommune
+    is_suspended: bool
+    reviews: bool
+
+
+class Counting(NamedTuple):
+    """How many of a federation's tellers there are, and are needed, and those that this computer cannot reach."""
+
+    total: int
+    needed: int
+    absent: list[TellerStatus]
+
+
+class TierRow(NamedTuple):
+    """A council in which the federation has a seat.
+
+    sender: the name of the commune from which the federation's delegate comes; empty if from none.
+    until: the end of that delegate's term in ms; None if there is no delegate.
+    """
+
+    id: str
+    tier: UpperTier
+    sender: str
+    until: int | None
+
+
+def describe_counting(visit: Visit, parent: Council) -> Counting:
+    """Return the state of a federation's tellers, as seen from this computer."""
+    tellers = list_teller_status(visit.hall.local, parent, PeopleNames(visit.service, parent))
+    return Counting(len(tellers), parent.charter.profile().q, [one for one in tellers if not one.reached])
+
+
+def list_seat_rows(visit: Visit, parent: Council) -> list[SeatRow]:
+    """List a federation's member councils by name. Ours is the reader's council, or the one that she represents."""
+    names, quiet = PeopleNames(visit.service, parent), _list_quiet_seats(visit, parent)
+    ours = visit.me if parent is visit.council else find_seat(parent, visit.council.id)
+    statuses = list_teller_status(visit.hall.local, parent, names)
+    reached = {teller.node: status.reached for teller, status in zip(parent.head.tellers, statuses, strict=True)}
+    rows = []
+    for seat, link in parent.head.seats.items():
+        own = [reached[node] for node in (*link.nodes, *(node for _, node in link.tellers)) if node in reached]
+        teller: Literal["on", "off"] | None = None if not own else "on" if all(own) else "off"
+        commune = _describe_seat(visit, parent, names, seat)
+        status, check = parent.head.members[Membership(seat)].seat, parent.charter.check
+        rows.append(
+            SeatRow(
+                commune._replace(is_ours=seat == ours, is_quiet=seat in quiet, teller=teller),
+                is_suspended=status is not None and status.suspended,
+                reviews=check is not None and check.id == link.council,
+            )
+        )
+    return sorted(rows, key=lambda row: row.commune.name.casefold())
+
+
+def _describe_seat(visit: Visit, parent: Council, names: PeopleNames, seat: bytes) -> PictureCommune:
+    link, member = parent.head.seats[seat], parent.head.members[Membership(seat)]
+    speaks = bool(member.devices) and member.seat is not None and member.seat.speaks(visit.service.clock())
+    return PictureCommune(names.council(link.council), link.people, has_delegate=speaks)
+
+
+def _list_quiet_seats(visit: Visit, parent: Council) -> set[bytes]:
+    """Return the seats that missed the last three counted questions, and whose delegates did nothing about any since.
+
+    A commune's lost ballot also arrives as silence, so an active delegate is enough to count as heard.
+    """
+    unheard, quiet, missed = set(parent.head.seats), set[bytes](), Counter[bytes]()
+    for question in sorted(list_federation_questions(visit.service, parent, None), key=lambda one: -one.time):
+        ballots = [ballot for ballot in (question.vote, question.asking) if ballot is not None and not ballot.drawn]
+        unheard -= {question.proposer, *question.assents, *_list_answering_seats(ballots)}
+        missed.update({seat for ballot in ballots if ballot.certified for seat in ballot.roll})
+        quiet |= {seat for seat in unheard if missed[seat] >= _MISSED_QUESTIONS}
+        if unheard <= quiet:
+            break
+    return quiet
+
+
+def _list_answering_seats(ballots: Sequence[Ballot]) -> Iterator[bytes]:
+    for ballot in ballots:
+        yield from (cast.voter for cast in ballot.casts.values())
+        yield from (seat for seat, one in ballot.obedience().items() if one.point.instruction is not None)
+
+
+def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
+    """Yield the councils in which a federation has a seat, as far as their logs are on this node."""
+    service = visit.service
+    for id in sorted(parent.head.parents & service.councils.keys()):
+        top = service.councils[id]
+        if (own_seat := find_seat(top, parent.id)) is None:
+            continue
+        names = PeopleNames(service, top)
+        districts = {seat: _describe_seat(visit, top, names, seat) for seat in top.head.seats}
+        others = sorted((one for seat, one in districts.items() if seat != own_seat), key=lambda one: one.name)
+        tier = UpperTier(names.council(id), sum(one.people for one in districts.values()), others)
+        mandate = parent.head.mandates.get(id)
+        if mandate is None or not districts[own_seat].has_delegate:
+            yield TierRow(format_operation_id(id), tier, "", None)
+            continue
+        senders = (
+            PeopleNames(service, parent).council(link.council)
+            for link in parent.head.seats.values()
+            if parent.id in link.mandates and mandate.delegates[0][0] in dict(link.mandates[parent.id].delegates)
+        )
+        yield TierRow(format_operation_id(id), tier, next(senders, ""), mandate.until)

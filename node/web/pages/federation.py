@@ -1,0 +1,114 @@
+"""The page of a federation: its communes, our delegate, its computers and its questions.
+
+Members of a commune and the delegates inside the federation see the same page.
+"""
+
+from typing import Any, Final
+
+from litestar import Response, get
+from litestar.params import FromPath, FromQuery
+from litestar.response import Redirect
+
+from node import hooks
+from node.api.queries.asked import fetch_asked_lines
+from node.api.queries.federation_questions import list_federation_questions
+from node.api.queries.seats import find_seat, is_common_council
+from node.api.schemas.asked import AskedLine
+from node.web.components.federation_overview import describe_counting, list_seat_rows, list_upper_tiers
+from node.web.components.federation_picture import draw_federation
+from node.web.components.parent_council import (
+    describe_missing_vote,
+    find_sitting_delegate,
+    get_mandate,
+    list_waiting_proposals,
+)
+from node.web.components.question_rows import build_question_row
+from node.web.components.tellers import describe_parent_silence, list_leaving_warnings
+from node.web.delegate_roles import find_represented_council, list_parent_visits
+from node.web.rendering import get_reader, render_page
+from node.web.visits import Visit, VisitDependency
+from protocol.council.council import Council
+from protocol.ids import format_did_key, format_operation_id, parse_operation_id
+
+_PAGE_LENGTH: Final = 10
+_MAX_DEBATED: Final = 20
+
+
+@get("/c/{council:str}/federation/{parent:str}")
+async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: FromQuery[int] = 0) -> Response[str]:
+    """Show a parent of this council, or this council itself. skip: how many questions to leave out, for paging."""
+    id, language = parse_operation_id(parent), get_reader(visit).language
+    council, name, is_inside = visit.service.councils.get(id), visit.names.council(id), id == visit.council.id
+    home = find_represented_council(visit) if is_inside else visit
+    has_left = home is None or (is_inside and id not in home.council.head.parents)
+    mandate = None if home is None or has_left else get_mandate(home, parent)
+    delegate = None if mandate is None else find_sitting_delegate(mandate)
+    is_seated = council is not None and (is_inside or find_seat(council, visit.council.id) is not None)
+    seats = [] if council is None else list_seat_rows(visit, council)
+    tiers = list(list_upper_tiers(visit, council)) if council is not None and is_seated else []
+    communes = [row.commune for row in seats]
+    shown = delegate.name if delegate and is_seated else ""
+    return render_page(
+        visit,
+        "federation.html",
+        "us",
+        parent=parent,
+        name=name,
+        is_inside=is_inside,
+        is_seated=is_seated,
+        enters=is_inside or any(one.council is council for one in list_parent_visits(visit)),
+        home_path=None if home is None else home.path,
+        mandate=mandate,
+        delegate=delegate,
+        mine=delegate is not None and delegate.person == format_did_key(visit.person),
+        seats=seats,
+        tiers=tiers,
+        picture=draw_federation(name, communes, language, shown, tiers[0].tier if tiers else None) if seats else None,
+        counting=None if council is None else describe_counting(visit, council),
+        standing=None if is_inside else describe_missing_vote(visit, council, name),
+        stopped=describe_parent_silence(visit, id, language),
+        warnings=[] if is_inside else list_leaving_warnings(visit, id),
+        waiting=[] if skip or home is None else list_waiting_proposals(home, parent),
+        surveys=hooks.list_commune_questions.collect(visit.service.faults, visit) if is_inside and not skip else [],
+        debated=[] if skip or is_inside else await _fetch_other_debates(visit, id),
+        **_describe_questions(visit, council, max(skip, 0)),
+    )
+
+
+def _describe_questions(visit: Visit, parent: Council | None, skip: int) -> dict[str, Any]:
+    """Return one page of the federation's questions, and the value of `skip` for the next page, if there is one."""
+    if parent is None:
+        return {"questions": [], "older": None}
+    questions = list_federation_questions(visit.service, parent, None if parent is visit.council else visit.council)
+    end = max(skip + _PAGE_LENGTH, min(sum(one.is_open for one in questions), _MAX_DEBATED))
+    rows = visit.service.faults.build_each(
+        "features", "a federation's question", questions[skip:end], lambda one: build_question_row(visit, parent, one)
+    )
+    return {"questions": rows, "older": end if len(questions) > end else None}
+
+
+async def _fetch_other_debates(visit: Visit, parent: bytes) -> list[AskedLine]:
+    """List what is being discussed a tier above the federation, or in the federation itself if its log is not here."""
+    council = visit.service.councils.get(parent)
+    wanted = set(map(format_operation_id, [parent] if council is None else council.head.parents))
+    if visit.is_for_download or not wanted:
+        return []
+    lines = await fetch_asked_lines(visit.service, visit.hall.local.ask_teller, visit.council)
+    listed = set() if council is None else set(map(format_operation_id, council.box.ballots))
+    return [one for one in lines if one.open and one.council in wanted and one.id not in listed][:_MAX_DEBATED]
+
+
+@get("/c/{council:str}/above/{parent:str}", sync_to_thread=False)
+def redirect_to_parent(visit: VisitDependency, parent: FromPath[str]) -> Redirect:
+    """Lead bookmarks and sent notifications to a parent's page."""
+    return Redirect(f"{visit.path}/federation/{get_mandate(visit, parent).parent}")
+
+
+@get("/c/{council:str}/delegates", sync_to_thread=False)
+def redirect_to_federation(visit: VisitDependency) -> Redirect:
+    """Lead bookmarks to a common council's own page."""
+    page = f"federation/{format_operation_id(visit.council.id)}" if is_common_council(visit.council) else "us"
+    return Redirect(f"{visit.path}/{page}")
+
+
+ROUTES = [show_federation, redirect_to_parent, redirect_to_federation]

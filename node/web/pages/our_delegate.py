@@ -1,0 +1,203 @@
+"""The page of our delegate in a parent council: her term and record, and how to renew, replace or recall her."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final, NamedTuple
+
+import msgspec
+from litestar import Response, get, post
+from litestar.params import FromPath, FromQuery
+
+from node.api.queries.ballot_drafts import build_ballot_draft
+from node.api.queries.councils import count_voters
+from node.api.queries.federation_questions import FederationQuestion, find_delegate_assent, list_federation_questions
+from node.api.queries.mandate_renewal import find_mandate_ballot, get_voting_time, plan_renewal
+from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegates
+from node.api.queries.motion_drafts import build_motion_plan
+from node.api.queries.seat_votes import build_seat_vote
+from node.api.queries.seats import find_seat
+from node.api.schemas import AgreeingAnswer
+from node.api.schemas.ballot_drafts import BallotAsked
+from node.api.schemas.mandates import MandateAnswer
+from node.errors import Refused
+from node.parsing.durations import DEFAULT_TERM_SECONDS
+from node.web.components.parent_council import (
+    describe_missing_vote,
+    find_sitting_delegate,
+    get_mandate,
+    list_waiting_proposals,
+)
+from node.web.components.parent_membership import encode_delegates
+from node.web.components.question_rows import QuestionRow, build_question_row, find_own_seat
+from node.web.rendering import render_page
+from node.web.visits import Visit, VisitDependency
+from protocol.codec import encode
+from protocol.council.council import Council
+from protocol.council.operations.seats import Mandated, Recall
+from protocol.council.voting.ballot_terms import get_petition_threshold
+from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
+from protocol.light_client.mandate import MAX_DELEGATES
+
+_PAGE_LENGTH: Final = 6
+
+
+class BallotOffer(NamedTuple):
+    """A vote on a mandate. ends: when a new one would end, in ms. running: the id of one that is open already."""
+
+    ends: int
+    running: str | None
+
+
+class BallotPlan(msgspec.Struct, frozen=True):
+    """The `ballot.open` to sign, with its body in hex CBOR, or else the id of the ballot that is `running` already."""
+
+    running: str | None = None
+    body: str = ""
+    texts: list[str] = []
+    needs: list[str] = []
+
+
+class RenewalPlan(msgspec.Struct, frozen=True):
+    """A further term, in ms, and what its delegate signs to move it."""
+
+    since: int
+    until: int
+    motion: AgreeingAnswer
+
+
+@get("/c/{council:str}/federation/{parent:str}/delegate", sync_to_thread=False)
+def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery[int] = 0) -> Response[str]:
+    """Show who represents us in a parent council. skip: how many lines of the record to leave out, for paging."""
+    mandate, id, me = get_mandate(visit, parent), parse_operation_id(parent), format_did_key(visit.person)
+    council, delegate = visit.service.councils.get(id), find_sitting_delegate(mandate)
+    consents, renewal = list_delegates(visit.council, id), plan_renewal(visit.service, visit.council, id, visit.person)
+    questions = [] if council is None else list_federation_questions(visit.service, council, visit.council)
+    end = max(skip, 0) + _PAGE_LENGTH
+    shown, name = questions[end - _PAGE_LENGTH : end], delegate.name if delegate else ""
+    return render_page(
+        visit,
+        "our_delegate.html",
+        "us",
+        mandate=mandate,
+        delegate=delegate,
+        person=me,
+        mine=delegate is not None and delegate.person == me,
+        lost=mandate.state == "running" and is_delegate_key_lost(visit.council, id),
+        soon=mandate.until is not None and mandate.until - MANDATE_WARNING_MS <= visit.service.clock(),
+        enters=council is not None and visit.hall.find_membership(council, visit.device) is not None,
+        standing=describe_missing_vote(visit, council, mandate.parent_name),
+        record=[] if council is None else list(_list_record(visit, council, shown, name)),
+        older=end if len(questions) > end else None,
+        waiting=list_waiting_proposals(visit, parent),
+        needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),
+        term=mandate.limits["term"] if mandate.limits else DEFAULT_TERM_SECONDS,
+        rests=me in mandate.resting,
+        others=encode_delegates([one for one in consents[1:] if format_did_key(one.person) not in mandate.resting]),
+        beside=encode_delegates(consents) if _can_step_in(visit, council, mandate) else None,
+        renewal=renewal,
+        renewed=encode_delegates(renewal.delegates) if renewal else None,
+        renewal_ballot=_offer_ballot(visit, renewal) if renewal else None,
+        recall_ballot=_offer_ballot(visit, Recall(id, consents[0].person)) if consents else None,
+    )
+
+
+def _list_record(
+    visit: Visit, parent: Council, questions: Sequence[FederationQuestion], delegate: str
+) -> Iterator[tuple[QuestionRow, str | None]]:
+    """Yield each question's row, with the name of the person who voted or agreed for us unless that is `delegate`."""
+    for question in questions:
+        assent = find_delegate_assent(visit.service, parent, visit.council, question)
+        name = assent.name if assent else None
+        if question.vote is not None and (seat := find_own_seat(visit, question.vote)) is not None:
+            vote = build_seat_vote(visit.service, parent, question.vote, seat)
+            name = name if vote.said is None else vote.delegate
+        yield build_question_row(visit, parent, question), None if name == delegate else name
+
+
+def _offer_ballot(visit: Visit, effect: Mandated | Recall) -> BallotOffer | None:
+    """Return the vote to offer on a renewal or a recall, if any.
+
+    Where only some members may start votes, a renewal gets none, since the others could not start one on a recall.
+    """
+    council, rules = visit.council, visit.council.charter.ballots
+    is_restricted = rules.supporters > 1 or bool(council.head.offices.get(rules.openers))
+    if is_restricted and get_petition_threshold(effect, council.charter) is None:
+        return None
+    running = find_mandate_ballot(visit.service, council, effect)
+    ends = visit.service.clock() + 1000 * get_voting_time(council, effect)
+    return BallotOffer(ends, None if running is None else format_operation_id(running))
+
+
+def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -> bool:
+    """Return whether the reader can be added as a substitute for our delegate without any other change.
+
+    Adding someone starts a new term for the delegate, so this is not possible if our rules limit the number of terms.
+
+    parent: the parent council, None if its log is not on this node.
+    """
+    member = visit.council.head.members[visit.me]
+    return (
+        mandate.state == "running"
+        and not mandate.void
+        and mandate.limits is None
+        and 0 < len(mandate.delegates) < MAX_DELEGATES
+        and member.seat is None
+        and all(delegate.person != format_did_key(member.person) for delegate in mandate.delegates)
+        and parent is not None
+        and find_seat(parent, visit.council.id) is not None
+    )
+
+
+@post("/c/{council:str}/recall/{parent:str}/{person:str}", status_code=200, sync_to_thread=False)
+def draft_recall(visit: VisitDependency, parent: FromPath[str], person: FromPath[str]) -> AgreeingAnswer:
+    """Return what a member has to sign in order to recall the delegate with this `did:key` from a parent council."""
+    return build_motion_plan(visit.council, Recall(parse_operation_id(parent), parse_did_key(person)), visit.me)
+
+
+@post("/c/{council:str}/recall/{parent:str}/{person:str}/vote", status_code=200, sync_to_thread=False)
+def draft_recall_ballot(visit: VisitDependency, parent: FromPath[str], person: FromPath[str]) -> BallotPlan:
+    """Return what a member has to sign in order to start a vote on that recall."""
+    mandate = get_mandate(visit, parent)
+    name = next((one.name for one in mandate.delegates if one.person == person), None)
+    if name is None:
+        raise Refused("mandate-changed", "That person is not a delegate.")
+    title = visit.names.language.gettext("Recall %(name)s from %(council)s?", name=name, council=mandate.parent_name)
+    return _plan_ballot(visit, Recall(parse_operation_id(parent), parse_did_key(person)), title)
+
+
+@post("/c/{council:str}/renewal/{parent:str}", status_code=200, sync_to_thread=False)
+def draft_renewal(visit: VisitDependency, parent: FromPath[str]) -> RenewalPlan:
+    """Return what the sitting delegate has to sign in order to ask for a further term."""
+    effect = _get_renewal(visit, parent)
+    motion = build_motion_plan(visit.council, effect, visit.me, visit.service.clock())
+    return RenewalPlan(effect.since, effect.until, motion)
+
+
+@post("/c/{council:str}/renewal/{parent:str}/vote", status_code=200, sync_to_thread=False)
+def draft_renewal_ballot(visit: VisitDependency, parent: FromPath[str]) -> BallotPlan:
+    """Return what the sitting delegate has to sign in order to start a vote on a further term."""
+    effect, names = _get_renewal(visit, parent), visit.names
+    title = names.language.gettext(
+        "Another term for %(name)s in %(council)s?",
+        name=names.key_holder(visit.person),
+        council=names.council(effect.parent),
+    )
+    return _plan_ballot(visit, effect, title)
+
+
+def _get_renewal(visit: Visit, parent: str) -> Mandated:
+    effect = plan_renewal(visit.service, visit.council, parse_operation_id(parent), visit.person)
+    if effect is None:
+        raise Refused("mandate-changed", "Only the sitting delegate can ask for a further term with the same key.")
+    return effect
+
+
+def _plan_ballot(visit: Visit, effect: Mandated | Recall, title: str) -> BallotPlan:
+    if (running := find_mandate_ballot(visit.service, visit.council, effect)) is not None:
+        return BallotPlan(running=format_operation_id(running))
+    lasts, terms = get_voting_time(visit.council, effect), encode({"effect": effect.data()})
+    asked = BallotAsked(membership=format_operation_id(visit.me), title=title, lasts=lasts, terms=terms)
+    draft = build_ballot_draft(visit.hall.local, visit.council, asked)
+    return BallotPlan(body=draft.body.hex(), texts=draft.texts, needs=draft.needs)
+
+
+ROUTES = [show_delegate, draft_recall, draft_recall_ballot, draft_renewal, draft_renewal_ballot]
