@@ -47,7 +47,7 @@ REFUSAL_MESSAGES: Final = {
         "Nothing was started, because something else that you agreed to here would be decided too. Withdraw that agreement under “Topics”, and press again."
     ),
     "start-lapse": gettext_noop(
-        "Nothing was started, because one of the steps would fail. The administrator can see which with “moot federation start”."
+        "Nothing was started, because one of the steps would fail. Leave out a commune that you are unsure of, and press again."
     ),
     "admitted": gettext_noop("They are already a member."),
     "adopted": gettext_noop("That has already been decided."),

@@ -13,7 +13,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, wait_until_idle, wait_until_interactive
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
-from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
+from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.small_assemblies import DAY
 from tests.warm_moot import PreloadedMoot
 

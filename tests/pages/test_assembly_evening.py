@@ -18,7 +18,7 @@ from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
 from tests.clocks import use_clock
 from tests.pages.halls import SETTINGS, find_barriers, wait_until_idle
-from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
+from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.small_councils import Person
 from tests.warm_moot import PreloadedMoot
 

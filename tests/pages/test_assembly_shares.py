@@ -9,7 +9,7 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
 from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, wait_until_done
-from tests.pages.test_new_federation import follow_links, press_button, run_commune
+from tests.pages.valleys import follow_links, press_button, run_commune
 from tests.small_councils import Person
 from tests.warm_moot import PreloadedMoot
 

@@ -8,14 +8,16 @@ from pathlib import Path
 
 import pytest
 import trio
-from playwright.sync_api import Browser
+from playwright.sync_api import Browser, expect
 
+from node.home.recovery_words import seed_to_words
 from node.storage.store import Store
 from tests.clocks import Clock, use_clock
 from tests.hosts import HostHome, host_council
+from tests.pages.editor import propose_text
 from tests.pages.gateways import start_warm_moot
-from tests.pages.halls import PhonePool, Phones, admit_member
-from tests.pages.test_new_federation import (
+from tests.pages.halls import PhonePool, Phones, admit_member, open_pending_item, wait_until_done
+from tests.pages.valleys import (
     EVA,
     JON,
     KIM,
@@ -26,8 +28,12 @@ from tests.pages.test_new_federation import (
     TOM,
     UMA,
     Commune,
-    begin_together,
+    follow_links,
+    found_on_phone,
+    press_button,
+    propose_joining,
     run_commune,
+    says_yes,
 )
 from tests.small_councils import Person, Teller, World, small_charter
 
@@ -70,6 +76,10 @@ def install_council(host: HostHome, label: str, name: str, *people: Person) -> N
 
 
 HILL, DOCK = "hjkhjkhjkh", "dcfdcfdcfd"
+FORGET_LEAVING = """async () => {
+  const { forget } = await import(`${STATIC}/browser_storage.js`);
+  await forget(`leave ${location.pathname.split("/")[2]}`);
+}"""
 
 
 def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) -> None:
@@ -84,4 +94,69 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         hill = stack.enter_context(open_hosted_commune(one, browser, HILL, "Hill", moot.clock))
         dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, "Dock", moot.clock))
         elder = stack.enter_context(run_commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
-        begin_together(hill, dock, elder)
+        lea, invitation = found_on_phone(hill)
+        says_yes(hill, MAX)
+        propose_joining(dock, invitation)
+        nia = dock.of(NIA)
+        open_pending_item(nia)
+        nia.get_by_text("I’d stand in if Otto cannot").click()
+        nia.get_by_label("Your 24 recovery words").fill(seed_to_words(NIA.seed))
+        press_button(nia, "Ask the others")
+        expect(nia.get_by_text("Otto would represent us, or Nia if Otto cannot.")).to_be_visible()
+        says_yes(dock, TOM, seen=True)
+        propose_joining(elder, invitation)
+        says_yes(elder, JON, seen=True)
+
+        # Lea starts without Elder. Her phone has lost the signature for leaving, so it asks for her words.
+        expect(lea.get_by_text("3 communes get a seat")).to_be_visible()
+        follow_links(lea, "Leave Elder out")
+        expect(lea.get_by_text("2 communes get a seat")).to_be_visible()
+        expect(lea.get_by_text("Only this hall’s computer counts")).to_be_visible()
+        lea.evaluate(FORGET_LEAVING)
+        press_button(lea, "Start with these communes")
+        lea.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
+        press_button(lea, "Start with these communes")
+        expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
+
+        # A later seat needs both delegates, and then the communes are asked.
+        lea = hill.of(LEA)
+        open_pending_item(lea, "Elder")
+        press_button(lea, "Yes, Elder may decide with us")
+        wait_until_done(lea, "Yes, Elder may decide with us")
+        dock.keeps(2)
+        otto = dock.of(OTTO)
+        open_pending_item(otto, "Elder")
+        press_button(otto, "Put it to the communes")
+        tom = dock.of(TOM)
+        open_pending_item(tom, "Let Elder join Valley")
+        expect(tom.get_by_text("Elder gets a vote in Valley")).to_be_visible()
+        propose_on_subject(hill, dock)
+
+
+def propose_on_subject(hill: Commune, dock: Commune) -> None:
+    """Let both communes hand a subject to the federation, whose delegates then put a text about it to them."""
+    for commune, who, other in ((hill, MAX, LEA), (dock, NIA, TOM)):
+        phone = commune.of(who)
+        phone.goto(f"{phone.url}/matters")
+        phone.get_by_label("Which subject?").fill("meadows")
+        press_button(phone, "Ask the others")
+        expect(phone.get_by_role("heading", name="Should we let Valley decide on “meadows”")).to_be_visible()
+        phone = commune.of(other)
+        open_pending_item(phone, "meadows")
+        press_button(phone, "Yes")
+        wait_until_done(phone, "Yes")
+    otto = dock.of(OTTO, "Valley")
+    valley = otto.url
+    otto.goto(f"{valley}/matters")
+    expect(otto.get_by_text("Handed over by Dock and Hill.")).to_be_visible()
+    otto.goto(f"{valley}/new?what=proposal")
+    otto.get_by_label("What should happen?").fill("A mower for all")
+    otto.get_by_label("The text", exact=True).fill("40 a month from each commune.")
+    otto.get_by_label("Which subject is it about?").select_option("meadows")
+    propose_text(otto)
+    lea = hill.of(LEA)
+    open_pending_item(lea, "A mower for all")
+    press_button(lea, "Put it to the communes")
+    tom = dock.of(TOM)
+    open_pending_item(tom, "A mower for all")
+    expect(tom.get_by_text("Subject: “meadows”.")).to_be_visible()

@@ -11,7 +11,7 @@ from node.api.schemas.votes import SecrecyAnswer
 from tests.clocks import use_clock
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, store_keys
-from tests.pages.test_new_federation import Commune, follow_links, press_button, run_commune
+from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.secret_ballots import RULES
 from tests.small_councils import Person
 from tests.walkthroughs.terminal import Step, Terminal

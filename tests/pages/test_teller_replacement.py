@@ -10,7 +10,7 @@ from node.api.schemas import CouncilAnswer, CouncilLine
 from tests.clocks import use_clock
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
-from tests.pages.test_new_federation import (
+from tests.pages.valleys import (
     EVA,
     JON,
     KIM,
@@ -22,9 +22,8 @@ from tests.pages.test_new_federation import (
     UMA,
     WEEK,
     Commune,
-    begin_together,
-    endorse_third_seat,
     follow_links,
+    found_valley,
     press_button,
     run_commune,
     says_yes,
@@ -51,8 +50,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
             stack.enter_context(run_commune(tmp_path, moot, browser, name, *people))
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
-        begin_together(hill, dock, elder)
-        endorse_third_seat(hill, dock, elder, moot.clock)
+        found_valley([hill, dock, elder], "Long Valley", offers=False)
         # Hill wants to leave, and the page explains what that means for the others.
         lea = hill.of(LEA)
         follow_links(lea, "Us")

@@ -15,6 +15,7 @@ from node.api.messages.objections import list_objections
 from node.api.messages.phrases import format_term
 from node.api.messages.referrals import find_referral, find_waiting
 from node.api.messages.status import list_reasons, list_signed_reasons
+from node.api.queries.applicant_codes import find_own_code
 from node.api.queries.mandates import list_mandates, list_retired_keys, list_substitutes, list_used_delegate_keys
 from node.api.queries.motions import build_motion_answer
 from node.api.queries.obsolete_motions import find_superseded_reason
@@ -136,7 +137,7 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
     if not has_joined and not join_motions and not (is_waiting and mandate_motions):
         if referral is None:
             raise AccessDenied
-        return Redirect(f"{visit.path}/below/{referral.subject.hex()}")
+        return Redirect(f"{visit.path}/question/{referral.subject.hex()}")
     best = max(
         mandate_motions,
         key=lambda motion: (len(motion.effect.delegates), len(council.count(motion).yes), motion.time),
@@ -159,6 +160,7 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
         asks=[format_operation_id(motion.id) for motion in asked],
         join=None if has_joined or not join_motions else format_operation_id(join_motions[0].id),
         belongs=has_joined,
+        code=find_own_code(council, id),
         speaks=[names.key_holder(delegate.person) for delegate in delegates],
         mandate=mandate if _is_running(mandate) else None,
         words=_find_invitation_text(visit, join_motions),

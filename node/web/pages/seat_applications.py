@@ -8,9 +8,10 @@ from urllib.parse import urlencode
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import FromPath, RawBody
+from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.messages.reach import has_failed_check
+from node.api.queries.federation_start import can_start
 from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.peers import build_reach
@@ -20,12 +21,13 @@ from node.federation.seat_applications import verify_application
 from node.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
 from node.web.components.commune_invitation import build_council_address, format_invitation
-from node.web.components.parent_membership import can_leave_to_communes
+from node.web.components.parent_membership import can_leave_to_communes, find_unused_seat
 from node.web.components.qr_codes import render_qr_code
+from node.web.components.start_overview import build_start_overview
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.operations.seats import SeatChild
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 
 _MAX_APPLICATION_BYTES: Final = 16 << 20
 """The largest application that can be uploaded, in bytes."""
@@ -67,22 +69,31 @@ class _Applicant(NamedTuple):
 
 
 @get("/c/{council:str}/communes", sync_to_thread=False)
-def show_seat_applications(visit: VisitDependency) -> Response[str]:
-    """Show which councils want to belong to this one, and the invitation for others."""
+def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> Response[str]:
+    """Show which councils want to belong to this one, and the invitation for others.
+
+    A founder who is still alone admits them all at once, by starting the federation.
+
+    out: the ids of the applicants that she leaves out, separated by commas.
+    """
     language = get_reader(visit).language
     way, head = build_council_address(visit), visit.council.head
     address = way.text()
     invitation = format_invitation(visit, address, language)
     failed = visit.service.node if has_failed_check(build_reach(visit.hall.local)) else None
+    is_founding, represents = can_start(visit.service, visit.council), find_unused_seat(visit)
     return render_page(
         visit,
-        "seat_applications.html",
+        "start_federation.html" if is_founding else "seat_applications.html",
         "us",
         letter=invitation,
         indoors=is_local_only(text for key, addresses in way.nodes if key != failed for text in addresses),
         ours=_list_own_councils(visit, invitation),
         done=can_leave_to_communes(visit),
-        seats_will_wait=head.refers and head.charter.behaviour.delegates_only_propose and not head.adopted,
+        start=build_start_overview(visit, out.split(",") if out else ()) if is_founding else None,
+        person=format_did_key(visit.person),
+        represents=represents,
+        waits_for_herself=represents is not None and len(head.members) == len(head.seats) + 1,
         picture=render_qr_code(address, "l"),
         applicants=_list_applicants(visit),
         rules=", ".join(visit.council.charter.rules),
@@ -105,7 +116,8 @@ def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
             " ".join(other.charter.name.split()),
         )
         for other in others
-        if visit.council.id not in other.head.parents
+        if not other.charter.chooses
+        and visit.council.id not in other.head.parents
         and other.id not in visit.council.head.parents
         and not any(
             getattr(motion.effect, "parent", None) == visit.council.id for motion in other.pending().motions.values()

@@ -12,11 +12,12 @@ export async function askBelow({ path, say }, { subject, pinned, question, title
   const endorses = isText ? parseOperation(subject) : unhex(subject);
   const body = (at) => ({ epoch: unhex(at.epoch_digest), question: JSON.parse(question), title: 0, deadline: at.now + Number(span), endorses, ...(isText && { pins: [endorses] }) });
   await say("ballot.open", body, { needs: isText ? [subject] : [], texts: [title] });
-  return { go: isText ? `${path}/below/${subject}` : path };
+  return { go: isText ? `${path}/question/${subject}` : path };
 }
 
-// Give another council a seat here. The first member who agrees publishes its application for the others.
-export async function letIn({ path, council, say }, { child }) {
+// Publish another council's application unless it is in the log. Return its id, the motions to agree to for its seat,
+// and whether a new one is needed.
+export async function enterApplication({ path, council, say }, child) {
   const { application, motions, founding, epochs, moves } = await call(`${path}/communes/${child}`, {});
   const readFounding = (id) => findRecord(council, id).then((record) => readPart(record, record.body.founding));
   const insistIsChild = async (bytes) => insistMatches((await parseEnvelope(bytes)).id === hex(parseOperation(child)));
@@ -34,6 +35,12 @@ export async function letIn({ path, council, say }, { child }) {
       last = await say("seat.carry", { seat: parseOperation(applicationId), epochs: 0, after: parseOperation(last) }, { needs: [last], parts: [part] });
     }
   }
+  return { applicationId, motions, moves };
+}
+
+// Give another council a seat here.
+export async function letIn(context, { child }) {
+  const { say } = context, { applicationId, motions, moves } = await enterApplication(context, child);
   for (const motion of motions) await say("motion.assent", { motion: parseOperation(motion) }, { needs: [motion] });
   if (moves) await say("motion.move", { effect: { kind: "seat", application: parseOperation(applicationId) } }, { needs: [applicationId] });
 }

@@ -1,7 +1,7 @@
 // Decide together with others in a parent council. form_actions.js passes these functions on to the pages.
 import { consent, mandate } from "./parent_council.js";
 import { decode } from "../base/codec.js";
-import { keep, kept } from "../base/browser_storage.js";
+import { keep } from "../base/browser_storage.js";
 import { operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope } from "../base/operation.js";
 import { person } from "../keys/person_key.js";
@@ -53,11 +53,4 @@ export async function foundAbove(context, { me, ...terms }, formData) {
   await together(context, { ...terms, parent, way, reason, spent: "" }, formData);
   pending = null;
   return { go: `/c/${parent}/communes` };
-}
-
-// The founder leaves the parent council, so that only the communes remain in it.
-export async function leaveToThem({ council, say }, { membership }, formData) {
-  const grant = (await kept(`leave ${council}`)) ?? (await leaving(await person(formData.get("words")), parseOperation(council), parseOperation(membership)));
-  await say("member.leave", { grant });
-  return { go: `/?c=${council}` };  // the member may now be in that council as a commune's delegate
 }

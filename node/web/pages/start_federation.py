@@ -1,0 +1,30 @@
+"""The requests behind the founder's button that starts a federation. Its page is in `seat_applications`."""
+
+from litestar import post
+from litestar.params import JSONBody, RawBody
+
+from node.api.queries.federation_start import plan_start
+from node.api.routes.federation_start import submit_start
+from node.api.schemas import Accepted
+from node.api.schemas.federation_start import StartPlan
+from node.web.operations import check_from_browser, decode_batch
+from node.web.visits import VisitDependency
+from protocol.ids import parse_operation_id
+
+
+@post("/c/{council:str}/start/plan", status_code=200, sync_to_thread=False)
+def draft_start(visit: VisitDependency, data: JSONBody[list[str]]) -> StartPlan:
+    """Return what the founder signs to start with the communes whose ids are in the request."""
+    return plan_start(visit.hall.local, visit.council, [parse_operation_id(id) for id in data])
+
+
+@post("/c/{council:str}/start", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)
+def start_from_browser(visit: VisitDependency, body: RawBody) -> Accepted:
+    """Store the founder's batch, a CBOR list of envelopes, whole or not at all."""
+    envelopes = decode_batch(visit, body)
+    check_from_browser(visit.hall, envelopes)
+    submit_start(visit.hall.local, visit.council, envelopes)
+    return Accepted()
+
+
+ROUTES = [draft_start, start_from_browser]

@@ -1,0 +1,31 @@
+// Check that the batch which starts a federation does what its founder was shown, and nothing else. Nothing here needs
+// a page.
+import { listChanges } from "../words/charter_words.js";
+import { parseEnvelope } from "../proofs/copy_epochs.js";
+import { hex, operationText, unhex } from "../base/ids.js";
+import { insistMatches } from "../base/mismatch.js";
+import { readPart } from "../proofs/proof_signatures.js";
+
+const hasSameItems = (first, second) => [...first].sort().join() === [...second].sort().join();
+
+// Return the id of the council that an application in the log is from.
+async function findApplicant(application, records) {
+  const record = await records.find(application);
+  insistMatches(record.kind === "seat.apply");
+  return operationText(unhex((await parseEnvelope(readPart(record, record.body.founding))).id));
+}
+
+// Throw unless the effects accept the rescues, choose the tellers and seat the communes that are shown, in that order.
+// shown: as in node/web/components/start_overview.py. records: as in effect_words.js.
+export async function checkStart(effects, shown, records) {
+  insistMatches(/^((charter )?(believe )+)?(tellers )?(seat )+$/.test(effects.map(({ kind }) => `${kind} `).join("")));
+  const [charters, beliefs, [counting], seats] = ["charter", "believe", "tellers", "seat"].map((name) => effects.filter(({ kind }) => kind === name));
+  const applications = seats.map(({ application }) => application);
+  insistMatches(hasSameItems(await Promise.all(applications.map((id) => findApplicant(id, records))), shown.communes));
+  insistMatches(hasSameItems(beliefs.map(({ epoch }) => hex(epoch)), shown.beliefs) && beliefs.every(({ seat }) => applications.map(hex).includes(hex(seat))));
+  insistMatches((counting?.profile ?? "1") === shown.profile && hasSameItems((counting?.tellers ?? []).map(({ key, node }) => hex(key) + hex(node)), shown.tellers));
+  // A council below its minimum size cannot accept a rescue, so that one rule may change.
+  for (const { charter, replaces } of charters) {
+    insistMatches(listChanges(await records.findCharter(replaces), charter).every(({ field, after }) => field === "size.min" && after === 1));
+  }
+}

@@ -1,0 +1,187 @@
+"""Communes on real nodes, whose members found a federation on their phones."""
+
+import contextlib
+import re
+import signal
+import time
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from playwright.sync_api import Browser, Page, expect
+
+from node.api.schemas import CouncilLine
+from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
+from node.home.keystore import NodeKeys
+from node.home.recovery_words import seed_to_words
+from tests.pages.halls import (
+    SETTINGS,
+    PhonePool,
+    Phones,
+    admit_member,
+    find_barriers,
+    open_pending_item,
+    wait_until_done,
+)
+from tests.pages.large_council import Computer
+from tests.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.warm_moot import PreloadedMoot
+
+LEA, MAX, UMA = Person("Lea"), Person("Max"), Person("Uma")
+OTTO, NIA, TOM = Person("Otto"), Person("Nia"), Person("Tom")
+KIM, JON, EVA = Person("Kim"), Person("Jon"), Person("Eva")
+IDA, SAM, ZOE = Person("Ida"), Person("Sam"), Person("Zoe")
+PEOPLE = {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA), "Fern": (IDA, SAM, ZOE)}
+"""The members of each commune. The first becomes its delegate."""
+DAY = 86_400
+WEEK = 7 * DAY
+
+
+class Commune(NamedTuple):
+    """A council with a node that is its teller, and the phones of its people."""
+
+    name: str
+    hall: Computer
+    phones: Phones
+
+    def of(self, who: Person, council: str = "") -> Page:
+        """Open the home page of the commune, or of the council named `council`, on a member's phone."""
+        phone = self.phones.of(who, council=self.name)
+        if council:
+            phone.locator("summary.home").click()
+            phone.get_by_role("list", name="Your councils").get_by_role("link", name=council).click()
+            expect(phone.get_by_role("navigation", name=council)).to_be_visible()
+        return phone
+
+    def asked(self, council: str) -> list[EndorsementAnswer]:
+        """Return the texts of the federation named `council` that wait for its communes to endorse them."""
+        client = self.hall.client
+        (council_id,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == council)
+        return client.get(f"/v1/councils/{council_id}/endorsements", EndorsementsAnswer).waits
+
+    def until(self, condition: Callable[[], bool]) -> None:
+        """Wait until `condition` returns True, which depends on what the commune's node receives."""
+        self.hall.client.wait(None, lambda: condition() or None, 100)
+
+    def keeps(self, count: int) -> None:
+        """Wait until the commune's node holds at least this many councils."""
+        self.until(lambda: len(self.hall.client.get("/v1/councils", list[CouncilLine])) >= count)
+
+
+@contextlib.contextmanager
+def run_commune(
+    folder: Path, moot: PreloadedMoot, browser: Browser, name: str, *people: Person, **charter: Any
+) -> Iterator[Commune]:
+    """Run a node with a council of these people.
+
+    charter: changes to the usual charter.
+    """
+    teller = Teller(name)
+    world = World(
+        people[0],
+        small_charter(name, **{"rules": ["folkmoot/3"], **charter}),
+        (teller,),
+        time.time_ns() // 1_000_000 - DAY * 1000,
+        named=True,
+    )
+    for index, who in enumerate(people[1:], 1):
+        admit_member(world, who, list(people[:index]))
+    hall = Computer(folder / name, NodeKeys(seed("node", name), teller.seed), warm=moot)
+    (hall.home / "settings.toml").write_text(SETTINGS)
+    hall.hold([wire(one) for one in world.said])
+    hall.on()
+    try:
+        with Phones(browser, hall.url, PhonePool()) as phones:
+            yield Commune(name, hall, phones)
+    finally:
+        hall.end(signal.SIGTERM)
+
+
+def press_button(phone: Page, name: str) -> None:
+    phone.get_by_role("button", name=name, exact=True).first.click()
+
+
+def follow_links(phone: Page, *links: str) -> None:
+    for link in links:
+        phone.get_by_role("link", name=link, exact=True).first.click()
+
+
+def says_yes(group: Commune, who: Person, *, seen: bool = False) -> None:
+    """Open the first pending item on the phone of `who`, and agree.
+
+    seen: as in `agree_on_phone`.
+    """
+    agree_on_phone(group.of(who), seen=seen)
+
+
+def agree_on_phone(phone: Page, *, seen: bool = False) -> None:
+    """Agree on the open page, after checking its accessibility.
+
+    seen: whether the same page has been checked in another commune already.
+    """
+    open_pending_item(phone)
+    assert seen or find_barriers(phone) == []
+    press_button(phone, "Yes")
+    wait_until_done(phone, "Yes")
+
+
+def found_on_phone(commune: Commune, name: str = "Valley") -> tuple[Page, str]:
+    """Let a commune's first member found a federation. Return her phone, on its start page, and the invitation."""
+    who = PEOPLE[commune.name][0]
+    phone = commune.of(who)
+    follow_links(phone, "Us", "Decide with other communes")
+    phone.get_by_text("No one has started such a council yet").click()
+    phone.get_by_label("What is this council called?").fill(name)
+    phone.get_by_label("What is this council for?").fill("What the river and the road bring us all.")
+    phone.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
+    press_button(phone, "Start")
+    return phone, phone.get_by_label("The text to send").input_value()
+
+
+def propose_joining(commune: Commune, invitation: str) -> Page:
+    """Let a commune's first member ask the others whether to join, with her as their delegate. Return her phone."""
+    who = PEOPLE[commune.name][0]
+    phone = commune.of(who)
+    follow_links(phone, "Us", "Decide with other communes")
+    phone.get_by_role("textbox", name=re.compile("^The invitation")).fill(invitation)
+    press_button(phone, "Read it")
+    expect(phone.get_by_role("region", name="The invitation")).to_contain_text("What the river and the road bring")
+    phone.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
+    press_button(phone, "Ask the others")
+    expect(phone.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+    return phone
+
+
+def offer_computer(phone: Page) -> None:
+    """Confirm, on a page that asks the owner of the hall's computer, that it stays on."""
+    press_button(phone, "This computer stays on")
+    wait_until_done(phone, "This computer stays on")
+
+
+def gather_applications(communes: Sequence[Commune], name: str = "Valley", *, offers: bool = True) -> Page:
+    """Let the first commune found a federation, and all apply. Return the founder's phone, ready for the start.
+
+    offers: whether the owners of the computers let them count. Otherwise the first commune's computer counts alone.
+    """
+    founder, invitation = found_on_phone(communes[0], name)
+    for commune in communes:
+        owner = founder if commune is communes[0] else propose_joining(commune, invitation)
+        if offers:
+            offer_computer(owner)
+        says_yes(commune, PEOPLE[commune.name][1], seen=True)
+        if owner is not founder:
+            code = owner.locator("#code samp").inner_text()
+            expect(founder.get_by_role("listitem").filter(has_text=code)).to_contain_text(commune.name)
+    expect(founder.get_by_text(f"{len(communes)} communes get a seat")).to_be_visible()
+    if offers and len(communes) > 2:
+        expect(founder.get_by_text(f"{len(communes)} computers count")).to_be_visible()
+    return founder
+
+
+def found_valley(communes: Sequence[Commune], name: str = "Valley", *, offers: bool = True) -> None:
+    """Found and start a federation, and wait until all communes have its log. See `gather_applications`."""
+    founder = gather_applications(communes, name, offers=offers)
+    press_button(founder, "Start with these communes")
+    expect(founder.get_by_role("heading", name=f"We now decide in {name} too.")).to_be_visible()
+    for commune in communes:
+        commune.keeps(2)

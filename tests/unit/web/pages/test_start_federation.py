@@ -1,0 +1,169 @@
+"""Tests of the page on which a founder starts a federation, and of the check that her phone makes before signing."""
+
+import json
+import re
+import shutil
+import subprocess
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from html import unescape
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.federation.seat_applications import build_application, verify_application
+from node.federation.teller_offers import sign_offer
+from node.home.keystore import NodeKeys
+from node.serialization.seat_application import pack_application
+from protocol.codec import encode
+from protocol.ids import format_operation_id
+from tests.endorsing_federations import MORE_THAN_HALF
+from tests.federations import build_mandate, decide, submit_application
+from tests.page_client import PageClient, open_pages
+from tests.small_councils import Person, Teller, World, seed, small_charter, template_charter, wire
+from tests.unit.test_house import ROOT
+
+LEA = Person("Lea")
+START = "Start with these communes"
+
+
+def found_valley(**changes: Any) -> World:
+    charter = template_charter("federation", "Valley", "to test", **changes)
+    return World(LEA, charter, (Teller("Valley"),), named=True)
+
+
+def build_commune(valley: World, name: str, founder: Person | None = None) -> World:
+    """Found a commune of one that has joined, and has its founder as the delegate."""
+    who = founder or Person(name)
+    commune = World(who, small_charter(name), (Teller(name),), named=True)
+    decide(commune, [who], {"kind": "join", "parent": valley.council.id})
+    decide(commune, [who], build_mandate(commune, valley, who))
+    return commune
+
+
+@asynccontextmanager
+async def open_valley(home: Path, valley: World, *communes: World, offers: int = 0) -> AsyncIterator[PageClient]:
+    """Open the pages on the federation's teller, with applications of which the first few offer a teller."""
+    async with open_pages(home, valley, keys=NodeKeys(seed("node", "Valley"), valley.teller.seed)) as hall:
+        service, parent = hall.node.service, valley.council.id
+        for number, commune in enumerate(communes):
+            await service.submit([wire(one) for one in commune.said])
+            offer = {parent: sign_offer(commune.teller.seed, commune.teller.node, [], parent)}
+            parts = build_application(service, service.get_council(commune.council.id))
+            data = pack_application(parts, offer if number < offers else {})
+            service.seat_applications.add(parent, verify_application(service, service.get_council(parent), data))
+        yield hall
+
+
+def get_path(world: World) -> str:
+    return f"//c/{format_operation_id(world.council.id)}"
+
+
+@pytest.mark.trio
+async def test_the_founder_compares_codes_and_can_leave_a_namesake_out(tmp_path: Path) -> None:
+    valley = found_valley(endorsement=MORE_THAN_HALF)
+    hill, namesake = build_commune(valley, "Hill", LEA), build_commune(valley, "Hill")
+    async with open_valley(tmp_path, valley, hill, namesake) as hall:
+        assert "Valley has not started yet." in await hall.page(LEA, get_path(hill))
+        page = await hall.page(LEA, "/communes")
+        (code,) = re.findall("<samp.*?>(.*?)</samp>", page)
+        progress = f"/together/{format_operation_id(valley.council.id)}"
+        assert code in await hall.page(namesake.founder, get_path(namesake) + progress)
+        assert code not in await hall.page(LEA, get_path(hill) + progress)
+        assert START in page
+        assert "You stay only as Hill’s delegate." in page
+        assert not re.search("letIn|leaveToThem|The delegates decide alone", page)
+        page = await hall.page(LEA, "/" + re.search('href="([^"]+)" aria-label="Leave Hill out"', page)[1])
+        assert "Too few communes to start" in page
+        assert START not in page
+        assert START in await hall.page(LEA, "/" + re.search('href="([^"]+)" aria-label="Include Hill"', page)[1])
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize(
+    ("offers", "connected", "tellers", "sentences"),
+    [
+        (4, 4, 4, ["4 computers count", "One may be off.", START]),
+        (4, 3, 3, ["all three must be trusted", "No connection to Hill", "Start with fewer counting computers"]),
+        (3, 4, 3, ["all three must be trusted", "No separate computer is offered by Hill.", START]),
+        (2, 4, 0, ["Only this hall’s computer counts", "All have to trust it", START]),
+    ],
+)
+async def test_the_page_says_who_will_count(tmp_path, monkeypatch, offers, connected, tellers, sentences) -> None:
+    valley = found_valley()
+    communes = [build_commune(valley, name) for name in ("Dock", "Elder", "Fern", "Hill")]
+    async with open_valley(tmp_path, valley, *communes, offers=offers) as hall:
+        peers = {commune.teller.node for commune in communes[:connected]}
+        monkeypatch.setattr(hall.node.peer_connections, "list_connected_peers", lambda: peers)
+        page = await hall.page(LEA, "/communes")
+        expected = [*sentences, "The delegates decide alone", "You will no longer be a member here."]
+        assert [sentence for sentence in expected if sentence not in page] == []
+        shown = json.loads(unescape(re.search('data-shown="(.*?)"', page)[1]))
+        assert len(shown["tellers"]) == tellers
+        assert (await hall.press(LEA, "/start/plan", shown["communes"]))[1]["terms"] == shown["terms"]
+        assert (await hall.press(LEA, "/start", encode([])))[1]["message"].startswith("Nothing was started")
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("is_delegate", [True, False])
+async def test_a_founder_who_has_seated_a_commune_never_waits_for_herself(tmp_path: Path, is_delegate: bool) -> None:
+    valley = found_valley(endorsement=MORE_THAN_HALF)
+    hill, dock = build_commune(valley, "Hill", LEA if is_delegate else None), build_commune(valley, "Dock")
+    application = submit_application(valley, LEA, hill)
+    decide(valley, [LEA], {"kind": "seat", "application": application}, application)
+    async with open_valley(tmp_path, valley, dock) as hall:
+        await hall.node.service.submit([wire(one) for one in hill.said])
+        page = await hall.page(LEA, "/communes")
+        assert "Hand over to them" in page
+        assert ("Hand over first." in page, "letIn" in page) == (is_delegate, not is_delegate)
+        for home in (await hall.page(LEA), await hall.page(hill.founder, get_path(hill))):
+            assert ("you cannot answer in Valley as Hill’s delegate." in home) == is_delegate
+
+
+LIST_ACCEPTED = """
+import { readFileSync } from "node:fs";
+import { decode } from "./base/codec.js";
+import { checkStart } from "./federation/start_checks.js";
+import { hex } from "./base/ids.js";
+import { parseEnvelope } from "./proofs/copy_epochs.js";
+const [log, charter, shown, batches] = decode(new Uint8Array(readFileSync(0)));
+const operations = await Promise.all(log.map(parseEnvelope));
+const records = { find: (id) => operations.find((one) => one.id === hex(id)), findCharter: () => charter };
+const results = await Promise.allSettled(batches.map(([, effects]) => checkStart(effects, shown, records)));
+console.log(JSON.stringify(batches.filter((_, index) => results[index].status === "fulfilled").map(([name]) => name)));
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed")
+def test_the_phone_signs_only_the_start_that_was_shown(tmp_path: Path) -> None:
+    valley = found_valley()
+    communes = [build_commune(valley, name) for name in ("Hill", "Dock", "Elder")]
+    hill, dock, elder = ({"kind": "seat", "application": submit_application(valley, LEA, one)} for one in communes)
+    rules = valley.council.charter.data()
+    lowered = {**rules, "size": {**rules["size"], "min": 1}}
+    charter = {"kind": "charter", "charter": lowered}
+    belief = {"kind": "believe", "seat": dock["application"], "epoch": b"\1"}
+    tellers = {"kind": "tellers", "profile": "4", "tellers": [{"key": b"\2", "node": b"\3"}]}
+    ids = [format_operation_id(one.council.id) for one in communes[:2]]
+    shown = {"communes": ids, "beliefs": ["01"], "profile": "4", "tellers": ["0203"]}
+    batches = {
+        "as shown": [charter, belief, tellers, hill, dock],
+        "a further seat": [belief, tellers, hill, dock, elder],
+        "another seat": [belief, tellers, elder, dock],
+        "a seat less": [belief, tellers, dock],
+        "another order": [belief, hill, dock, tellers],
+        "no tellers": [belief, hill, dock],
+        "another teller": [belief, {**tellers, "tellers": [{"key": b"\4", "node": b"\3"}]}, hill, dock],
+        "another profile": [belief, {**tellers, "profile": "1"}, hill, dock],
+        "another epoch": [{**belief, "epoch": b"\2"}, tellers, hill, dock],
+        "a stranger's rescue": [{**belief, "seat": elder["application"]}, tellers, hill, dock],
+        "other rules": [{**charter, "charter": {**lowered, "purpose": "to rule"}}, belief, tellers, hill, dock],
+        "a text": [belief, tellers, {"kind": "adopt"}, hill, dock],
+    }
+    scripts = shutil.copytree(ROOT / "node/web/static", tmp_path / "static")
+    (scripts / "package.json").write_text('{"type": "module"}')
+    data = encode([[wire(one) for one in valley.said], rules, shown, [list(item) for item in batches.items()]])
+    output = subprocess.check_output(["node", "--input-type=module", "--eval", LIST_ACCEPTED], cwd=scripts, input=data)
+    assert json.loads(output) == ["as shown"]
