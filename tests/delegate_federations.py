@@ -30,21 +30,24 @@ class _DatedWorld(World):
         return super().epoch(time or self.clock)
 
 
-def _found_commune(name: str, now: int) -> TieredWorld:
+def _found_commune(name: str, now: int, named: bool) -> TieredWorld:
     first, second = Person(f"{name} 1"), Person(f"{name} 2")
-    world = _DatedWorld(first, small_charter(name), (Teller(name),), now)
-    world.admit(second, first)
+    world = _DatedWorld(first, small_charter(name), (Teller(name),), now, named=named)
+    world.admit(second, first, named=named)
     return TieredWorld(world, [first, second])
 
 
 class DelegateFederation(TieredWorld):
-    """A federation of communes with these names. In each, the first person is the delegate, the second a substitute."""
+    """A federation of communes with these names. In each, the first person is the delegate, the second a substitute.
 
-    def __init__(self, *names: str, rules: str = NEWEST_RULES, **charter: Any) -> None:
+    named: whether their names, such as `Barn 1`, are in their commune's log.
+    """
+
+    def __init__(self, *names: str, rules: str = NEWEST_RULES, named: bool = False, **charter: Any) -> None:
         super().__init__(found_parent(rules=[rules], **{"endorsement": MORE_THAN_HALF, **charter}), VALLEY)
         self.below = []
         for name in names:
-            child = _found_commune(name, self.world.clock)
+            child = _found_commune(name, self.world.clock, named)
             child.decide({"kind": "join", "parent": self.id})
             child.decide(build_mandate(child.world, self.world, *child.people))
             application = submit_application(self.world, self.world.founder, child.world)

@@ -306,12 +306,13 @@ class World:
         invitation = self.say(who, "council.invite", body)
         return Invitation(invitation, secret, self.council.dag.depth[self.council.dag.rows[invitation]])
 
-    def request(self, invitation: Invitation, who: Person, time: int | None = None) -> bytes:
+    def request(self, invitation: Invitation, who: Person, time: int | None = None, *, named: bool = False) -> bytes:
         """Write a request to join the council as `who`, and return its id.
 
         time: in ms; by default, that of the last operation.
+        named: whether it carries her name.
         """
-        body = {**who.enrolment(invitation.id), **who.listing(invitation.id)}
+        body = {**who.enrolment(invitation.id), **who.listing(invitation.id), **({"name": 0} if named else {})}
         draft = Draft(
             self.council.id,
             public_key(invitation.seed),
@@ -320,6 +321,7 @@ class World:
             self.clock if time is None else time,
             "council.request",
             body,
+            (attachment(who.name),) if named else (),
         )
         envelope = draft.signed(invitation.seed)
         outcome = self.insert(envelope)
@@ -337,9 +339,9 @@ class World:
         """Let `who` agree to a motion; return the operation's id. more: other arguments of `say`."""
         return self.say(who, "motion.assent", {"motion": motion}, (motion,), **more)
 
-    def admit(self, who: Person, *by: Person) -> bytes:
+    def admit(self, who: Person, *by: Person, named: bool = False) -> bytes:
         """Admit `who` to the council with the agreement of the members `by`; return the id of her membership."""
-        request = self.request(self.invite(by[0]), who)
+        request = self.request(self.invite(by[0]), who, named=named)
         motion = self.move(by[0], {"kind": "admit", "request": request}, (request,))
         for other in by[1:]:
             self.assent(other, motion)
