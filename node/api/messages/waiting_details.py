@@ -23,7 +23,7 @@ from node.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.council.charter import UnknownRules, parse_charter
 from protocol.council.council import Council
 from protocol.council.operations.kinds import CharterChange, Rekey, SetShares, TellersChange
-from protocol.council.operations.seats import Instruct, Join, Mandated
+from protocol.council.operations.seats import Believe, Instruct, Join, Mandated
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import format_did_key
@@ -84,6 +84,11 @@ def _list_details(sheet: EffectSheet, language: Language) -> Iterator[str]:
             terms = TELLER_PROFILES[profile]
             yield language.gettext("Computers that have to sign: %(needed)s of %(all)s.", needed=terms.q, all=terms.n)
             yield from describe_handover(str((sheet.before or {}).get("tellers")), profile, language)
+        case Believe():
+            wait = gettext_noop(
+                "Even if all other communes agree, this takes the full time for answers, usually a week. That lets %(name)s object if an impostor is using its name."
+            )
+            yield fill_in(wait, sheet, language)
         case Rekey(person=person):
             yield language.gettext("The new key: %(key)s", key=short_key(format_did_key(person)))
         case Join(parent):

@@ -6,6 +6,7 @@ A seat is a council's place among the members of another, its parent council.
 from collections.abc import Sequence
 from typing import TypeVar
 
+from node.api.messages.rescue_advice import advise_on_belief
 from node.api.schemas.seats import ApplicationAnswer, ArrivedAnswer, ParentAnswer, SeatAnswer, SeatsAnswer
 from node.cli.actions.wait_for_effect import describe_endorsement_step
 from node.cli.terminal.advice import print_advice
@@ -280,8 +281,7 @@ def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
         print_lines(
             "  Its members have replaced its counting computers. What it has decided since then only counts there once that council accepts this."
         )
-        codes = "".join(f" --code {code}" for code in parent.codes or ())
-        print_lines(f"  Ask the members there to type: moot seat believe {short_id(council)}{codes}")
+        print_lines(f"  {advise_on_belief(council, parent)}")
     elif parent.behind:
         print_lines(f"  {pluralize(parent.behind, 'epoch')} still to be sent there. This happens automatically.")
     if parent.code is not None and not parent.lost:

@@ -26,6 +26,7 @@ from node.api.schemas.mandates import MandateAnswer
 from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.serialization.key_offers import parse_seat_invitation
 from node.web.components.commune_invitation import format_join_reason
+from node.web.components.parent_addresses import render_new_addresses
 from node.web.components.parent_membership import encode_delegates
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -86,6 +87,8 @@ def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") ->
             address, message = parse_seat_invitation(text)
         except Malformed:
             is_invalid = True
+    if address is not None and (page := render_new_addresses(visit, address)) is not None:
+        return page
     if address is not None and (
         address.council in visit.council.head.parents
         or list_join_motions(visit.council, address.council)

@@ -12,6 +12,7 @@ from node.api.queries.committees import list_committees
 from node.api.queries.mandates import list_mandates
 from node.api.queries.reviews import list_reviews
 from node.api.queries.seats import is_common_council, list_parents
+from node.api.queries.unheard_seats import list_unbelieving_parents
 from node.home.backup_reminder import find_last_copy_time
 from node.web.components.applicants import list_applicants
 from node.web.components.tellers import list_leaving_warnings
@@ -101,6 +102,7 @@ def build_parents_and_committees(visit: Visit) -> dict[str, Any]:
     )
     return {
         "above": [(mandate, describe_delegate(mandate, me, reader), mandate.parent in seated) for mandate in mandates],
+        "unbelieving": set(map(format_operation_id, list_unbelieving_parents(visit.service, visit.council))),
         "left_behind": {
             mandate.parent: list_leaving_warnings(visit, parse_operation_id(mandate.parent)) for mandate in mandates
         },

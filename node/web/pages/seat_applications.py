@@ -16,8 +16,8 @@ from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.peers import build_reach
 from node.api.queries.seats import list_applications, list_missing_rules
-from node.api.schemas import Accepted
-from node.federation.seat_applications import verify_application
+from node.api.schemas.seats import ApplicationReceipt
+from node.federation.seat_applications import keep_application, verify_application
 from node.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
 from node.web.components.commune_invitation import build_council_address, format_invitation
@@ -186,12 +186,12 @@ def draft_seat_grant(visit: VisitDependency, child: FromPath[str]) -> SeatGrant:
 
 
 @post("/c/{council:str}/communes", status_code=200, request_max_body_size=_MAX_APPLICATION_BYTES, sync_to_thread=False)
-def upload_application(visit: VisitDependency, body: RawBody) -> Accepted:
+def upload_application(visit: VisitDependency, body: RawBody) -> ApplicationReceipt:
     """Verify and store another council's application to join this one, which a member uploads as a file or as text."""
-    visit.hall.local.service.seat_applications.add(
-        visit.council.id, verify_application(visit.hall.local.service, visit.council, body)
-    )
-    return Accepted()
+    service = visit.hall.local.service
+    received = verify_application(service, visit.council, body)
+    state = keep_application(service, visit.council, received)
+    return ApplicationReceipt(council=format_operation_id(received.link.council), name=received.name, state=state)
 
 
 @get("/c/{council:str}/application", media_type="application/cbor", sync_to_thread=False)

@@ -6,9 +6,9 @@ from typing import NamedTuple
 from litestar import Response, get
 
 from node.api.messages.phrases import format_epoch_code
-from node.api.messages.referrals import find_waiting
+from node.api.messages.referrals import find_waiting, needs_endorsement
 from node.api.queries.seat_repair import build_repair, describe_split
-from node.api.queries.unheard_seats import is_split, list_believable_epochs, list_unbelieving_parents
+from node.api.queries.unheard_seats import is_reported, is_split, list_believable_epochs, list_unbelieving_parents
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
@@ -21,12 +21,14 @@ class _Claim(NamedTuple):
     effect: the `believe` that the visitor can move, as hex CBOR, or empty.
     motion: the open motion for it.
     is_waiting: whether it waits for the member councils.
+    needs_endorsement: whether they are asked after the delegates.
     """
 
     code: str
     effect: str
     motion: str | None
     is_waiting: bool
+    needs_endorsement: bool
 
 
 class _SeatRow(NamedTuple):
@@ -48,7 +50,7 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
         repair=repair,
         to_sign=[[step.motion, step.effect] for step in repair.steps if step.to_sign],
         unbelieving=[
-            (visit.names.council(id), codes)
+            (visit.names.council(id), codes, is_reported(visit.service, visit.council, id))
             for id, codes in list_unbelieving_parents(visit.service, visit.council).items()
         ],
         seats=list(_list_seat_rows(visit)),
@@ -71,6 +73,7 @@ def _build_claim(visit: Visit, effect: Believe) -> _Claim:
         effect=encode(effect.data()).hex() if can_move else "",
         motion=visit.find_open_motion(effect),
         is_waiting=find_waiting(visit.council, effect) is not None,
+        needs_endorsement=needs_endorsement(visit.council, effect),
     )
 
 

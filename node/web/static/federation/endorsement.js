@@ -46,8 +46,15 @@ export async function letIn(context, { child }) {
 }
 
 export const bringApplication = async ({ path }, _, formData) => {
-  await call(`${path}/communes`, new Uint8Array(await formData.get("file").arrayBuffer()), "application/cbor");
+  const { state } = await call(`${path}/communes`, new Uint8Array(await formData.get("file").arrayBuffer()), "application/cbor");
+  return state === "applicant" ? undefined : { go: `${path}/unheard` };
 };
+
+// Publish newer addresses of a parent council. This council's nodes read them from the comment.
+export async function recordAddresses({ council, say }, { way, then }) {
+  await say("comment.write", { on: parseOperation(council), text: 0 }, { needs: [council], texts: [way] });
+  return { go: then };
+}
 
 export async function copy(_, { from, copied }, __, form) {
   await navigator.clipboard.writeText(document.getElementById(from).value);
