@@ -17,6 +17,8 @@ from node.federation.parent_tellers import ParentTellerRecorder
 from node.federation.seat_applications import SeatApplicationExchange, build_application
 from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application
+from protocol.council.epoch.effects import compose_replacement
+from protocol.council.epoch.signatures import sign_replacement
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
@@ -26,7 +28,7 @@ from tests.network.councils import keys_of
 from tests.page_client import open_pages
 from tests.pages.halls import store_keys
 from tests.restored_councils import replace_teller
-from tests.small_councils import Teller
+from tests.small_councils import Teller, build_epoch_operation
 from tests.unit.cli.test_doctor_advice import run_teller_node, submit_all
 from tests.unit.federation.test_seat_applications import (
     ABOVE,
@@ -71,7 +73,8 @@ async def test_commune_records_new_tellers_at_once_and_new_addresses_daily(tmp_p
     assert tracing.list_parent_decisions(service) == {}
 
 
-def test_only_a_tellers_valid_record_of_that_parent_counts(tmp_path):
+@pytest.mark.parametrize("is_rescued", [False, True])
+def test_only_a_tellers_valid_record_of_that_parent_counts(tmp_path, is_rescued):
     parent, child, people = build_applicant()
 
     def record(author, council, teller, length=None):
@@ -79,10 +82,17 @@ def test_only_a_tellers_valid_record_of_that_parent_counts(tmp_path):
         body = {"ballot": parent.council.id, "trace": 0}
         child.insert(child.draft(author, "trace.bring", body, contents=(Content(b"", text.encode()),)))
 
-    record(child.teller.seed, parent.council.id, FOUR[0])
     record(people[0].device_seed(), parent.council.id, FOUR[1])
+    record(child.teller.seed, parent.council.id, FOUR[0])
     record(child.teller.seed, bytes(32), FOUR[2])
     record(child.teller.seed, parent.council.id, FOUR[3], length=40)
+    if is_rescued:
+        council = child.council
+        basis = [council.branch.links[-1].operation]  # A rescue from phones builds on nothing newer.
+        epoch = compose_replacement(council.head, new_tellers(council, Teller("shed")), basis)
+        signatures = sorted((who.device(), sign_replacement(who.device_seed(), epoch.digest)) for who in people)
+        child.insert(build_epoch_operation(council, epoch, signatures, people[0].device_seed()))
+        assert len(council.dag.limbo) == 3
     with open_service(tmp_path, child) as service:
         (address,) = list_parent_addresses(service, service.councils[child.council.id]).values()
     assert address.nodes == ((FOUR[0].node, (HERE,)), (ABOVE.node, ()))
