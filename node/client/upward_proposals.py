@@ -6,8 +6,6 @@ from node.client.signer import MemberSigner
 from node.errors import Refused
 from protocol.ids import parse_operation_id
 
-__all__ = ["ask_delegate", "fetch_upward_plan", "propose_up", "read_original", "take_up"]
-
 
 def fetch_upward_plan(signer: MemberSigner, version: str, parent: str | None = None) -> UpwardPlanAnswer:
     """Ask the node how far a version has come on its way to a parent council."""
