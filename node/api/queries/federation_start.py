@@ -53,11 +53,13 @@ class _Applicant(NamedTuple):
 def can_start(service: CouncilSource, council: Council) -> bool:
     """Return whether a federation has one person as its only member, and this node as its only teller.
 
-    A teller on another node could sign an epoch when only a part of the batch has reached it.
+    A teller on another node could sign an epoch when only a part of the batch has reached it. The two oldest
+    versions of the rules do not apply decisions in the order in which they were signed.
     """
     state = council.coming()
     is_teller = [(one.key, one.node) for one in state.tellers] == [(service.teller, service.node)]
-    return is_common_council(council) and is_teller and len(state.members) == 1 and not (state.seats or state.gone)
+    is_new = is_common_council(council) and len(state.members) == 1 and not (state.seats or state.gone)
+    return is_new and is_teller and council.charter.behaviour.decisions_in_sequence
 
 
 def plan_start(local: NodeContext, council: Council, chosen: Collection[bytes] | None = None) -> StartPlan:
@@ -70,7 +72,7 @@ def plan_start(local: NodeContext, council: Council, chosen: Collection[bytes] |
     if not can_start(local.service, council):
         raise Refused(
             "start-over",
-            f"{council.charter.name} cannot be started here. That needs a new common council whose only member is its founder, and for which only this computer counts.",
+            f"{council.charter.name} cannot be started here. That needs a new common council with the rules folkmoot/3 or later, its founder as the only member, and only this computer counting.",
         )
     applicants = _list_applicants(local, council)
     for id in sorted(set(chosen or ()) - {one.link.council for one in applicants}):

@@ -48,6 +48,8 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
                 links[link.number - 1].digest in alone
                 or set(map(parent.membership_of, entry.get("assents", ()))) == {parent.id}
                 or (ballot is not None and ballot.body.epoch in alone)
+                # She can choose a newcomer in advance, who is then admitted without any signature.
+                or (entry["kind"] == "admit" and entry["reason"] == entry["membership"])
             )
             if is_lone and not _belongs_to_start(parent, link, entry):
                 entries.append(entry)

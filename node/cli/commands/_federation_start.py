@@ -63,7 +63,7 @@ def start(
     try:
         councils = _pick_councils(signer, applicant, wait, seconds)
         plan = get_start_plan(signer, councils)
-        print_notes([one_line(describe_obstacle(one)) for one in plan.applicants if one.obstacle and not councils])
+        print_notes([clean_text(describe_obstacle(one)) for one in plan.applicants if one.obstacle and not councils])
         check_start_plan(plan, councils, without_unreachable=without_unreachable)
     except Refused as refused:
         if refused.rule not in _ADVICE:
@@ -72,7 +72,7 @@ def start(
     summary = _summarize(plan)
     signer.show_summary(summary)
     if not is_at_terminal(caller):
-        print_notes([f"{label}: {one_line(text)}" for label, text in summary.items()])
+        print_notes([f"{label}: {clean_text(text)}" for label, text in summary.items()])
     if is_dry_run():
         _plan_dry_run(signer, plan)
     signer.confirm()
@@ -121,7 +121,7 @@ def _summarize(plan: StartPlan) -> dict[str, str]:
     chosen, rows = [one for one in plan.applicants if one.chosen], {}
     for number, one in enumerate(chosen, 1):
         size = "" if one.people is None else f", {pluralize(one.people, 'person', 'people')} by its own count"
-        rows[f"Seat {number}"] = f"{one.code}  {one.name}{size}"
+        rows[f"Seat {number}"] = f"{one.code}  {one_line(one.name)}{size}"
     rows["Check"] = "Ask each council for its code. Is it the same?"
     if rescued := ", ".join(one.name for one in chosen if one.rescued):
         rows["Accept"] = f"the replaced counting computers of {rescued}. The minimum size is then 1, for good."

@@ -1,0 +1,32 @@
+"""The page that lists what the founder of a federation decided alone, and offers to leave."""
+
+from litestar import Response, get
+from litestar.params import FromPath
+
+from node.api.queries.founder_decisions import describe_lone_decisions
+from node.api.queries.seats import find_seat
+from node.web.components.tellers import list_leaving_warnings
+from node.web.rendering import render_page
+from node.web.visits import AccessDenied, VisitDependency
+from protocol.ids import parse_operation_id
+
+
+@get("/c/{council:str}/founder/{parent:str}", sync_to_thread=False)
+def show_founder_decisions(visit: VisitDependency, parent: FromPath[str]) -> Response[str]:
+    """Show what the founder of a council in which this one has a seat decided without the communes."""
+    above = visit.service.councils.get(parse_operation_id(parent))
+    is_ours = above is not None and find_seat(above, visit.council.id) is not None
+    if above is None or not is_ours or not (decisions := describe_lone_decisions(visit.service, above)):
+        raise AccessDenied
+    return render_page(
+        visit,
+        "founder_decisions.html",
+        "now",
+        parent=parent,
+        parent_name=visit.names.council(above.id),
+        decisions=decisions,
+        left_behind=list_leaving_warnings(visit, above.id),
+    )
+
+
+ROUTES = [show_founder_decisions]

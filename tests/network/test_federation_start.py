@@ -1,0 +1,155 @@
+"""Communes start a federation with commands, on real nodes, also with a node of an earlier release."""
+
+import re
+import signal
+from contextlib import ExitStack
+
+import pytest
+
+from node.api.schemas import CouncilAnswer
+from node.api.schemas.federation_start import StartPlan
+from node.client.person import Person
+from node.client.teller_offers import set_stays_on
+from node.client.waiting import require, retry
+from node.home.keystore import NodeKeys
+from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.node_processes import NodeProcess
+from tests.small_councils import seed
+
+from .earlier_releases import WAIT, WITHOUT_OUTBOX, Installation, extract_release
+
+pytestmark = [pytest.mark.slow, pytest.mark.long]
+NAMES = ("Alder", "Birch", "Cedar", "Dale")
+FOUND = ("council", "found", "--name", "Valley", "--template", "federation")
+START = ("--as", "ana", "federation", "start", "-c", "Valley")
+
+
+def open_person(home: Home, name: str = "ana") -> Person:
+    return Person(name, home.path, passphrase=PASSPHRASE, patience=float(PATIENCE))
+
+
+class Valley:
+    """Communes of Ana, Ben and Cleo, each on a computer that stays on. `commands` counts what they have typed."""
+
+    def __init__(self, stack: ExitStack, folder, names) -> None:
+        self.running = {name: stack.enter_context(ExitStack()) for name in names}
+        self.homes = {name: self.running[name].enter_context(run_in_thread(folder / name)).home for name in names}
+        self.commands, self.codes, self.founder = 0, {}, self.homes["Alder"]
+        for name, home in self.homes.items():
+            for person in ("ana", "ben", "cleo"):
+                home.person(person)
+            open_person(home).found(name, open_person(home, "ben"), open_person(home, "cleo"))
+            set_stays_on(home.client(), True)
+
+    def type(self, commune: str, *words: str):
+        self.commands += 1
+        return self.homes[commune].sign(*words)
+
+    def found_and_apply(self, *options: str):
+        founded = self.type("Alder", "--as", "ana", *FOUND, *options)
+        self.invitation = re.search(r"mootway1\w+", founded.out)[0]
+        self.id = open_person(self.founder).at("Valley").council
+        for name in self.homes:
+            self.type(name, "--as", "ana", "seat", "join", self.invitation, "--delegate", "me", "-c", name)
+            joined = self.type(name, "--as", "ben", "seat", "join", "Valley", "--delegate", "ana", "-c", name, *WAIT)
+            self.codes[name] = re.search(r"code, it is:\s+(\S+)", joined.err)[1]
+        return founded
+
+    def wait_for_plan(self, is_ready) -> None:
+        client, path = self.founder.client(), f"/v1/councils/{self.id}/start"
+        retry(client, lambda: require(is_ready(plan := client.get(path, StartPlan)), str(plan)), float(PATIENCE))
+
+    def read(self, home: Home, epoch: int = 1) -> CouncilAnswer:
+        """Return the federation as a node has it, once it has reached an epoch."""
+
+        def attempt():
+            answer = home.client().get(f"/v1/councils/{self.id}", CouncilAnswer)
+            require(answer.epoch >= epoch, "The epoch has not arrived.")
+            return answer
+
+        return retry(home.client(), attempt, float(PATIENCE))
+
+    def adopt_text(self, *communes: str) -> None:
+        first, *others = (open_person(self.homes[name]).at(self.id) for name in communes)
+        text = first.propose("A ferry", "One boat.")
+        for delegate in first, *others:
+            delegate.assent(text)
+
+
+def test_four_communes_of_three_get_four_tellers_in_ten_commands(tmp_path):
+    with ExitStack() as stack:
+        valley = Valley(stack, tmp_path, NAMES)
+        assert "not asked" not in valley.found_and_apply("--endorsement", "at_least:2/3").err
+        started = valley.type("Alder", *START, *valley.codes.values(), *WAIT)
+        assert valley.commands == 10
+        assert "Valley has started with 4 councils" in started.out
+        for name, home in valley.homes.items():
+            assert re.search(rf"{valley.codes[name]} +{name}, 3 people", started.err)
+            answer = valley.read(home)
+            assert (answer.epoch, answer.members, answer.profile) == (1, 4, "4")
+            assert sum(teller.here for teller in answer.tellers) == 1
+            assert "founder" not in home.moot().out
+        assert "moot seat grant" in valley.founder.moot(*START, passphrase=PASSPHRASE).err
+        valley.running["Alder"].close()
+        valley.adopt_text(*NAMES[1:])
+        valley.read(valley.homes["Dale"], 2)
+
+
+def test_founder_sees_the_plan_and_starts_without_a_computer_that_is_off(tmp_path):
+    with ExitStack() as stack:
+        valley = Valley(stack, tmp_path, NAMES)
+        assert "--endorsement" in valley.found_and_apply().err
+        valley.wait_for_plan(lambda plan: plan.profile == "4")
+        valley.running["Dale"].close()
+        valley.wait_for_plan(lambda plan: plan.unreachable == ["Dale"])
+        before = valley.read(valley.founder, 0).operations
+        for words, advice in ((), "--without-unreachable"), (("Birch",), "not with 1"), (("Elm",), "has not applied"):
+            refused = valley.founder.moot(*START, *words, passphrase=PASSPHRASE)
+            assert (refused.code, advice in refused.err) == (1, True), refused
+        tried = valley.founder.moot(*START, "--without-unreachable", "--dry-run", "--json")
+        assert [one["kind"] for one in tried.json["operations"]] == ["motion.move"] * 5 + ["member.leave"]
+        assert "all three must be trusted" in tried.err
+        assert "not asked to approve" in tried.err
+        assert valley.read(valley.founder, 0).operations == before
+        plan = valley.founder.sign(*START, "--without-unreachable", "--json", *WAIT).json["plan"]
+        assert [one["computer"] for one in plan["applicants"]] == ["counts"] * 3 + ["unreachable"]
+        answer = valley.read(valley.homes["Birch"])
+        assert (answer.members, answer.profile) == (4, "3-absence")
+
+
+def test_commune_is_warned_in_the_terminal_of_what_the_founder_decided_alone(tmp_path):
+    with ExitStack() as stack:
+        valley = Valley(stack, tmp_path, NAMES[:2])
+        valley.found_and_apply("--min", "1", "--reason", "few")
+        valley.adopt_text("Alder")
+        valley.read(valley.founder)
+        assert "A ferry" in valley.founder.sign(*START, *NAMES[:2], *WAIT).err
+        birch = valley.homes["Birch"]
+        valley.read(birch, 2)
+        overview = birch.moot().out
+        assert "The founder of Valley made decisions without asking us" in overview
+        assert "A ferry" in overview
+        command = re.search(r"moot (.*seat leave .*)", overview)[1]
+        assert "leave Valley" in birch.sign("--as", "ben", *command.split()).out
+
+
+def test_commune_with_an_earlier_release_gets_its_seat_and_takes_part(tmp_path):
+    with ExitStack() as stack:
+        node = NodeProcess(tmp_path / "Dale", NodeKeys(seed("node", "Dale"), seed("teller", "Dale")))
+        node.program = extract_release(WITHOUT_OUTBOX, tmp_path / "program")
+        dale = Installation(node.home, "dan", node.program)
+        node.begin()
+        stack.callback(node.end, signal.SIGKILL)
+        valley = Valley(stack, tmp_path, NAMES[:3])
+        valley.found_and_apply("--endorsement", "at_least:2/3")
+        node.ready()
+        dale.sign("council", "found", "--name", "Dale", "--min", "1", "--reason", "few")
+        dale.sign("seat", "join", valley.invitation, "--delegate", "me", *WAIT)
+        valley.founder.sign(*START, *NAMES, *WAIT)
+        answer = valley.read(dale.home)
+        assert (answer.epoch, answer.members, answer.profile) == (1, 4, "3-absence")
+        valley.adopt_text("Birch", "Cedar")
+        old = open_person(dale.home, "dan").at(valley.id)
+        retry(dale.home.client(), lambda: require(old.get("/proposals"), "No text has arrived."), float(PATIENCE))
+        dale.sign("assent", "A ferry", "-c", "Valley")
+        assert valley.read(dale.home, 2).epoch == valley.read(valley.founder, 2).epoch
