@@ -130,9 +130,9 @@ export function warnOnLeaving() {
 export function voice(device, council) {
   let signed = [];
   async function publish(kind, body, { needs = [], ...contents } = {}) {
-    const { texts = [], files = [] } = contents;
+    const { texts = [], files = [], parts = [] } = contents;
     const bodyAt = (at) => (typeof body === "function" ? body(at) : body);
-    const checksum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all(files.map(hash))])));
+    const checksum = async (at) => hex(await hash(encode([kind, bodyAt(at), texts, await Promise.all([...files, ...parts].map(hash))])));
     for (const attempt of signed) {
       if (attempt.sum !== (await checksum(attempt.at))) continue;
       try {
