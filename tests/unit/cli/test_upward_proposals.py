@@ -15,7 +15,7 @@ def test_a_text_and_its_file_go_up_once(tmp_path):
         assert valley.moot("ana", *up, "--move").code == 2
         assert "Our delegate is asked" in valley.sign("ana", *up, "--text", "We share.", "--attach", str(file)).out
         assert valley.sign("cleo", *up, "--to", "valley", "--json").json["copy"] is None
-        assert "moot propose --up" in valley.sign("ben", "remind").out
+        assert "moot propose --up" in valley.mill.moot("--as", "ben").out
         valley.sign("ben", *up, "--dry-run")
         assert "You took 'Seeds' up to Valley" in valley.sign("ben", *up).out
         assert "already been taken up" in valley.sign("ben", *up).out
