@@ -178,7 +178,7 @@ def find_page(council: Council, id: bytes) -> str:
         is_text = find_current_text(council, proposal).version.id == id
         return f"p/{format_operation_id(proposal.id)}{'' if is_text else f'?text={name}'}"
     if id in council.anchors.said:
-        return f"asked/{format_operation_id(council.anchors.said[id].body.on)}"
+        return f"question/{format_operation_id(council.anchors.said[id].body.on)}"
     if isinstance(body, Suggest):
         return f"p/{format_operation_id(talk.proposal_of[body.on])}/s/{name}"
     if (texts := find_feature_texts(council, id)) is not None:

@@ -41,23 +41,30 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
         Phones(browser, hall.url) as phones,
     ):
         page, place = phones.of(mill.people[1], council="Mill"), hall.place(mill.world)
-        send = page.locator("#our-answer").get_by_role("button", name="Send")
+        no = page.locator("#our-answer").get_by_role("button", name="No", exact=True)
 
-        def choose_no(ballot):
-            page.goto(f"{place}/asked/{format_operation_id(ballot)}")
+        def open_question(ballot):
+            page.goto(f"{place}/question/{format_operation_id(ballot)}")
             wait_until_interactive(page)
-            page.get_by_role("radio", name="No", exact=True).check()
 
         lies = [{"effect": effect | lie} for lie in ({"ballot": other.hex()}, {"split": [[1, 1, "yes"]]})]
         for lie in (*lies, {"assent": [format_operation_id(yes)]}):
-            choose_no(rules)
+            open_question(rules)
             page.evaluate(REPLY_WITH, {"assent": [], "back": [], **lie})
-            send.click()
+            no.click()
             expect(page.locator("#our-answer")).to_contain_text("This phone did not sign")
         for ballot in (rules, other):
-            choose_no(ballot)
+            open_question(ballot)
             expect(page.locator("#wishes li", has_text="You said this.")).to_have_count(0)
-            send.click()
+            no.click()
             expect(page.locator("#wishes")).to_contain_text("NoYou said this.")
             expect(page.locator("#signed")).to_contain_text("in Valley with: No")
+        neighbour = phones.of(mill.people[2], council="Mill")
+        neighbour.goto(place)
+        wait_until_interactive(neighbour)
+        card = neighbour.locator(f"#i{format_operation_id(other)[-16:]}")
+        card.evaluate("(card) => { card.open = true; }")
+        card.get_by_role("button", name="Either is fine").click()
+        expect(card).to_contain_text("You said that either is fine")
+        expect(page.locator("#wishes li")).to_have_count(2)
         assert bytes(page.evaluate(FETCH, f"{place}/foreign/{format_operation_id(private)}")) == encode({})

@@ -179,9 +179,9 @@ def test_translated_form_signs(lane, ids, ben, page, act, typed, kind):
 def test_translated_forms_about_a_parent_council_sign(lane, members):
     hal, valley = keep_questions_open(members.of(HAL, council="Mill Row")), lane.others["The Valley"].council
     for page, act, typed, kind in [
-        (f"asked/{format_operation_id([*valley.box.ballots][-2])}", "tell", {"choice": True}, "instruct"),
+        (f"question/{format_operation_id([*valley.box.ballots][-2])}", "tell", {"choice": True}, "instruct"),
         ("matters", "moveMatter", {"matter": write_noise(8)}, "hand-up"),
-        (f"above/{format_operation_id(valley.id)}", "recall", {}, "recall"),
+        (f"federation/{format_operation_id(valley.id)}/delegate", "recall", {}, "recall"),
         ("us", "part", {}, "part"),
     ]:
         open_translated(hal, f"{lane.place(lane.others['Mill Row'])}/{page}", wraps=False)

@@ -3,18 +3,8 @@
 from node.api.messages.reader_context import Reader
 from node.api.messages.seat_status import translate_choice
 from node.api.schemas.ballots import SeatVote
-from node.api.schemas.endorsements import EndorserAnswer
 from node.api.schemas.mandates import MandateAnswer
 from node.i18n.languages import Language, gettext_noop
-
-_ENDORSER_TEXTS = {
-    "not asked": gettext_noop("%(council)s has not been asked yet."),
-    "deciding": gettext_noop("%(council)s is still discussing it."),
-    "yes": gettext_noop("%(council)s agrees."),
-    "no": gettext_noop("%(council)s does not agree."),
-    "abstain": gettext_noop("%(council)s leaves it to the others."),
-    "silent": gettext_noop("%(council)s did not answer in time."),
-}
 
 
 def describe_delegate(answer: MandateAnswer, person: str, reader: Reader) -> str:
@@ -82,8 +72,3 @@ def _describe_hidden_vote(answer: SeatVote, language: Language) -> str:
     )
     voted = language.gettext("%(name)s has voted.", name=answer.delegate)
     return text if answer.said is None else f"{text} {voted}"
-
-
-def describe_endorser(answer: EndorserAnswer, language: Language) -> str:
-    """Say in one sentence whether a member council has agreed to (endorsed) a text that its parent council adopted."""
-    return language.gettext(_ENDORSER_TEXTS[answer.state], council=answer.name)

@@ -4,7 +4,7 @@ Only the federation's log is read, so a computer that hosts several communes kno
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final, Literal, NamedTuple
 
 from node.api.messages.attachments import format_version_title
@@ -13,8 +13,8 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.messages.referrals import Referral, find_referral, is_referred, list_referrals, needs_endorsement
 from node.api.messages.waiting_effects import build_sheet, format_effect_title
-from node.api.queries.ballot_results import find_epoch_effect, is_voted_down
-from node.api.queries.ballots import build_ballot_line, find_ballot_title
+from node.api.queries.ballot_results import find_epoch_effect, has_lapsed, is_voted_down
+from node.api.queries.ballots import build_ballot_line, find_ballot_title, is_open
 from node.api.queries.binding_decisions import get_endorsement_title
 from node.api.queries.councils_above import shares_debate
 from node.api.queries.delegate_votes import asks_member_councils
@@ -110,7 +110,11 @@ def find_federation_question(
         for one in list_federation_questions(service, parent, home)
         if id in (one.id, one.proposal, one.subject, *one.motions, *(ballot.id for ballot in one.ballots))
     ]
-    return min(found, key=lambda one: (one.stage not in ("voting", "communes"), one.stage == "lapsed"), default=None)
+    best = min(found, key=lambda one: (one.stage not in ("voting", "communes"), one.stage == "lapsed"), default=None)
+    # Communes can instruct their delegates in each of several votes on one text.
+    if best and (vote := parent.box.ballots.get(id)) and not vote.endorsing and is_open(service, parent, vote):
+        return replace(best, stage="voting", vote=vote, asking=None, subject=None)
+    return best
 
 
 def get_lasting_id(question: FederationQuestion) -> bytes:
@@ -227,7 +231,8 @@ class _Histories:
             elif (motion := pending.get(fact.id)) is not None:
                 count = council.count(motion)
                 assents, question.needed = count.assents, count.needed
-                if assents and not is_text and not find_superseded_reason(council, motion, self._service.clock()):
+                is_live = assents and not is_text and not find_superseded_reason(council, motion, self._service.clock())
+                if is_live or council.passed(fact.id):
                     question.stage = "delegates"
             question.assents |= {member: one for one in assents if (member := council.membership_of(one))}
 
@@ -249,6 +254,8 @@ class _Histories:
         line = build_ballot_line(self._service, self._council, self._names, ballot)
         if line.brief is None:
             return "voting" if line.void is None else "lapsed"
+        if line.brief.adopted and ballot.body.effect is not None and entry is None:
+            return "voting"  # Only the next epoch shows what follows from it.
         if line.brief.outcome != "decided":
             return "lapsed"
         return "refused" if not ballot.body.question.options and is_voted_down(ballot) else "decided"
@@ -279,12 +286,19 @@ class _Histories:
             question.stage, question.needs_communes = "decided", False
         elif question.entry is not None or question.relays is not None:
             question.subject, question.needs_communes = question.subject or question.id, True
-            asked = [one for one in question.ballots if one.endorsing]
-            counted = [one for one in asked if one.certified]
-            current = find_endorsement_ballot(self._council, question.subject, 0, question.relays)
-            is_waiting = question.relays is not None or question.subject in self._council.head.waiting()
-            question.asking = current if current in asked and is_waiting else next(reversed(counted or asked), None)
+            question.asking = self._find_asking(question, question.subject)
             question.stage = self._find_asked_stage(question)
+
+    def _find_asking(self, question: FederationQuestion, subject: bytes) -> Ballot | None:
+        council, referral = self._council, question.referral
+        asked = [one for one in question.ballots if one.endorsing]
+        if question.relays is not None:
+            return find_endorsement_ballot(council, subject, 0, question.relays) or asked[-1]
+        if subject in council.head.waiting() and referral is find_referral(council, subject):
+            epoch = referral.epoch if referral else council.head.adopted[council.talk.proposal_of[subject]].epoch
+            return find_endorsement_ballot(council, subject, epoch)
+        counted = [one for one in asked if one.certified and not has_lapsed(council, one)]
+        return next(reversed(counted or asked), None)
 
     def _find_asked_stage(self, question: FederationQuestion) -> Stage:
         head, asking, referral = self._council.head, question.asking, question.referral

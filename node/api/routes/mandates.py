@@ -4,10 +4,11 @@ from litestar import get
 from litestar.params import FromPath, FromQuery
 
 from node.api.queries import mandates
+from node.api.queries.delegate_assents import list_delegate_assents
 from node.api.queries.requested_instructions import list_requested_instructions
 from node.api.queries.seat_status import list_seat_standings
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.mandates import MandateAnswer, StandAnswer, VoiceAnswer, WordAnswer
+from node.api.schemas.mandates import DelegateAssentAnswer, MandateAnswer, StandAnswer, VoiceAnswer, WordAnswer
 from protocol.ids import parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"
@@ -34,6 +35,12 @@ def list_stands(local: NodeDependency, council: FromPath[str]) -> list[StandAnsw
     return list_seat_standings(local.service, local.get_council(council))
 
 
+@get(f"{_BASE}/delegate-assents", sync_to_thread=False)
+def list_assents_above(local: NodeDependency, council: FromPath[str]) -> list[DelegateAssentAnswer]:
+    """List the texts and motions of parent councils to which the council's delegates agreed without a vote."""
+    return list_delegate_assents(local.service, local.get_council(council))
+
+
 @get(f"{_BASE}/voices", sync_to_thread=False)
 def list_voices(local: NodeDependency, council: FromPath[str]) -> list[VoiceAnswer]:
     """List the current and former delegates of the member councils, and their substitutes."""
@@ -53,4 +60,4 @@ def list_said(
     return list_requested_instructions(local.service, local.get_council(council), parse_operation_id(ballot), me)
 
 
-ROUTES = [list_mandates, list_said, list_stands, list_voices]
+ROUTES = [list_assents_above, list_mandates, list_said, list_stands, list_voices]

@@ -15,11 +15,12 @@ from node.errors import Refused
 from node.hooks import AnswerForm
 from node.web.components import answer_forms
 from node.web.components.pending_items import describe_pending, get_answer_path, get_due_time, get_item_key
+from node.web.components.question_card import build_question_card
 from node.web.delegate_roles import is_group_visit
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.errors import Malformed
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import parse_operation_id
 
 _MAX_SHOWN: Final = 5
 _MAX_FORMS: Final = 10
@@ -161,7 +162,7 @@ def _choose_title(item: TurnAnswer, form: AnswerForm | None) -> str | None:
     if form is None:
         return item.title
     is_other_text = form.what.get("has_buttons") and (not item.title or item.title != form.what["changed"].basis_title)
-    return form.title if is_other_text or form.template == "answer_ballot.html" else item.title
+    return form.title if is_other_text or form.template in ("answer_ballot.html", "question_card.html") else item.title
 
 
 def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None:
@@ -185,7 +186,7 @@ def _build_form(visit: Visit, id: str, item: TurnAnswer | None = None) -> Answer
     item: None if the reader has just answered it.
     """
     if _find_operation(visit, id) is None:
-        return None
+        return build_question_card(visit, id) if item is None or item.kind == "endorse" else None
     is_asked = item is None or item.kind in _FORM_KINDS
     form = answer_forms.build_answer_form(visit, id, item.page if item else None) if is_asked else None
     return form or hooks.build_answer_form.find(visit.service.faults, visit, id)
@@ -209,11 +210,11 @@ def _list_answered(visit: Visit, waiting: Collection[str]) -> Iterator[tuple[flo
     """
     for id in visit.browser.headers.get("answered", "").split()[:_MAX_ANSWERED]:
         operation_id = _find_operation(visit, id)
-        if id in waiting or operation_id is None:
+        if id in waiting:
             continue
         form = None
         with visit.service.faults.isolate("features", "an answered item", (Refused,)):
-            form = _build_form(visit, format_operation_id(operation_id))
+            form = _build_form(visit, id)
         if form is not None and form.title is not None:
             card = HomeCard(id, "", form.title, form=form, answered=True)
-            yield form.until or float("inf"), visit.council.time_of(operation_id), id, card
+            yield form.until or float("inf"), visit.council.time_of(operation_id) if operation_id else 0, id, card

@@ -158,5 +158,5 @@ def find_parent_ballot_path(visit: Visit, own_ballot: Ballot) -> str | None:
         parent = visit.service.councils[parent_id]
         for ballot in parent.box.running.values():
             if find_matching_ballot(visit.service, parent, ballot, visit.council) is own_ballot:
-                return f"{visit.path}/asked/{format_operation_id(ballot.id)}"
+                return f"{visit.path}/question/{format_operation_id(ballot.id)}"
     return None

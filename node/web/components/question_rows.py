@@ -10,10 +10,12 @@ from node.api.queries.councils_above import is_running
 from node.api.queries.endorsers import list_endorsers
 from node.api.queries.federation_questions import FederationQuestion, find_question_title, get_lasting_id
 from node.api.queries.instructions import list_proposed_instructions, own_instruction
+from node.api.queries.matters import is_bound_by
 from node.api.queries.seat_votes import build_seat_vote
 from node.api.schemas.endorsements import EndorserAnswer
 from node.documents.instruction_text import describe_instruction
 from node.i18n.languages import gettext_noop
+from node.web.components.matters import get_ballot_matter
 from node.web.visits import Visit
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
@@ -77,6 +79,10 @@ def describe_stage(visit: Visit, question: FederationQuestion) -> str:
     """Say in a few words where a question stands, such as `With the communes · until Friday`."""
     language, ballot = visit.names.language, question.asking or question.vote
     words = language.gettext(_STAGE_TEXTS[question.stage])
+    if question.stage == "in force" and ballot is not None and ballot.council in visit.council.head.parents:
+        matter = get_ballot_matter(visit.service.councils[ballot.council], ballot)
+        if not is_bound_by(visit.council, ballot.council, matter):
+            return language.gettext("In force, but not for us")
     if question.stage == "delegates" and (number := len(question.assents)):
         count = language.ngettext("%(number)s agrees so far", "%(number)s agree so far", number, number=number)
         return f"{words} · {count}"
@@ -101,7 +107,7 @@ def build_question_row(visit: Visit, parent: Council, question: FederationQuesti
         row = row._replace(is_turn=True, words=language.until(asking.current.deadline, service.clock()))
     silence = language.gettext("not yet") if question.is_open else language.gettext("nothing")
     has_agreed = any(seat in question.assents for seat in parent.branch.seats_of(visit.council.id))
-    row = row._replace(we_said=silence, delegate_did=language.gettext("agreed") if has_agreed else "–")  # noqa: RUF001
+    row = row._replace(we_said=silence, delegate_did=language.gettext("agreed") if has_agreed else "–")
     if question.vote is not None and (seat := find_own_seat(visit, question.vote)) is not None:
         vote = build_seat_vote(service, parent, question.vote, seat)
         if vote.said is not None:

@@ -6,7 +6,6 @@ from dataclasses import replace
 from msgspec import structs
 
 from node.api.messages.attachments import attachment_text, find_missing_part
-from node.api.queries.asked import find_debated_version
 from node.api.queries.ballot_texts import build_pinned_texts
 from node.api.queries.proposal_status import find_proposed_matter
 from node.api.queries.text_changes import compare_in_thread, locate_version
@@ -41,18 +40,11 @@ async def list_voted_texts(visit: Visit, ballot: Ballot) -> list[ChangeView]:
 
 async def list_parent_texts(visit: Visit, parent: Council, ballot: Ballot) -> list[ChangeView]:
     """Return the versions in a parent council's ballot. Its messages and files are only for its own members."""
-    return [_make_foreign(one) for one in await list_voted_texts(replace(visit, council=parent), ballot)]
+    return [make_foreign(one) for one in await list_voted_texts(replace(visit, council=parent), ballot)]
 
 
-async def list_texts_above(visit: Visit, council: Council, id: bytes) -> list[ChangeView]:
-    """Return the versions in the ballot `id` of a council above, or the text of its proposal `id`."""
-    if id in council.box.ballots:
-        return await list_parent_texts(visit, council, council.box.ballots[id])
-    version = find_debated_version(visit.service, council, id)
-    return [_make_foreign(await build_change(replace(visit, council=council), version))]
-
-
-def _make_foreign(one: ChangeView) -> ChangeView:
+def make_foreign(one: ChangeView) -> ChangeView:
+    """Return a change as the members of a member council may see it: without its messages, and not needing files."""
     return make_impersonal(one)._replace(voices=Voices(), obstacle=None if one.obstacle == "file" else one.obstacle)
 
 

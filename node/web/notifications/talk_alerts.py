@@ -167,7 +167,7 @@ def _rank(one: _Waiting) -> tuple[bool, int, bool, int]:
 def _get_path(council: Council, topic: bytes, event: DiscussionEvent) -> str:
     path, id = f"/c/{format_operation_id(council.id)}", format_operation_id(event.id)
     if topic in council.anchors.said:
-        return f"{path}/asked/{format_operation_id(council.anchors.said[topic].body.on)}#{id}"
+        return f"{path}/question/{format_operation_id(council.anchors.said[topic].body.on)}#{id}"
     for letter, topics in (("t", council.talks.said), ("p", council.talk.proposals), ("b", council.box.ballots)):
         if topic in topics:
             return f"{path}/{letter}/{format_operation_id(topic)}{f'#{id}' if event.is_personal else ''}"

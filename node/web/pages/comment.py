@@ -159,7 +159,7 @@ def _get_comment_path(visit: Visit, id: bytes) -> str:
     """Return the path of a comment in its discussion, or that of the app or talk with this text."""
     if (argument := visit.council.passes.said.get(id)) is not None:
         on = argument.body.on
-        return visit.get_page_path(on) if on in visit.council else f"{visit.path}/asked/{format_operation_id(on)}"
+        return visit.get_page_path(on) if on in visit.council else f"{visit.path}/question/{format_operation_id(on)}"
     annotation = visit.council.beside.said.get(id)
     if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp)):
         return visit.get_page_path(id)

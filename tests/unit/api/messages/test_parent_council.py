@@ -2,10 +2,9 @@
 
 import pytest
 
-from node.api.messages.parent_council import describe_delegate, describe_endorser, describe_seat_vote
+from node.api.messages.parent_council import describe_delegate, describe_seat_vote
 from node.api.messages.reader_context import Reader
 from node.api.schemas.ballots import SeatVote
-from node.api.schemas.endorsements import EndorserAnswer
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
 from node.i18n.languages import Language
 
@@ -54,8 +53,3 @@ def test_our_delegate_is_described() -> None:
     assert describe_delegate(running, "did:key:eva", Reader(0)) == "Dan represents us."
     assert describe_delegate(running, "did:key:dan", Reader(0)) == "You represent us."
     assert describe_delegate(over, "did:key:dan", Reader(0)) == "No one represents us in The Valley."
-
-
-def test_a_councils_answer_on_a_text_is_described() -> None:
-    endorser = EndorserAnswer("c", "Elm Row", 3, "no", "Too dear.", "refuses", True, [])
-    assert describe_endorser(endorser, Language()) == "Elm Row does not agree."

@@ -200,9 +200,9 @@ async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_p
     below = top.below[0]
     async with open_pages(tmp_path / "hall", below.world) as hall:
         await hall.node.service.submit([wire(one) for one in top.world.said])
-        page = await hall.page(below.people[0], f"/above/{format_operation_id(top.id)}")
-    assert f'/asked/{format_operation_id(asked)}" dir="auto">Heat the hall</a>' in page
-    assert "This has been in force since" in page
+        page = await hall.page(below.people[0], f"/federation/{format_operation_id(top.id)}")
+    assert f'/question/{format_operation_id(asked)}"><div><strong><bdi>Heat the hall<' in page
+    assert ">In force" in page
     assert "enough of our member councils" not in page, "in their words 'we' are the others"
 
 

@@ -31,7 +31,7 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
     above.clock = mill.world.clock = max(above.clock, mill.world.clock)
     question = to_builtins(build_pledge_question([("Euros", 500), ("Hours", 40)], 5, secret=False))
     asked = open_ballot(above, farm.tellers, question, title=TITLE, deadline=above.clock + 86_400_000)
-    page = f"/asked/{format_operation_id(asked)}"
+    page = f"/question/{format_operation_id(asked)}"
     fields = re.compile(r'id="amount\d"[^>]*value="(\d*)"')
     async with open_pages(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in above.said])

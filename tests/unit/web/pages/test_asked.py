@@ -46,7 +46,7 @@ def carry(parent, place, about, source, *texts):
 
 
 def address(id):
-    return f"/asked/{format_operation_id(id)}"
+    return f"/question/{format_operation_id(id)}"
 
 
 @asynccontextmanager
@@ -83,7 +83,9 @@ async def test_members_read_as_much_as_the_council_above_allows(tmp_path, visibi
         assert re.search("passed on to The valley .*We need it.*not passed on yet .*I doubt it.", ours)
         assert ("Regretted" in page, 'name="pass"' in page, 'name="why"' in page) == (False, True, False)
         assert (await hall.asks(birch.people[1], address(draft)))[0] == (200 if is_shared else 403)
-        assert ("A weir" in await hall.page(birch.people[1], f"/above/{format_operation_id(valley.id)}")) == is_shared
+        assert (
+            "A weir" in await hall.page(birch.people[1], f"/federation/{format_operation_id(valley.id)}")
+        ) == is_shared
         assert "Hidden: Untrue Quay's point 3." in read_part(
             await hall.page(valley.people[0], valley.path("/b/", ballot))
         )
@@ -222,7 +224,8 @@ async def test_question_from_two_tiers_up_has_the_change_first_and_each_debate_o
         for id in (region.relay, region.proposal):
             page = await hall.page(region.mill.people[0], address(id))
             order = "<ins>Another.*in the region.*in the valley.*A member of Mill.*at home.*passed on to The region"
-            assert re.search(f'{order}.*data-ballot="{format_operation_id(region.relay)}"', page, re.DOTALL)
+            assert re.search(order, page, re.DOTALL)
+            assert page.index("<ins>") < page.index(f'data-ballot="{format_operation_id(region.relay)}"')
             assert read_part(page, "debate").count("Smoke.") == 1
 
 

@@ -120,11 +120,11 @@ async def test_one_press_asks_the_communes_if_the_rules_set_no_period(tmp_path: 
     _, version = valley.adopt()
     async with open_pages(tmp_path / "hall", valley.world) as hall:
         assert "no one has asked the councils that have to agree" in await hall.page(ADA)
-        page = await hall.page(ADA, f"/below/{format_operation_id(version)}")
+        page = await hall.page(ADA, f"/question/{format_operation_id(version)}")
         assert "Ask the communes" in page
         valley.ask(version)
         await hall.hears()
-        assert "They have been asked, and can answer" in await hall.page(ADA, f"/below/{format_operation_id(version)}")
+        assert "With the communes · until" in await hall.page(ADA, f"/question/{format_operation_id(version)}")
 
 
 async def test_a_commune_without_a_delegate_is_told_that_it_needs_one(tmp_path: Path) -> None:
@@ -191,7 +191,7 @@ async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, l
     at, since = seat_council(parent, child, people), child.clock
     decide(child, people, build_mandate(child, parent, otto, since=since, until=since + 10**10))
     before = _sync_mandate(parent, child, at)
-    place = f"/above/{format_operation_id(parent.council.id)}"
+    place = f"/federation/{format_operation_id(parent.council.id)}/delegate"
     async with open_pages(tmp_path / "hall", child) as hall:
         await hall.node.service.submit([wire(one) for one in parent.said])
         page = await hall.page(nia, place)

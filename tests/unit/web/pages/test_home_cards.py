@@ -63,4 +63,4 @@ async def test_questions_of_a_reviewing_council_have_a_card(tmp_path: Path) -> N
         html = await hall.page(c.top.people[0])
     assert "We have been asked: Who pays for the ferry?" in html
     assert "/reviews#" in html
-    assert f"/below/{format_operation_id(version)}" in html
+    assert f"/question/{format_operation_id(version)}" in html

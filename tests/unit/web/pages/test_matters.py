@@ -53,7 +53,7 @@ async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> N
     barn = valley.below[0]
     valley.hand_up(0, "heat")
     valley.hand_up(1, "ferries")
-    ballot_path = f"/asked/{format_operation_id(enact_text(valley, 'heat'))}"
+    ballot_path = f"/question/{format_operation_id(enact_text(valley, 'heat'))}"
     barn.decide(hand_up(valley, "<i>roads</i>"))
     barn.decide(hand_up(valley, "schools", handed=False))  # This was never handed up, so nothing changes.
     async with open_commune_pages(tmp_path, valley) as hall:
@@ -77,10 +77,10 @@ async def test_commune_sees_what_it_handed_up_and_took_back(tmp_path: Path) -> N
         valley.bring(0)
         await sync_logs(hall, valley)
         assert "has not recorded" not in await hall.page(who, "/matters")
-        for path in (ballot_path, f"/above/{format_operation_id(valley.id)}"):
-            page = read_part(await hall.page(who, path))
-            assert "This does not apply here: the subject “heat” was taken back from The valley." in page
-            assert "here too" not in page
+        page = read_part(await hall.page(who, ballot_path))
+        assert "This does not apply here: the subject “heat” was taken back from The valley." in page
+        assert "here too" not in page
+        assert "In force, but not for us" in await hall.page(who, f"/federation/{format_operation_id(valley.id)}")
 
 
 async def test_leaving_ends_the_subjects_of_that_parent_only() -> None:
@@ -194,7 +194,7 @@ async def test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote(tmp_pa
     dock = valley.below[1]
     async with open_pages(tmp_path / "dock", dock.world) as hall:
         await sync_logs(hall, valley)
-        page = await hall.page(dock.people[1], f"/asked/{format_operation_id(ballot)}")
+        page = await hall.page(dock.people[1], f"/question/{format_operation_id(ballot)}")
         assert "We decide on it ourselves, so this text does not apply to us." in page
 
 

@@ -145,9 +145,9 @@ async def test_communes_read_the_version_that_they_endorse_and_not_what_was_atta
     _, version = valley.adopt(proposal)
     ballot = valley.ask(version, text=0)
     async with open_commune_pages(tmp_path, valley) as hall:
-        page = await hall.page(valley.below[0].people[1], f"/asked/{format_operation_id(ballot)}")
+        page = await hall.page(valley.below[0].people[1], f"/question/{format_operation_id(ballot)}")
         assert ("Another stove." in page, "Text by" in page, "Do you endorse it?" in page) == (True, True, False)
-        assert re.search('This vote would change.*<ins>Another.*name="choice"', page, re.DOTALL)
+        assert re.search('<ins>Another.*value="yes"', page, re.DOTALL)
         barn, effect = valley.below[0], {"kind": "instruct", "parent": valley.id, "ballot": ballot}
         motion = barn.world.say(barn.people[0], "motion.move", {"effect": {**effect, "split": [[1, 1, "yes"]]}})
         await hall.hears()

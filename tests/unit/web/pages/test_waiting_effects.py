@@ -135,13 +135,13 @@ async def test_both_councils_follow_an_effect_whatever_its_ballot_is_called(
         service = hall.node.service
         await service.submit([wire(one) for one in valley.world.said])
         for who, path in (
-            *((member, path) for path in ("", f"/asked/{id}", f"/above/{format_operation_id(valley.id)}")),
-            *((delegate, top + path) for path in ("", f"/below/{id}", f"/below/{motion}", "/decided")),
+            *((member, path) for path in ("", f"/question/{id}", f"/federation/{format_operation_id(valley.id)}")),
+            *((delegate, top + path) for path in ("", f"/question/{id}", f"/question/{motion}", "/decided")),
         ):
             page = await hall.page(who, path)
             assert "Stop Quay from voting in Valley for now" in page, path
             assert "Do you endorse it?" not in page, path
-        assert "This is about Quay, so the other councils decide." in await hall.page(member, f"/asked/{id}")
+        assert "This is about Quay, so the other councils decide." in await hall.page(member, f"/question/{id}")
         assert "once enough of our member councils agree" in await hall.page(delegate, f"{top}/m/{motion}")
         waiting = get_motion(service, valley, entry)
         assert (waiting.state, waiting.done, waiting.endorses) == ("waiting", None, entry["subject"].hex())
@@ -150,8 +150,8 @@ async def test_both_councils_follow_an_effect_whatever_its_ballot_is_called(
         valley.hear(ballot, {0: "yes", 1: answer})
         await service.submit([wire(one) for one in (*mill.world.said, *valley.world.said)])
         assert get_motion(service, valley, entry).state == state
-        assert above in await hall.page(delegate, f"{top}/below/{motion}")
-        for path in (f"/asked/{id}", "/decided"):
+        assert above in await hall.page(delegate, f"{top}/question/{motion}")
+        for path in (f"/question/{id}", "/decided"):
             assert below in await hall.page(member, path)
         for path in (f"/m/{motion}", "/decided"):
             assert ("Quay cannot vote here for now" in await hall.page(delegate, top + path)) == (answer == "yes")

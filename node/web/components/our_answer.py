@@ -1,64 +1,64 @@
-"""The page of a question or proposal from above: its text, the debates, and our answer."""
+"""How a commune answers a ballot of its federation: what its members have said so far, and the form for it."""
 
 from typing import Any, NamedTuple
-
-import msgspec
-from litestar import Response, get, post
-from litestar.params import FromPath, JSONBody
 
 from node.api.messages import parent_council as words
 from node.api.messages import status
 from node.api.messages.attachments import find_missing_part
-from node.api.messages.binding_decisions import describe_binding_decision as words_of
-from node.api.messages.binding_decisions import (
-    describe_binding_outcome,
-    describe_endorsement_figures,
-    describe_parent_result,
-)
+from node.api.messages.binding_decisions import describe_binding_outcome, describe_parent_result
 from node.api.messages.opener_choices import describe_counting_choices
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.messages.repeated_endorsements import describe_repetition
 from node.api.messages.shown_question import build_shown_question
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
 from node.api.queries import ballots
-from node.api.queries.asked import fetch_asked, list_voted_rules, read_at_home
+from node.api.queries.asked import list_voted_rules
 from node.api.queries.binding_decisions import build_binding_answer, get_endorsement_title
-from node.api.queries.councils_above import find_item_above
 from node.api.queries.endorsements import get_endorsement
-from node.api.queries.instructions import ProposedInstruction, list_proposed_instructions
+from node.api.queries.instructions import ProposedInstruction, list_proposed_instructions, own_instruction
 from node.api.queries.matters import is_bound_by
-from node.api.queries.motion_drafts import build_instruction_plan
 from node.api.queries.pledges_between_councils import find_matching_ballot, sum_own_pledges
-from node.api.schemas.asked import AskedItem
+from node.api.queries.requested_instructions import list_requested_instructions
 from node.api.schemas.ballots import BallotAnswer, QuestionAnswer, VoterAnswer
-from node.api.schemas.mandates import TellingAnswer
+from node.api.schemas.endorsements import EndorsementAnswer
 from node.i18n.languages import Language
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.change import ChangeView
 from node.web.components.decision_path import build_decision_path
-from node.web.components.discussion import Discussion, build_discussion
 from node.web.components.matters import describe_scope_for_commune, get_ballot_matter
-from node.web.components.parent_council import get_mandate, get_parent_ballot
+from node.web.components.parent_council import get_mandate
 from node.web.components.tellers import describe_parent_silence
-from node.web.components.voted_texts import can_show_all, describe_voted_change, list_texts_above
+from node.web.components.voted_texts import can_show_all, describe_voted_change
 from node.web.federation_terms import list_ballot_terms
 from node.web.motion_terms import render_lines
-from node.web.rendering import get_reader, render_page
-from node.web.visits import AccessDenied, Visit, VisitDependency
+from node.web.rendering import get_reader
+from node.web.visits import Visit
 from protocol.council.council import Council
-from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH
+from protocol.council.epoch.door import add_door_to_count
+from protocol.council.epoch.motions import count_assents
+from protocol.council.epoch.record import Motion
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
 
-class InstructionRequest(msgspec.Struct, frozen=True):
-    """A member's proposal for how this council should vote in a parent council's ballot.
+class QuickAnswer(NamedTuple):
+    """What surrounds the buttons with which a member answers an endorsement.
 
-    why: the reasons to give to the other members of the parent council.
+    answered: how many members support an answer that is not decided yet.
+    needed: how many have to give the same one.
+    own: the reader's answer in English; None if they have given none, or have to give it again.
+    repetition: why the communes are asked again; empty the first time.
     """
 
-    choice: Any
-    why: str = ""
+    ballot: str
+    answered: int
+    people: int
+    needed: int
+    own: str | None
+    is_decided: bool
+    repetition: str
 
 
 class _InstructionRow(NamedTuple):
@@ -90,47 +90,36 @@ class _InstructionRow(NamedTuple):
     """Whether the reader agreed without knowing that the council had decided on another answer."""
 
 
-@get("/c/{council:str}/asked/{ballot:str}")
-async def show_item_above(visit: VisitDependency, ballot: FromPath[str]) -> Response[str]:
-    """Show a question or proposal from one or two tiers up, what is said about it, and this council's answer."""
-    service, home = visit.service, visit.council
-    above = await fetch_asked(service, visit.hall.local.ask_teller, home, parse_operation_id(ballot))
-    if above is None:
-        raise AccessDenied
-    item = find_item_above(service, home, parse_operation_id(above.id))
-    texts = [] if item is None else await list_texts_above(visit, *item.find_origin())
-    question: dict[str, Any] = {"it": None, "title": above.title or visit.names.language.gettext("A vote")}
-    if item is not None and item.asks:
-        question = _describe_question(visit, item.council, item.council.box.ballots[item.id], texts)
-    return render_page(
-        visit,
-        "asked.html",
-        "us",
-        item=above,
-        texts=texts,
-        shows_debate=not visit.is_for_download,
-        discussion=_build_home_discussion(visit, above),
-        passing=above if above.can_pass else None,
-        max_argument=MAX_ARGUMENT_LENGTH,
-        home_name=visit.names.council(home.id),
-        **question,
+def build_quick_answer(visit: Visit, ballot: Ballot, endorsement: EndorsementAnswer) -> QuickAnswer:
+    """Return how far the reader and their commune are with answering the endorsement in `ballot`."""
+    home, head = visit.council, visit.council.head
+    proposed = list_proposed_instructions(home, ballot.id)
+    motion = Motion(b"", head.number, Instruct(ballot.council, ballot.id, [(1, 1, "yes")]), {})
+    needed = proposed[0].needed if proposed else add_door_to_count(head, motion, count_assents(head, motion)).needed
+    own = [one.effect.split[0][2] for one in proposed if _stands(one, visit.me)]
+    decided = own_instruction(home, ballot.council, ballot.id)
+    if decided is not None and not proposed:
+        said = list_requested_instructions(visit.service, home, ballot.id, visit.me)
+        own = [one.words for one in said if one.decided and one.own == "yes" and one.words in decided.choices]
+    ours = next((one for one in endorsement.councils if one.council == format_operation_id(home.id)), None)
+    return QuickAnswer(
+        format_operation_id(ballot.id),
+        len({member for one in proposed for member in one.yes | one.apart}),
+        len(head.members),
+        needed,
+        next((one for one in own if one in ("yes", "no", "abstain")), None),
+        decided is not None,
+        describe_repetition(endorsement, ours, visit.names.language),
     )
 
 
-def _build_home_discussion(visit: Visit, above: AskedItem) -> Discussion:
-    reader, language = read_at_home(visit.service, visit.council, above), visit.names.language
-    first, *others = reader.list_anchors() or [parse_operation_id(above.on)]
-    discussion = build_discussion(visit, first, first, related=others)
-    for own in reader.list_passes():
-        if own.body.seat is None and (message := discussion.messages.get(own.body.source)) is not None:
-            name = above.arrived.get(message.id)
-            message.passed = (
-                language.gettext("passed on to %(name)s", name=name) if name else language.gettext("not passed on yet")
-            )
-    return discussion._replace(on="")  # The script finds or creates the anchor.
+def _stands(answer: ProposedInstruction, member: bytes) -> bool:
+    return member in answer.yes - answer.unaware and not answer.idle and len(answer.effect.split) == 1
 
 
-def _describe_question(visit: Visit, parent: Council, parent_ballot: Ballot, texts: list[ChangeView]) -> dict[str, Any]:
+def describe_our_answer(
+    visit: Visit, parent: Council, parent_ballot: Ballot, texts: list[ChangeView]
+) -> dict[str, Any]:
     """Return the template's values for a ballot in which this council has a vote."""
     service, reader = visit.service, get_reader(visit)
     answer = ballots.build_ballot_answer(service, parent, parent_ballot)
@@ -152,7 +141,11 @@ def _describe_question(visit: Visit, parent: Council, parent_ballot: Ballot, tex
         else sum_own_pledges(service, visit.council, own_round, form.giving)
     )
     endorsement = get_endorsement(service, parent, parent_ballot.id) if parent_ballot.endorsing else None
-    title = answer.title if endorsement is None else get_endorsement_title(service, parent, parent_ballot)
+    title = (
+        describe_voted_change(visit, texts) or answer.title
+        if endorsement is None
+        else get_endorsement_title(service, parent, parent_ballot)
+    )
     mandate = get_mandate(visit, format_operation_id(parent.id))
     outcome, summary = _describe_outcome(visit, parent, parent_ballot, answer)
     matter = get_ballot_matter(parent, parent_ballot)
@@ -166,9 +159,7 @@ def _describe_question(visit: Visit, parent: Council, parent_ballot: Ballot, tex
         "rules": list_voted_rules(service, parent, parent_ballot),
         "terms": render_lines(list_ballot_terms(visit, parent, parent_ballot)),
         "answers": ANSWER_LABELS,
-        "parent": mandate.parent,
         "quiet": describe_parent_silence(visit, parse_operation_id(mandate.parent), get_reader(visit).language),
-        "parent_name": mandate.parent_name,
         "speaks": mandate.delegates[0] if mandate.state == "running" and mandate.delegates and can_vote else None,
         "stands": None
         if seat_vote is None
@@ -181,14 +172,12 @@ def _describe_question(visit: Visit, parent: Council, parent_ballot: Ballot, tex
         "wishes": instructions,
         "settled": seat is not None and seat.seat is not None and seat.seat.says is not None,
         "open": _can_instruct(answer, form, seat, refers_down=parent_ballot.endorsing and visit.council.head.refers),
-        "text": endorsement,
+        "quick": None if endorsement is None else build_quick_answer(visit, parent_ballot, endorsement),
         "scope": describe_scope_for_commune(visit, parent, matter),
         "is_bound": is_bound_by(visit.council, parent.id, matter),
-        "title": describe_voted_change(visit, texts) or title or reader.language.gettext("A vote"),
+        "title": title or reader.language.gettext("A vote"),
         "came": outcome,
         "way": build_decision_path(visit, answer, seat, summary, mandate.parent) if answer.state == "certified" else [],
-        "figures": ("", "") if endorsement is None else describe_endorsement_figures(endorsement, reader.language),
-        "endorser": lambda endorser: words.describe_endorser(endorser, reader.language),
     }
 
 
@@ -200,7 +189,8 @@ def _describe_outcome(visit: Visit, parent: Council, ballot: Ballot, answer: Bal
     reader = get_reader(visit)
     binding = build_binding_answer(visit.service, parent, ballot, visit.council) if ballot.endorsing else None
     if binding is not None:
-        return str(words_of(binding, reader)), describe_binding_outcome(binding, reader)
+        outcome = describe_binding_outcome(binding, reader)
+        return outcome, outcome
     if answer.state == "open" or ballot.endorsing:
         return "", ""
     name, matter = visit.names.council(parent.id), get_ballot_matter(parent, ballot)
@@ -255,21 +245,3 @@ def _build_instruction_row(
         instruction.idle,
         me in instruction.unaware,
     )
-
-
-@post("/c/{council:str}/asked/{ballot:str}", status_code=200, sync_to_thread=False)
-def draft_instruction(
-    visit: VisitDependency, ballot: FromPath[str], data: JSONBody[InstructionRequest]
-) -> TellingAnswer:
-    """Return the operations that a member signs to support a choice as this council's vote in a parent council.
-
-    ballot: the id of the parent council's ballot.
-    data: the choice, and the reasons for it.
-    """
-    parent, parent_ballot = get_parent_ballot(visit, ballot)
-    return build_instruction_plan(
-        visit.council, parent, parent_ballot, visit.me, data.choice, " ".join(data.why.split())
-    )
-
-
-ROUTES = [show_item_above, draft_instruction]
