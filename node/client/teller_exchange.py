@@ -3,8 +3,6 @@
 from node.api.schemas.teller_exchange import TellerExchangeAnswer
 from node.client.connection import Client, UnknownPath
 
-__all__ = ["fetch_teller_exchange"]
-
 
 def fetch_teller_exchange(client: Client, council: str) -> TellerExchangeAnswer:
     """Return the node's advice on a council's tellers. A node that still runs an earlier release has none."""

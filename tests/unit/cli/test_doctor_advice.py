@@ -183,10 +183,22 @@ def test_doctor_reports_too_few_reachable_tellers(tmp_path: Path) -> None:
 
 
 def test_doctor_ends_by_saying_that_a_council_cannot_decide(tmp_path: Path) -> None:
-    world = World(charter=small_charter(size={"min": 3, "max": 12, "reason": "a test"}))
-    with run_teller_node(tmp_path, world) as hall:
-        submit_each(hall.home, *world.said)
-        assert hall.home.moot("doctor").out.endswith("Decisions are on hold: see 'decisions' above.\n")
+    with run_in_thread(tmp_path) as (home, *_):
+        home.person("ana")
+        home.sign("council", "found", "--name", "Mill", "--min", "3", "--reason", "few")
+        assert home.moot("doctor").out.endswith("Decisions are on hold: see 'decisions' above.\n")
+
+
+def test_doctor_reports_a_decision_until_the_tellers_sign_it(tmp_path: Path) -> None:
+    world = World(clock=1_700_000_000_000)
+    world.move(world.founder, {"kind": "office", "office": "cook", "members": [world.council.id]})
+    give_keys(Config(tmp_path), keys_of(world.founder))
+    with run_in_thread(tmp_path) as (home, *_):
+        submit_each(home, *world.said)
+        assert "is overdue" in list_findings(home, "decisions")[0][0]
+        world.epoch()
+        submit_each(home, world.said[-1])
+        assert list_findings(home, "decisions") == []
 
 
 def test_the_doctor_names_applicants_in_a_hall(tmp_path: Path) -> None:
@@ -225,7 +237,7 @@ def test_the_doctor_asks_to_verify_a_communes_replacement_of_tellers(tmp_path: P
         ((message, advice),) = list_findings(mill.home, "seats")
         assert "has not accepted that yet" in message
         assert advice.startswith("Ask the members there to type: moot seat believe bafyrei")
-        assert advice.endswith(f" --code {record.digest[:10].hex('-', 2)}")
+        assert f" --code {record.digest[:10].hex('-', 2)}. " in advice
 
 
 def submit_all(home: Home, world: World) -> None:
