@@ -15,6 +15,7 @@ from node.home.keystore import NodeKeys
 from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.node_processes import NodeProcess
 from tests.small_councils import seed
+from tests.walkthroughs.terminal import Step, Terminal
 
 from .earlier_releases import WAIT, WITHOUT_OUTBOX, Installation, extract_release
 
@@ -102,6 +103,9 @@ def test_founder_sees_the_plan_and_starts_without_a_computer_that_is_off(tmp_pat
         valley.wait_for_plan(lambda plan: plan.profile == "4")
         valley.running["Dale"].close()
         valley.wait_for_plan(lambda plan: plan.unreachable == ["Dale"])
+        with run_in_thread(tmp_path / "Dale"):
+            valley.wait_for_plan(lambda plan: plan.profile == "4")
+        valley.wait_for_plan(lambda plan: plan.unreachable == ["Dale"])
         before = valley.read(valley.founder, 0).operations
         for words, advice in ((), "--without-unreachable"), (("Birch",), "not with 1"), (("Elm",), "has not applied"):
             refused = valley.founder.moot(*START, *words, passphrase=PASSPHRASE)
@@ -117,13 +121,19 @@ def test_founder_sees_the_plan_and_starts_without_a_computer_that_is_off(tmp_pat
         assert (answer.members, answer.profile) == (4, "3-absence")
 
 
-def test_commune_is_warned_in_the_terminal_of_what_the_founder_decided_alone(tmp_path):
+def test_commune_is_warned_in_the_terminal_of_what_the_founder_decided_alone(tmp_path, real_time_moot):
     with ExitStack() as stack:
         valley = Valley(stack, tmp_path, NAMES[:2])
         valley.found_and_apply("--min", "1", "--reason", "few")
         valley.adopt_text("Alder")
         valley.read(valley.founder)
-        assert "A ferry" in valley.founder.sign(*START, *NAMES[:2], *WAIT).err
+        terminal = Terminal(valley.founder.path, {"ana": PASSPHRASE}, tmp_path, warm=real_time_moot)
+        command, before = " ".join(["moot", *START, *NAMES[:2], *WAIT]), valley.read(valley.founder).operations
+        terminal.run(Step(command, ["Sign this? [y/N]: n"]), 1)
+        assert all(text in " ".join(terminal.screen.split()) for text in ("A ferry", *valley.codes.values()))
+        assert valley.read(valley.founder).operations == before
+        terminal.run(Step(command))
+        assert terminal.screen.count("[y/N]") == 1
         birch = valley.homes["Birch"]
         valley.read(birch, 2)
         overview = birch.moot().out

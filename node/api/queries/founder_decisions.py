@@ -5,8 +5,10 @@ councils check the signed epochs themselves.
 """
 
 from collections.abc import Mapping
+from itertools import takewhile
 from typing import Any, Final
 
+from node.api.messages.charter_diff import describe_charter_changes
 from node.api.messages.effects import describe_effect
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
@@ -14,6 +16,7 @@ from node.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.operations.kinds import CharterChange, Move
 
 OWN_ACTS: Final = frozenset(
     {"enrol-device", "enrol-node", "enrol-program", "revoke-device", "revoke-node", "absent", "return"}
@@ -31,7 +34,19 @@ def lower_minimum(charter: Charter) -> dict[str, Any]:
 def describe_lone_decisions(service: CouncilSource, parent: Council) -> list[str]:
     """Describe what a council's founder decided alone, apart from the start, in sentences without full stops."""
     names = PeopleNames(service, parent)
-    return [describe_effect(service, parent, names, entry) for entry in list_lone_decisions(parent)]
+    return [_describe_entry(service, parent, names, entry) for entry in list_lone_decisions(parent)]
+
+
+def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames, entry: Mapping[str, Any]) -> str:
+    if entry["kind"] != "charter":
+        return describe_effect(service, parent, names, entry)
+    # The usual sentence speaks of "our rules", which readers would take for those of their commune.
+    words = names.language.gettext("the rules of %(council)s were changed", council=names.council(parent.id))
+    motion = parent.motions.get(entry["reason"])
+    if motion is None or not isinstance(motion.body, Move) or not isinstance(motion.body.effect, CharterChange):
+        return words
+    before = parent.charters[parent.settled[motion.id][0] - 1].data()
+    return f"{words} ({describe_charter_changes(names, before, motion.body.effect.charter)})"
 
 
 @cached_by_epochs
@@ -39,6 +54,8 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
     """List the entries of epochs by which a council's founder alone changed something that a start does not change."""
     links, entries = parent.branch.links, list[Mapping[str, Any]]()
     alone = {link.digest for link in links if link.members.keys() == {parent.id}}
+    if parent.charters[0].template == "federation":  # The fellow founders that she has admitted may be her own keys.
+        alone |= {link.digest for link in takewhile(lambda link: not link.seats, links)}
     for link in links[1:]:
         for entry in link.effects:
             if entry["kind"] in _HARMLESS or entry.get("referred") or "endorsed" in entry:
@@ -57,7 +74,14 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
 
 
 def _belongs_to_start(parent: Council, link: BranchEpoch, entry: Mapping[str, Any]) -> bool:
-    """Return whether an entry chooses one teller each of member councils, or lowers the minimum for a belief."""
+    """Return whether an entry admits a fellow founder, picks member councils' tellers, or prepares a belief.
+
+    A fellow founder comes before the first seat, and does not stay after the founder has handed over.
+    """
+    if entry["kind"] == "admit":
+        members = parent.head.members
+        is_early = not link.seats and parent.charters[0].template == "federation"
+        return is_early and (parent.id in members or entry["membership"] not in members)
     if entry["kind"] == "tellers":
         chosen = {(one["key"], one["node"]) for one in entry["tellers"]}
         seats = [seat for epoch in parent.branch.links[link.number :] for seat in epoch.seats.values()]

@@ -6,7 +6,7 @@ import pytest
 
 from node.api.queries.founder_decisions import list_lone_decisions
 from protocol.ids import format_operation_id
-from tests.attacks.councils import new_tellers
+from tests.attacks.councils import leave, new_tellers
 from tests.federation_starts import ADA, ENDORSEMENT, enter, found_commune, found_valley, join, sign_steps
 from tests.page_client import open_pages
 from tests.real_charters import DAY, build_adoption
@@ -65,12 +65,27 @@ def test_warning_is_raised_exactly_if_the_founder_changed_anything_else():
     assert 20 < sum(outcomes) < 80
 
 
+def test_fellow_founder_is_reported_only_if_he_stays_but_joint_decisions_always_are():
+    valley, ben = found_valley(), Person("Ben")
+    valley.admit(ben, ADA)
+    assert list_lone_decisions(valley.council) == []
+    seat, text = enter(valley, join(found_commune("Alder"), valley)), valley.proposal(ADA)
+    for effect, need in (build_adoption(text), text), ({"kind": "seat", "application": seat}, seat):
+        valley.assent(ben, valley.move(ADA, effect, (need,)))
+        valley.epoch()
+    for person, kinds in (ADA, ["admit", "adopt"]), (ben, ["adopt"]):
+        leave(valley, person)
+        valley.epoch()
+        assert [entry["kind"] for entry in list_lone_decisions(valley.council)] == kinds
+
+
 @pytest.mark.trio
 async def test_members_see_the_decision_and_can_leave_until_their_delegate_has_taken_part_for_30_days(tmp_path):
     valley = found_valley(size={"min": 1})
     alder = join(found_commune("Alder"), valley)
     adoption = build_adoption(valley.proposal(ADA, "<b>Tithe</b>"))
-    sign_steps(valley, [adoption, {"kind": "seat", "application": enter(valley, alder)}, None])
+    rules = charter_change(valley, purpose="Obey Ada")
+    sign_steps(valley, [adoption, rules, {"kind": "seat", "application": enter(valley, alder)}, None])
     valley.epoch()
     id = format_operation_id(valley.council.id)
     alder.clock = valley.clock = valley.clock + 400 * DAY  # The founder has dated her operations back.
@@ -82,6 +97,7 @@ async def test_members_see_the_decision_and_can_leave_until_their_delegate_has_t
         assert f"/founder/{id}" in now
         page = await pages.page(alder.founder, f"/founder/{id}")
         assert "&lt;b&gt;Tithe" in page
+        assert "Obey Ada" in page
         assert f'data-act="part" data-parent="{id}"' in page
         valley.say(alder.founder, "talk.open", {"title": 0}, texts=("Hello",), device=5)
         await pages.node.service.submit([wire(valley.said[-1])])
