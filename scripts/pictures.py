@@ -49,7 +49,14 @@ _RULES: Final = "main a:has-text('House rules')"
 _TALK: Final = "main a:has-text('A cargo bike?')"
 _DRAFT: Final = "main a:has-text('Guest room rules')"
 _PICTURES: Final = (
-    _Picture("now", "", "**Now**, the first page: what would change, why, and who objects."),
+    _Picture("asked", "", "**Now**, the first page, with a question from the federation."),
+    _Picture("federation", "/us", "**The federation** at a glance.", steps=("text=See Valley",)),
+    _Picture(
+        "now",
+        "",
+        "**A change** on the first page: what would change, why, and who objects.",
+        steps=("#turns summary:has-text('House rules')",),
+    ),
     _Picture(
         "proposals", "/proposals", "**Topics**, with the last message of each. Yellow means that it is your turn."
     ),
@@ -74,6 +81,12 @@ _PICTURES: Final = (
         "history", "/decided", "**Its history**: what was in force when.", steps=(_RULES, "#views >> text=History")
     ),
     _Picture("us", "/us", "**Us**: all members by name, what they share, and how the council decides.", desk=True),
+    _Picture(
+        "federation",
+        "/us",
+        "**The federation**: its communes, our delegate, its computers and its questions.",
+        steps=("main a[href*='/federation/']",),
+    ),
 )
 _README: Final = ("now", "talk", "proposals")
 """The screenshots that the README shows side by side."""

@@ -13,6 +13,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.hall import HallAnswer
 from node.demo.narration import Narrator
 from node.demo.people import HOUR_MS, BrowserSignIn, Neighbour, OperationBatch, found_council
+from node.demo.street_federation import OTHER_COMMUNES, StreetFederation
 from node.demo.street_topics import StreetTopics
 from node.demo.village import DemoNetwork, Home
 from protocol.council.charter import NEWEST_RULES, create_charter
@@ -26,6 +27,7 @@ _FOUNDERS: Final = (
     "Ana", "Aiko", "Ali", "Ben", "Cleo", "Dan", "Eva", "Finn", "Grace", "Ines", "Ivo", "Jan", "Lena", "Mei", "Nina",
     "Noor", "Omar", "Pablo", "Priya", "Rosa", "Sara", "Tom", "Yusuf",
 )  # fmt: skip
+_NODES: Final = ("Hall", "Ana")
 _STOVE: Final = "# Cost\nWe spend up to 900 euros.\n# Work\nOmar puts it in the hall."
 _PATIENCE: Final = 60.0  # seconds
 _EVENING_HOUR: Final = 20
@@ -49,15 +51,17 @@ class MillStreet:
         return self.village["Hall"]
 
     def play(self) -> str:
-        """Play the demonstration: start two nodes, found the council, and fill it with decisions and open questions.
+        """Play the demonstration: start the nodes, found the council, and fill it with decisions and open questions.
 
         Return the URL of the council's pages.
         """
         narrator = Narrator(self.tell)
         narrator.say(
-            "Two nodes start: one for the computer in the hall, and one for Ana's at home, which stores a copy."
+            "Four nodes start: the computer in the hall, Ana's at home, which stores a copy, and those of two other communes."
         )
-        self.village.build(["Hall", "Ana"])
+        self.village.build([*_NODES, *OTHER_COMMUNES])
+        (keys,) = self.village["Ana"].create_keys("Ana")
+        self.people["Ana"] = Neighbour("Ana", keys.person_seed, keys.device_seed)
         self._found_council()
         batch = OperationBatch(self.hall.client(), self.council)
         self._admit_founding_group(batch)
@@ -66,15 +70,17 @@ class MillStreet:
         self._admit_kofi(batch)
         stove = self._add_decisions(batch)
         narrator.say("Kofi joins too. The neighbours decide to buy a stove, and who keeps the keys to the hall.")
+        StreetFederation(self.village, batch, self.people).play()
+        narrator.say("Mill Street, Barn and Quay form the Valley, which asks them whether they want a ferry.")
         self._add_ballots(batch, stove)
         self._add_discussions(batch)
         narrator.say(
-            "They vote on who looks after the money, and talk about a cargo bike. Dan wants to change the house rules."
+            "The neighbours vote on who looks after the money, and talk about a cargo bike. Dan wants to change the house rules."
         )
         self.village.wait_until(
             self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).is_final
         )
-        self.village.wait_until_synced(format_operation_id(self.council))
+        self.village.wait_until_synced(format_operation_id(self.council), _NODES)
         narrator.say(
             "The first vote has ended: supper is on Fridays. The hall's node has counted the votes, and Ana's has checked the result."
         )
@@ -100,7 +106,7 @@ class MillStreet:
         )
         home, hall = (self.village[name].client() for name in ("Ana", "Hall"))
         self.council = found_council(self.people["Ana"], charter, home, hall)
-        self.village.wait_until_synced(format_operation_id(self.council))
+        self.village.wait_until_synced(format_operation_id(self.council), _NODES)
 
     def _admit_founding_group(self, batch: OperationBatch) -> None:
         """Let Ana admit the founding group. Her signature is enough while she is the only member."""
@@ -245,7 +251,7 @@ class MillStreet:
             effect=Elect("treasurer", [*(memberships[name] for name in names[:4]), None]).data(),
         )
         orders = [[[0], [1]], [[3]], [[1], [2], [0]], [[0], [2]], [[0], [3], [1]]]
-        # Nina has voted, because an unanswered vote would come before the house rules on her first page.
+        # Nina has voted, so that her first page begins with the Valley's question and the house rules.
         voters = ["Nina", *[name for name in _FOUNDERS if name != "Nina"][:17]]
         for index, name in enumerate(voters):
             order = orders[index % 5]

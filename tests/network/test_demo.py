@@ -39,6 +39,7 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, w
     seats = {seat["council"]: (seat["told"], seat["said"], seat["vote"]) for seat in facts["seats"]}
     assert seats == {"Mill": ("yes", None, "yes"), "Barn": (None, "yes", "yes"), "Quay": ("no", "yes", "no")}
     assert facts["ballot"]["result"] == "2-1"
+    assert (facts["ballot"]["signatures"], facts["ballot"]["tellers"]) == (3, 4), "Mill's computer was off"
     assert (facts["endorsed"], facts["refused"]) == (["Barn", "Mill"], ["Quay"])
     assert (facts["trace"]["steps"], facts["trace"]["mine"]) == (2, True)
     assert not (tmp_path / "own").exists(), "the demonstration leaves one's own home alone"

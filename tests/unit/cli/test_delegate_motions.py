@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from node.api.schemas.nodes import StaysOnAnswer
+from node.client import Client
 from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
@@ -58,6 +60,11 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
         assert home.moot("mandate", "show", "-c", "Mill").out.startswith("No one represents Mill")
         chosen = home.sign(*ana, "Valley", "--delegate", "ben", *WAIT).out
         assert chosen == "Decided: we chose ben to represent us in Valley for 90 days.\n"
+        for option, expected in (("--stays-on", True), ("--no-stays-on", False)):
+            home.sign(*ana, "Valley", option, "--dry-run")
+            assert Client(home.config).get("/v1/node/stays-on", StaysOnAnswer).stays_on is not expected
+            home.sign(*ana, "Valley", option)
+            assert Client(home.config).get("/v1/node/stays-on", StaysOnAnswer).stays_on is expected
         # A term in office is no offer to serve another one.
         assert "No offer by ben" in run_refused(home, "--as", "ana", "mandate", "give", "ben", "-c", "Mill")
 
