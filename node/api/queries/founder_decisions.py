@@ -17,6 +17,7 @@ from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.operations.kinds import CharterChange, Move
+from protocol.ids import Membership
 
 OWN_ACTS: Final = frozenset(
     {"enrol-device", "enrol-node", "enrol-program", "revoke-device", "revoke-node", "absent", "return"}
@@ -53,7 +54,8 @@ def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames,
 def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
     """List the entries of epochs by which a council's founder alone changed something that a start does not change."""
     links, entries = parent.branch.links, list[Mapping[str, Any]]()
-    alone = {link.digest for link in links if link.members.keys() == {parent.id}}
+    founder = Membership(parent.id)
+    alone = {link.digest for link in links if link.members.keys() == {founder}}
     if parent.charters[0].template == "federation":  # The fellow founders that she has admitted may be her own keys.
         alone |= {link.digest for link in takewhile(lambda link: not link.seats, links)}
     for link in links[1:]:
@@ -63,7 +65,7 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
             ballot = parent.box.ballots.get(entry.get("ballot", b""))
             is_lone = (
                 links[link.number - 1].digest in alone
-                or set(map(parent.membership_of, entry.get("assents", ()))) == {parent.id}
+                or set(map(parent.membership_of, entry.get("assents", ()))) == {founder}
                 or (ballot is not None and ballot.body.epoch in alone)
                 # She can choose a newcomer in advance, who is then admitted without any signature.
                 or (entry["kind"] == "admit" and entry["reason"] == entry["membership"])
@@ -81,7 +83,7 @@ def _belongs_to_start(parent: Council, link: BranchEpoch, entry: Mapping[str, An
     if entry["kind"] == "admit":
         members = parent.head.members
         is_early = not link.seats and parent.charters[0].template == "federation"
-        return is_early and (parent.id in members or entry["membership"] not in members)
+        return is_early and (Membership(parent.id) in members or entry["membership"] not in members)
     if entry["kind"] == "tellers":
         chosen = {(one["key"], one["node"]) for one in entry["tellers"]}
         seats = [seat for epoch in parent.branch.links[link.number :] for seat in epoch.seats.values()]

@@ -17,6 +17,7 @@ from node.cli.terminal.formatting import (
     indent,
     pluralize,
     print_lines,
+    print_notes,
     short_id,
     start_group,
 )
@@ -145,6 +146,8 @@ def show_seats(name: str, answer: SeatsAnswer) -> None:
         print_lines(f"{clean_text(name)} has no member councils, and does not belong to a common council.")
     elif answer.seats and answer.people:
         _show_founders(answer)
+    elif answer.people == 1 and (answer.applications or answer.arrived):
+        print_notes([f"To let them all in at once and hand over: moot federation start -c {short_id(answer.council)}"])
 
 
 def _show_seat(seat: SeatAnswer, prefix: str = "  ") -> None:
