@@ -17,7 +17,7 @@ def test_a_text_and_its_file_go_up_once(tmp_path):
         assert valley.sign("cleo", *up, "--to", "valley", "--json").json["copy"] is None
         assert "moot propose --up" in valley.mill.moot("--as", "ben").out
         valley.sign("ben", *up, "--dry-run")
-        assert "You took 'Seeds' up to Valley" in valley.sign("ben", *up).out
+        assert "You took 'Seeds' up to The valley" in valley.sign("ben", *up).out
         assert "already been taken up" in valley.sign("ben", *up).out
         shown = valley.look("show", "Seeds", "-c", "valley")
         assert ("We share." in shown, "list.txt" in shown) == (True, True)
