@@ -3,8 +3,6 @@
 from node.api.schemas.nodes import StaysOnAnswer, StaysOnAsked
 from node.client.connection import Client
 
-__all__ = ["set_stays_on"]
-
 
 def set_stays_on(client: Client, stays_on: bool) -> None:
     """Say whether this computer runs day and night. True sends its offers, and False takes them back."""
