@@ -47,7 +47,9 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     expect(pia.get_by_text("Propose to recall Quin")).to_have_count(0)
 
     # All members together can overturn a committee's decision.
-    pia.get_by_role("link", name="Us", exact=True).click()
+    pia.get_by_role("link", name="Back", exact=True).click()
+    expect(pia.get_by_role("link", name="We have no delegate")).to_be_visible()
+    pia.get_by_role("link", name="Back", exact=True).click()
     pia.get_by_role("link", name="Choir").click()
     pia.get_by_text("Do you disagree?").click()
     assert find_barriers(pia) == []

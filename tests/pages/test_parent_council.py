@@ -28,7 +28,7 @@ KEEP = """async ([name, seed]) => {
 def open_parent_page(phones: Phones, who: Person) -> Page:
     phone = phones.of(who, council="Mill Row")
     phone.get_by_role("link", name="Us", exact=True).click()
-    phone.get_by_role("link", name="See their questions").click()
+    phone.get_by_role("link", name="See The Valley").click()
     return phone
 
 
@@ -50,8 +50,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     fay, hal = open_parent_page(phones, FAY), open_parent_page(phones, HAL)
     assert find_barriers(fay) == []
     for phone in (fay, hal):
-        expect(phone.get_by_role("heading", name="Gus represents us.")).to_be_visible()
-        expect(phone.get_by_text("has a seat there").first).to_be_visible()
+        expect(phone.get_by_role("link", name="Gus is our delegate")).to_be_visible()
         phone.get_by_role("link", name="Shall we?").click()
         expect(phone.get_by_role("heading", name="How should Gus vote?")).to_be_visible()
     hal.get_by_role("radio", name="No", exact=True).check()
@@ -104,7 +103,7 @@ def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: P
     )
     hal = phones.of(HAL, council="Mill Row", fresh=True, service_workers="allow")
     hal.evaluate("() => navigator.serviceWorker.ready")
-    hal.goto(f"{hall.place(row)}/asked/{id}")
+    hal.goto(f"{hall.place(row)}/question/{id}")
     expect(hal.locator("#debate")).to_contain_text("Fares rise.")
     stored = hal.evaluate(READ_STORED_PAGE)
     assert ("night bus" in stored, "Fares rise." in stored) == (True, False)
@@ -130,19 +129,19 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     expect(hal.locator("#head")).to_contain_text(", here too.")
     # People can trace a decision of the parent council, step by step, from their own answer.
     fay = open_parent_page(phones, FAY)
-    fay.locator("#done ~ ul").get_by_role("link", name="Shall we share tools?").click()
+    fay.locator("#questions").get_by_role("link", name="Shall we share tools?").click()
     expect(fay.get_by_role("link", name="We answered: Yes.")).to_be_visible()
     fay.get_by_text("The Valley: Approved, 5 to 0.").click()
-    expect(fay.locator(".way details")).to_contain_text("Mill Row Yes")
+    expect(fay.locator("#votes")).to_contain_text("Mill Row Yes")
     assert find_barriers(fay) == []
     fay.get_by_role("link", name="You said: No. 1 of the 2 needed said the same.").click()
     expect(fay.get_by_text("This did not go ahead: the common council has already counted the votes.")).to_be_visible()
     hal = open_parent_page(phones, HAL)
     hal.get_by_role("link", name="Heat the hall").click()
     expect(hal.get_by_text("Buy a stove.")).to_be_visible()
-    expect(hal.get_by_text(re.compile(r"^Councils that agree: \d of 3\. It takes 2\."))).to_be_visible()
-    expect(hal.get_by_text(re.compile(r"^People they represent: \d of 7\. It takes 4\."))).to_be_visible()
-    expect(hal.get_by_text("Mill Row is still discussing it.")).to_be_visible()
+    expect(hal.get_by_text(re.compile(r"^\d communes? says? yes\. It takes 2\."))).to_be_visible()
+    expect(hal.get_by_text(re.compile(r"That is \d of 7 people\. It takes 4\."))).to_be_visible()
+    expect(hal.locator("#councils")).to_contain_text("Mill Row not yet")
     tell = hal.get_by_role("checkbox", name="Tell The Valley, as a member of Mill Row")
     for words, is_passed in (("Among us.", False), ("We have one.", True), ("It is old.", False)):
         expect(tell).not_to_be_checked()
@@ -151,10 +150,8 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
         hal.locator("#composer").get_by_role("button", name="Send").click()
         expect(hal.locator("#talk")).to_contain_text(words)
     expect(hal.locator(".msg", has_text="passed on")).to_contain_text("We have one.")
-    hal.get_by_role("radio", name="No", exact=True).check()
-    hal.locator("#our-answer").get_by_role("button", name="Send").click()
-    expect(hal.get_by_text("Change my answer")).to_be_visible()  # the page has been reloaded
-    expect(hal.locator("#wishes")).to_contain_text("NoYou said this. One of us says this.")
+    hal.locator("#our-answer").get_by_role("button", name="No", exact=True).click()
+    expect(hal.locator("#our-answer")).to_contain_text("You said no")
     assert find_barriers(hal) == []
 
 
@@ -179,6 +176,7 @@ def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones
 
 def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: RunningHall) -> None:
     hal = open_parent_page(phones, HAL)
+    hal.get_by_role("link", name="Gus is our delegate").click()
     hal.get_by_text("I’d like to represent us", exact=True).click()
     hal.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
     hal.get_by_role("button", name="Ask the others").first.click()
@@ -189,6 +187,7 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     assert find_barriers(hal) == []
     # A new substitute changes nothing for Gus.
     fay = open_parent_page(phones, FAY)
+    fay.get_by_role("link", name="Gus is our delegate").click()
     fay.get_by_text("I’d stand in if Gus cannot", exact=True).click()
     assert find_barriers(fay) == []
     fay.locator("#after").fill(seed_to_words(FAY.seed))
@@ -217,7 +216,8 @@ def test_parent_council_is_visible_only_to_its_own_communes(hall: RunningHall) -
     ballot, *_ = valley.council.box.ballots
     path = f"/c/{format_operation_id(row.council.id)}"
     ben, fay = (sign_in_headers(hall, who) for who in (BEN, FAY))
-    for page in (f"/above/{format_operation_id(valley.council.id)}", f"/asked/{format_operation_id(ballot)}"):
+    federation = f"/federation/{format_operation_id(valley.council.id)}"
+    for page in (federation, f"{federation}/delegate", f"/question/{format_operation_id(ballot)}"):
         assert send_request(hall, "GET", path + page, cookie=ben["cookie"]).status == 403
         assert send_request(hall, "GET", path + page, cookie=fay["cookie"]).status == 200
         assert (

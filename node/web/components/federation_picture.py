@@ -6,7 +6,6 @@ Lengths are in the units of the SVG, which are about one pixel on a phone. The f
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import pairwise
 from typing import Final, Literal, NamedTuple
 
 from node.i18n.languages import Language
@@ -106,8 +105,12 @@ def draw_federation(
     picture = Picture(is_oval=len(communes) > MAX_RINGS)
     names = omit_shared_words([one.name for one in communes])
     communes = [one._replace(name=short) for one, short in zip(communes, names, strict=True)]
-    draw = _draw_oval if picture.is_oval else _draw_rings
-    draw(picture, sorted(communes, key=lambda one: not one.is_ours), language)
+    communes.sort(key=lambda one: not one.is_ours)
+    if picture.is_oval:
+        _draw_oval(picture, communes, language)
+    else:
+        # An odd number of places leaves the way to an upper tier free.
+        _draw_rings(picture, communes, language, places=len(communes) + (upper is not None and len(communes) % 2 == 0))
     people = language.number(sum(one.people for one in communes))
     _draw_disc(picture, Circle(0, 0, _HUB), name, people)
     if delegate:
@@ -115,12 +118,12 @@ def draw_federation(
         picture.labels.append(Label(0, 58, delegate[0].upper()[0], "inverse"))
         picture.labels.append(Label(14, 64, shorten(delegate.partition(" ")[0], 44, 12), "label small", "start"))
     if upper is not None:
-        _draw_upper_tier(picture, upper, language, is_blocked=not picture.is_oval and len(communes) % 2 == 0)
+        _draw_upper_tier(picture, upper, language)
     return picture
 
 
-def _draw_rings(picture: Picture, communes: Sequence[PictureCommune], language: Language) -> None:
-    angles = [math.tau * place / len(communes) for place in range(len(communes))]
+def _draw_rings(picture: Picture, communes: Sequence[PictureCommune], language: Language, places: int) -> None:
+    angles = [math.tau * place / places for place in range(len(communes))]
     widest = max([0.8, *(math.sin(angle) for angle in angles)])
     for commune, angle in zip(communes, angles, strict=True):
         _draw_ring(picture, commune, round(-116 * math.sin(angle) / widest), 114 * math.cos(angle), language)
@@ -137,7 +140,7 @@ def _draw_ring(picture: Picture, commune: PictureCommune, x: float, y: float, la
     lines = wrap_name(commune.name, 64)
     _write_name(picture, x, y, lines, size if len(lines) == 1 and estimate_width(size, 12) <= 60 else number)
     dots = min(commune.people, _MAX_DOTS)
-    _draw_dots(picture, Circle(x, y, 36.5), dots, min(2.6, 90 / max(dots, 1)), commune.is_quiet)
+    _draw_dots(picture, Circle(x, y, 36.5), dots, 3.4 if dots < 10 else min(2.6, 90 / dots), commune.is_quiet)
     share = 49 / math.hypot(x, y)
     picture.circles.append(Circle(x * share, y * share, 6, "" if commune.has_delegate else "hollow"))
     if commune.teller:
@@ -165,11 +168,10 @@ def _draw_oval(picture: Picture, communes: Sequence[PictureCommune], language: L
         _draw_ring(picture, communes[0], 0, reach + 50, language)
 
 
-def _draw_upper_tier(picture: Picture, upper: UpperTier, language: Language, *, is_blocked: bool) -> None:
-    """Add a row on top. is_blocked: whether a ring lies in the straight way to it."""
+def _draw_upper_tier(picture: Picture, upper: UpperTier, language: Language) -> None:
+    """Add a row on top. Of more than two other councils there, all but the first share one disc."""
     y = picture.top - 56
-    way = [(0, 0), (55, -88), (55, y + 60), (0, y)] if is_blocked else [(0, 0), (0, y)]
-    picture.lines += [Line(start, end, "ours") for start, end in pairwise(way)]
+    picture.lines.append(Line((0, 0), (0, y), "ours"))
     others = list(upper.others)
     if len(others) > 2:
         others[1:] = [PictureCommune(f"+{language.number(len(others) - 1)}", sum(one.people for one in others[1:]))]

@@ -6,7 +6,8 @@ from typing import Final
 
 _FONTS: Final = ((14, ""), (12, "small"), (11, "tiny"))
 """Font sizes in pixels, with their classes in 9-federation.css."""
-_SHORT_NAME: Final = 9
+_SHORT_BEGINNING: Final = 4
+"""After a shared beginning of up to this many letters, enough of the rest still fits."""
 
 
 def estimate_width(text: str, size: float) -> float:
@@ -58,5 +59,6 @@ def omit_shared_words(names: Sequence[str]) -> list[str]:
         shared = 0
         while shared + 1 < len(words) and sum(other[: shared + 1] == words[: shared + 1] for other in split) > 1:
             shared += 1
-        shortened.append("…" + " ".join(words[shared:]) if shared and len(name) > _SHORT_NAME else name)
+        is_long = len(" ".join(words[:shared])) > _SHORT_BEGINNING
+        shortened.append("…" + " ".join(words[shared:]) if is_long else name)
     return shortened

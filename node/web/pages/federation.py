@@ -26,7 +26,7 @@ from node.web.components.question_rows import build_question_row
 from node.web.components.tellers import describe_parent_silence, list_leaving_warnings
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
-from node.web.visits import Visit, VisitDependency
+from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.council import Council
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 
@@ -39,6 +39,8 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
     """Show a parent of this council, or this council itself. skip: how many questions to leave out, for paging."""
     id, language = parse_operation_id(parent), get_reader(visit).language
     council, name, is_inside = visit.service.councils.get(id), visit.names.council(id), id == visit.council.id
+    if is_inside and not is_common_council(visit.council):
+        raise AccessDenied
     home = find_represented_council(visit) if is_inside else visit
     has_left = home is None or (is_inside and id not in home.council.head.parents)
     mandate = None if home is None or has_left else get_mandate(home, parent)

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
+from litestar.response import Redirect
 
 from node.api.queries.ballot_drafts import build_ballot_draft
 from node.api.queries.councils import count_voters
@@ -28,6 +29,7 @@ from node.web.components.parent_council import (
 )
 from node.web.components.parent_membership import encode_delegates
 from node.web.components.question_rows import QuestionRow, build_question_row, find_own_seat
+from node.web.delegate_roles import find_represented_council
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
@@ -67,6 +69,8 @@ class RenewalPlan(msgspec.Struct, frozen=True):
 @get("/c/{council:str}/federation/{parent:str}/delegate", sync_to_thread=False)
 def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery[int] = 0) -> Response[str]:
     """Show who represents us in a parent council. skip: how many lines of the record to leave out, for paging."""
+    if parse_operation_id(parent) == visit.council.id and (home := find_represented_council(visit)) is not None:
+        return Redirect(f"{home.path}/federation/{parent}/delegate")
     mandate, id, me = get_mandate(visit, parent), parse_operation_id(parent), format_did_key(visit.person)
     council, delegate = visit.service.councils.get(id), find_sitting_delegate(mandate)
     consents, renewal = list_delegates(visit.council, id), plan_renewal(visit.service, visit.council, id, visit.person)

@@ -1,0 +1,124 @@
+"""Browser tests of a federation's picture, and of the buttons that renew or recall its delegate."""
+
+import time
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from node.i18n.languages import list_languages, load_language
+from node.web.components.federation_picture import PictureCommune, UpperTier, draw_federation
+from node.web.rendering import _build_environment
+from node.web.static_files import get_static_path
+from protocol.ids import format_operation_id
+from tests.delegate_federations import DelegateFederation
+from tests.endorsing_federations import found_federation, found_named_commune
+from tests.federations import build_mandate
+from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall
+
+pytestmark = pytest.mark.long
+DAY = 86_400_000
+NAMES = ["Cedar", "Wohnungsbaugenossenschaftsverwaltung am Mühlenweg", "تعاونية سكان وادي الشمس", "MÜHLENHOF WUMMEWEG"]
+NAMES += ["Saint-Étienne-du-Rouvray", "山田町内会連合会", "Mill Street", "Çamlıhemşin"]
+Site = tuple[RunningHall, DelegateFederation, str]
+
+FIND_FAULTS = """() => [...document.querySelectorAll('svg.chart[role=img]')].flatMap((svg) => {
+  // A line of text is a third higher than its letters.
+  const boxes = [...svg.querySelectorAll('text, .badge')].map((one) => {
+    const { left, right, top, bottom } = one.getBoundingClientRect(), middle = (top + bottom) / 2;
+    const half = one.matches('text') ? parseFloat(getComputedStyle(one).fontSize) * svg.getScreenCTM().a / 2 : middle - top;
+    return { name: one.textContent || 'computer', left, right, top: middle - half, bottom: middle + half, isCentred: one.matches('[text-anchor=middle]') };
+  });
+  const discs = [...svg.querySelectorAll(':scope > circle')].map((one) => one.getBoundingClientRect());
+  const holds = (a, b) => a.left <= b.left && b.right <= a.right && a.top <= b.top && b.bottom <= a.bottom;
+  const meet = (a, b) => Math.min(a.right - b.left, b.right - a.left, a.bottom - b.top, b.bottom - a.top) > 1;
+  const frame = svg.getBoundingClientRect(), page = { left: 0, right: innerWidth, top: frame.top, bottom: frame.bottom };
+  return boxes.flatMap((box, index) => [
+    ...((box.isCentred ? discs : [page]).some((room) => holds(room, box)) ? [] : [`${box.name} sticks out`]),
+    ...boxes.slice(index + 1).filter((other) => meet(box, other)).map((other) => `${box.name} covers ${other.name}`),
+  ]).map((fault) => `${svg.ariaLabel}: ${fault}`);
+}).concat(document.documentElement.scrollWidth > innerWidth ? ['scrolls sideways'] : [])"""
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+    """Run Cedar, one of six communes in a federation that is part of a larger one. Its delegate's term ends soon."""
+    valley = DelegateFederation(*NAMES[:6], named=True)
+    top = found_federation(found_named_commune("Coast", 2), valley, name="Riverland")
+    cedar, now = valley.below[0], time.time_ns() // 1_000_000
+    cedar.world.clock = valley.world.clock = now - DAY
+    cedar.decide(build_mandate(cedar.world, valley.world, *cedar.people, since=now - 80 * DAY, until=now + 10 * DAY))
+    valley.bring(0)
+    ferry = valley.open_vote()
+    valley.vote(0, ferry, "yes")
+    valley.answer(0, ferry, "no")
+    with run_hall(tmp_path_factory.mktemp("cedar") / "home", others=[cedar.world, valley.world, top.world]) as hall:
+        yield hall, valley, f"{hall.place(cedar.world)}/federation/{format_operation_id(valley.id)}"
+
+
+def render_pictures(code: str) -> Iterator[str]:
+    """Yield pictures of several sizes in this language, with long names, in two tiers and in three."""
+    language = load_language(code)
+    template = _build_environment(language).from_string(
+        '{% from "federation_picture.html" import picture with context %}{{ picture(it, words) }}'
+    )
+    communes = [
+        PictureCommune(
+            f"{NAMES[n % 8]}{'' if n < 8 else n}",
+            (24, 3, 1200)[n % 3],
+            not n,
+            n % 4 == 1,
+            n != 1,
+            "off" if n % 2 else "on",
+        )
+        for n in range(25)
+    ]
+    for count in (2, 4, 5, 6, 7, 25):
+        for upper in (None, UpperTier(NAMES[4], 123_456, communes[1:count])):
+            picture = draw_federation(NAMES[count % 8], communes[:count], language, "Maximiliane Weber", upper)
+            yield template.render(it=picture, words=f"{count} communes")
+
+
+def open_pictures(phone: Page, hall: RunningHall, code: str) -> None:
+    """Open a page that has only those pictures, and the hall's styles."""
+    page = f"""<!doctype html><html lang="{code}" dir="{load_language(code).direction}"><meta charset="utf-8">
+        <link rel="icon" href="data:,"><link rel="stylesheet" href="{get_static_path()}/hall.css">
+        <main class="snug">{"".join(render_pictures(code))}</main>"""
+    phone.route("**/pictures", lambda route: route.fulfill(body=page, content_type="text/html"))
+    phone.goto(f"{hall.url}/pictures")
+
+
+@pytest.mark.parametrize("code", list_languages())
+def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, code: str) -> None:
+    hall, valley, address = site
+    with Phones(browser, hall.url, copies=0) as phones:
+        phone = phones.of(valley.below[0].people[1], council="Cedar", locale=code)
+        for page in ("/delegate", ""):
+            phone.goto(address + page)
+            expect(phone.locator("html")).to_have_attribute("lang", code)
+            phone.evaluate("document.querySelectorAll('main details').forEach((one) => { one.open = true })")
+            assert phone.evaluate(FIND_FAULTS) == []
+            assert find_barriers(phone) == []
+        open_pictures(phone, hall, code)
+        expect(phone.locator("svg.chart")).to_have_count(12)
+        assert phone.evaluate(FIND_FAULTS) == []
+
+
+def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
+    hall, valley, address = site
+    with Phones(browser, hall.url) as phones:
+        delegate, member = (phones.of(who, council="Cedar") for who in valley.below[0].people)
+        for phone, choice, button, outcome in (
+            (
+                delegate,
+                "I’d like to keep representing us",
+                "Put it to a vote",
+                "Another term for Cedar 1 in The valley?",
+            ),
+            (delegate, "I’d like to keep representing us", "Ask the others", "Now it is up to the others."),
+            (member, "Propose to recall Cedar 1", "Put it to a vote", "Recall Cedar 1 from The valley?"),
+        ):
+            phone.goto(f"{address}/delegate")
+            phone.get_by_text(choice).click()
+            phone.get_by_role("button", name=button).click()
+            expect(phone.get_by_role("heading", name=outcome)).to_be_visible()
