@@ -116,6 +116,13 @@ async def test_four_become_three_if_the_only_spare_is_off(tmp_path):
 
 
 @pytest.mark.trio
+async def test_a_computer_without_an_offer_can_still_take_the_fourth_place(tmp_path):
+    valley, _ = found_valley(ALDER, BIRCH, CEDAR, DALE)
+    async with run_hosts(tmp_path, valley, ELM, ALDER, BIRCH, CEDAR) as pages:
+        assert re.search("4 become 3.*stays at 4.*Use it for counting", await pages.page(ADA, "/computers"), re.DOTALL)
+
+
+@pytest.mark.trio
 async def test_two_survivors_are_not_advised_to_become_one(tmp_path):
     valley, _ = found_valley(ALDER, BIRCH, CEDAR, DALE)
     valley.clock += 2 * DAY

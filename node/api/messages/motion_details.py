@@ -240,6 +240,8 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
             return [language.gettext("No one will then represent us there until we choose someone.")]
         case Mandated():
             return _describe_mandate(council, names, effect, language)
+        case TellersChange(profile, tellers) if len(tellers) > 1:
+            return describe_handover(council.head.profile, profile, language)
         case TellersChange(profile):
             return [
                 language.gettext(

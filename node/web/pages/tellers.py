@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 from litestar import Response, get
 
 from node.api.messages.motion_details import preview_assent_count
+from node.api.messages.referrals import needs_endorsement
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import count_voters
 from node.api.queries.group_moves import has_lost_its_server
@@ -87,6 +88,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
             (format_operation_id(ballot.id), find_ballot_title(visit.service, council, ballot))
             for ballot in list_alarming_ballots(council)
         ],
+        asks_communes=since is None and needs_endorsement(council, sole),
         is_federation=bool(council.head.seats),
         has_parents=bool(council.head.parents),
         person=council.head.members[visit.me].seat is None,
