@@ -44,3 +44,4 @@ async def test_the_owner_is_asked_after_joining_and_can_take_the_offer_back(tmp_
             assert (await pages.post(owner, "/stays-on", {"stays_on": answer}))[0] == 200
             assert await is_offered() is answer
             assert BUTTON not in await pages.page(owner)
+            assert ("Take the offer back" if answer else BUTTON) in await pages.page(owner, "/computers")
