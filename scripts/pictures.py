@@ -81,12 +81,6 @@ _PICTURES: Final = (
         "history", "/decided", "**Its history**: what was in force when.", steps=(_RULES, "#views >> text=History")
     ),
     _Picture("us", "/us", "**Us**: all members by name, what they share, and how the council decides.", desk=True),
-    _Picture(
-        "federation",
-        "/us",
-        "**The federation**: its communes, our delegate, its computers and its questions.",
-        steps=("main a[href*='/federation/']",),
-    ),
 )
 _README: Final = ("now", "talk", "proposals")
 """The screenshots that the README shows side by side."""
