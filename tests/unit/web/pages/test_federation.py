@@ -166,7 +166,8 @@ async def test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice(tmp_path: Pat
     for voter in barn.people:
         world.say(voter, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,))
     run_tellers(world, barn.tellers, 0)
-    run_tellers(world, barn.tellers, 5 * 86_400 + 1200)
+    world.clock = body["deadline"] - 60_000
+    run_tellers(world, barn.tellers, 1200)
     valley.bring(0)
     seat = valley.world.council.head.members[valley.seats[0]]
     assert seat.devices == {who.device(5)}
