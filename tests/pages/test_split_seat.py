@@ -4,8 +4,9 @@ import pytest
 from playwright.sync_api import expect
 
 from node.api.messages.phrases import format_epoch_code
+from node.serialization.key_offers import CouncilAddress
 from tests.federation_ballots import FederationBallot
-from tests.federations import VALLEY, decide
+from tests.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.restored_councils import back_up, build_resume, carry_all, replace_teller
 
@@ -57,3 +58,39 @@ def test_delegates_tell_the_new_teller_from_an_impostor_by_its_code(browser, tmp
         assert find_barriers(page) == []
         page.get_by_role("group", name=code).get_by_role("button", name="Yes").click()
         expect(page.get_by_role("heading", level=1)).to_contain_text(code)
+
+
+def test_rescued_commune_reports_by_a_file_and_takes_a_new_invitation(browser, tmp_path, real_time_moot):
+    parent, (mill, people) = found_parent(), found_test_commune("mill")
+    seat_council(parent, mill, people)
+    replace_teller(mill, people, "hall")
+    replace_teller(parent, VALLEY, "hall")  # `run_hall` always has these keys.
+    invitation = CouncilAddress(parent.council.id, "The valley", ((VALLEY[0].key, ("/ip4/127.0.0.1/tcp/1",)),))
+
+    with (
+        run_hall(tmp_path / "mill", others=[mill], warm=real_time_moot) as hall,
+        Phones(browser, hall.url, copies=0) as phones,
+    ):
+        page = phones.of(people[0])
+        page.goto(f"{hall.place(mill)}/unheard")
+        page.get_by_role("link", name="Paste a new invitation").click()
+        page.get_by_label("Copy the whole text").fill(invitation.text())
+        page.get_by_role("button", name="Read it").click()
+        page.get_by_role("button", name="Use these addresses").click()
+        expect(page.get_by_text("The valley has to accept")).to_be_visible()  # Only the invitation has that name.
+        page.get_by_text("No connection between the halls?").click()
+        assert find_barriers(page) == []
+        with page.expect_download() as download:
+            page.get_by_role("link", name="Download it").click()
+        download.value.save_as(tmp_path / "mill.seat")
+
+    with (
+        run_hall(tmp_path / "valley", others=[parent], warm=real_time_moot) as hall,
+        Phones(browser, hall.url, copies=0) as phones,
+    ):
+        page = phones.of(VALLEY[1])
+        page.goto(f"{hall.place(parent)}/communes")
+        page.get_by_text("Someone has brought an application as a file").click()
+        page.get_by_label("The file from their hall").set_input_files(tmp_path / "mill.seat")
+        page.get_by_role("button", name="Read it").click()
+        expect(page.get_by_text(format_epoch_code(mill.council.head.digest))).to_be_visible()

@@ -10,5 +10,5 @@ def advise_on_belief(council: str, parent: ParentAnswer) -> str:
     codes = "".join(f" --code {code}" for code in parent.codes or ())
     return (
         f"Ask the members there to type: moot seat believe {council[:15]} -c {parent.council[:15]}{codes}. "
-        "If its councils have to approve, that usually takes a week, so that an impostor can be stopped."
+        "If its councils have to approve, that usually takes a week, so that an impostor can be exposed."
     )
