@@ -30,7 +30,7 @@ document.querySelectorAll("[id] details").forEach(getKey);
 // Return the collapsible sections of a part as [key, element], so that open ones can stay open after an update.
 const listSections = (part) => [part, ...part.querySelectorAll("details")].filter((element) => element.matches("details")).map((section) => [getKey(section), section]);
 function keepSectionsOpen(part, next) {
-  const open = new Set(listSections(part).filter(([, section]) => section.open).map(([name]) => name));
+  const open = new Set(listSections(part).filter(([, section]) => section.open && !section.hidden).map(([name]) => name));
   // One pending item is open at a time. After it is answered, the next one opens.
   const isNextItem = !listSections(next).some(([name, section]) => section.matches(".turn") && open.has(name));
   for (const [name, section] of listSections(next)) section.open = open.has(name) || (isNextItem && section.matches(".turn[open]"));
