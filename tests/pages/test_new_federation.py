@@ -1,6 +1,7 @@
 """Test: four communes start a federation and reach their first common decision, on real nodes and pages alone."""
 
 import contextlib
+import re
 import time
 from collections.abc import Sequence
 from pathlib import Path
@@ -23,6 +24,7 @@ from tests.pages.valleys import (
     SAM,
     Commune,
     follow_links,
+    found_on_phone,
     gather_applications,
     press_button,
     run_commune,
@@ -51,6 +53,7 @@ def start_valley(communes: Sequence[Commune]) -> None:
         assert find_barriers(lea) == []
         lea.evaluate("self.READS_SHEETS = true")
         press_button(lea, "Start with these communes")
+        expect(lea.get_by_role("dialog")).to_contain_text(re.compile(r"Should Hill, \w+, \w+ and \w+ do the counting"))
         press_button(lea, "Yes, I agree")  # A phone asks before it signs any change of tellers.
         expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
     copying, owners = 1, len(communes)  # The test reads the invitation without the clipboard.
@@ -74,9 +77,11 @@ def put_to_communes(hill: Commune, dock: Commune, elder: Commune) -> None:
     for commune, delegate, label in ((dock, OTTO, "Take it up"), (hill, LEA, put), (elder, KIM, put)):
         phone = commune.of(delegate)
         open_pending_item(phone, TITLE)
-        expect(commune.of(PEOPLE[commune.name][1]).locator(QUESTIONS)).to_have_count(0)
+        questions = commune.of(PEOPLE[commune.name][1]).locator(QUESTIONS)
+        expect(questions).to_have_count(0)
         press_button(phone, label)
         wait_until_done(phone, label)
+    expect(questions.get_by_role("button", name="Yes", exact=True), "it arrives unfolded").to_be_visible()
 
 
 def answer_once(commune: Commune, answer: str) -> None:
@@ -123,3 +128,24 @@ def test_four_communes_start_in_one_step_and_are_asked_once(
         expect(sam.locator(QUESTIONS)).to_have_count(0)
         follow_links(sam, "Us", "See Valley")
         expect(sam.get_by_role("link", name=TITLE)).to_contain_text("In force")
+
+
+SEAT_SINGLY = """(child) => {
+  const button = Object.assign(document.createElement("button"), { textContent: "Yes" });
+  const form = document.createElement("form"), status = Object.assign(document.createElement("p"), { role: "status" });
+  Object.assign(form.dataset, { act: "letIn", child });
+  form.append(button, status);
+  document.body.append(form);
+}"""
+"""A script that adds the button with which earlier releases let a founder seat one commune."""
+
+
+def test_a_half_founded_federation_is_handed_over(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    with use_clock(warm_moot.clock), run_commune(tmp_path, warm_moot, browser, "Hill", LEA) as hill:
+        (commune,) = hill.hall.client.get("/v1/councils", list[CouncilLine])
+        lea, _ = found_on_phone(hill)
+        expect(lea.get_by_text("1 commune wants to join")).to_be_visible()
+        lea.evaluate(SEAT_SINGLY, commune.council)
+        press_button(lea, "Yes")
+        press_button(lea, "Hand over to them")
+        expect(lea.get_by_text("You represent Hill here.")).to_be_visible()

@@ -7,7 +7,7 @@ from node.api.queries.federation_start import plan_start
 from node.api.routes.federation_start import submit_start
 from node.api.schemas import Accepted
 from node.api.schemas.federation_start import StartPlan
-from node.web.operations import check_from_browser, decode_batch
+from node.web.operations import decode_batch
 from node.web.visits import VisitDependency
 from protocol.ids import parse_operation_id
 
@@ -20,10 +20,13 @@ def draft_start(visit: VisitDependency, data: JSONBody[list[str]]) -> StartPlan:
 
 @post("/c/{council:str}/start", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)
 def start_from_browser(visit: VisitDependency, body: RawBody) -> Accepted:
-    """Store the founder's batch, a CBOR list of envelopes, whole or not at all."""
-    envelopes = decode_batch(visit, body)
-    check_from_browser(visit.hall, envelopes)
-    submit_start(visit.hall.local, visit.council, envelopes)
+    """Store the founder's batch, a CBOR list of envelopes, whole or not at all.
+
+    The rules for moving a hosted council do not apply: the founder's commune and its groups stay where they are.
+    """
+    if visit.hall.space is not None:
+        visit.hall.space.check_operation("motion.move")
+    submit_start(visit.hall.local, visit.council, decode_batch(visit, body))
     return Accepted()
 
 

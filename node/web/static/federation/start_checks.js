@@ -1,6 +1,8 @@
 // Check that the batch which starts a federation does what its founder was shown, and nothing else. Nothing here needs
 // a page.
 import { listChanges } from "../words/charter_words.js";
+import { decode } from "../base/codec.js";
+import { nameMember, tellerOwners } from "../words/effect_words.js";
 import { parseEnvelope } from "../proofs/copy_epochs.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
@@ -28,4 +30,17 @@ export async function checkStart(effects, shown, records) {
   for (const { charter, replaces } of charters) {
     insistMatches(listChanges(await records.findCharter(replaces), charter).every(({ field, after }) => field === "size.min" && after === 1));
   }
+}
+
+// Let the phone's question about the tellers name their communes. A key keeps its place if several applications list
+// it, or if it only appears in the later parts of a long one.
+export async function nameTellers(effects, records) {
+  const owners = new Map();
+  for (const { application } of effects.filter(({ kind }) => kind === "seat")) {
+    const record = await records.find(application), founding = await parseEnvelope(readPart(record, record.body.founding));
+    const decisions = decode(readPart(record, record.body.epochs)).flatMap(([epoch]) => decode(epoch).effects);
+    const { tellers } = decisions.findLast(({ kind }) => kind === "tellers") ?? founding.body;
+    for (const { key } of tellers) owners.set(hex(key), owners.has(hex(key)) ? null : await nameMember(application, records));
+  }
+  for (const [key, name] of owners) tellerOwners.set(key, name);
 }

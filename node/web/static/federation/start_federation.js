@@ -6,7 +6,7 @@ import { operationText, parseOperation, personText, unhex } from "../base/ids.js
 import { person } from "../keys/person_key.js";
 import { leaving } from "../keys/proofs.js";
 import { recordsOf } from "../voting/signed_ballots.js";
-import { checkStart } from "./start_checks.js";
+import { checkStart, nameTellers } from "./start_checks.js";
 import { Away, call, signAll } from "../sending/submit_operation.js";
 
 // Return the operation by which the founder leaves. Only another phone than the one that founded needs her words.
@@ -41,6 +41,7 @@ async function signStart(context, shown, form) {
   }
   const effects = (await fetchPlan()).effects.map((effect) => decode(unhex(effect)));
   await checkStart(effects, shown, recordsOf(council));
+  await nameTellers(effects, recordsOf(council));
   const motions = effects.map((effect) => ["motion.move", { effect }, { needs: effect.kind === "seat" ? [operationText(effect.application)] : [] }]);
   return signAll(device, council, [...motions, departure]);
 }

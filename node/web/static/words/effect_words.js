@@ -39,8 +39,11 @@ async function describeOffice({ office, members }, words) {
   return people ? gettext("give the role “%(office)s” to %(people)s", { office, people }) : gettext("give the role “%(office)s” to no one", { office });
 }
 
+// A teller's key in hexadecimal -> the commune whose signed records list it, where a script has looked that up.
+export const tellerOwners = new Map();
+
 function describeTellers({ tellers }) {
-  const computers = formatList(tellers.map(({ key }) => gettext("the computer %(id)s", { id: shortenKey(key) })));
+  const computers = formatList(tellers.map(({ key }) => tellerOwners.get(hex(key)) ?? gettext("the computer %(id)s", { id: shortenKey(key) })));
   return tellers.length === 1 ? gettext("make %(computers)s the counting computer", { computers })
     : ngettext("Should %(computers)s do the counting for us?", "Should %(computers)s do the counting for us?", tellers.length, { computers });
 }
