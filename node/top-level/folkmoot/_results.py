@@ -26,9 +26,12 @@ from node.api.schemas.decisions import RequestAnswer as RequestAnswer
 from node.api.schemas.endorsements import EndorsementAnswer as EndorsementAnswer
 from node.api.schemas.endorsements import EndorsementsAnswer as EndorsementsAnswer
 from node.api.schemas.endorsements import MattersAnswer as MattersAnswer
+from node.api.schemas.federation_start import StartPlan as StartPlan
 from node.api.schemas.joining import NameAnswer as NameAnswer
 from node.api.schemas.log import OperationAnswer as OperationAnswer
+from node.api.schemas.log import ProgressAnswer as ProgressAnswer
 from node.api.schemas.maintenance import HeadsAnswer as HeadsAnswer
+from node.api.schemas.mandates import DelegateAssentAnswer as DelegateAssentAnswer
 from node.api.schemas.mandates import MandateAnswer as MandateAnswer
 from node.api.schemas.mandates import StandAnswer as StandAnswer
 from node.api.schemas.mandates import VoiceAnswer as VoiceAnswer
@@ -45,4 +48,7 @@ from node.api.schemas.seats import RepairAnswer as RepairAnswer
 from node.api.schemas.seats import SeatsAnswer as SeatsAnswer
 from node.api.schemas.talks import TalkAnswer as TalkAnswer
 from node.api.schemas.talks import TalkLine as TalkLine
+from node.api.schemas.teller_exchange import TellerExchangeAnswer as TellerExchangeAnswer
+from node.api.schemas.upward_proposals import UpwardPlanAnswer as UpwardPlanAnswer
+from node.api.schemas.upward_proposals import UpwardProposalAnswer as UpwardProposalAnswer
 from node.api.schemas.votes import SecrecyAnswer as SecrecyAnswer
