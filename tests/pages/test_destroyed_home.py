@@ -1,0 +1,265 @@
+"""A federation loses one of its four computers, and gets four tellers again by following the pages."""
+
+import re
+import shutil
+import signal
+import time
+from contextlib import ExitStack
+
+import pytest
+from msgspec.structs import replace
+
+from node.client import Client
+from node.client.invitations import create_seat_invitation
+from node.demo.village import free_ports
+from node.home.config import load_config
+from node.serialization.key_offers import CouncilAddress
+from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
+from protocol.ids import format_node_key, format_operation_id, parse_operation_id
+from tests.attacks.councils import QuorumWorld, leave, new_tellers
+from tests.federations import build_mandate, decide, submit_application
+from tests.network.councils import keys_of
+from tests.node_processes import NodeProcess
+from tests.pages.halls import Phones, admit_member, expect, find_barriers, open_pending_item, wait_until_done
+from tests.real_charters import DAY, build_adoption
+from tests.repetitions import repetitions
+from tests.small_councils import Person, Teller, World, wire
+
+pytestmark = pytest.mark.long
+
+NAMES = ("Alder", "Birch", "Cedar", "Dale")
+"""The communes. The federation was founded on the computer of the first."""
+DELEGATE = 5
+"""The number of a delegate's device in the federation."""
+QUIET_SECONDS = 570
+"""Most of the ten minutes for which tellers wait after the last commune has agreed."""
+KEEP_DELEGATE_KEY = """async ([parent, seed]) => {
+  const [{ keep }, { keyOf }] = await Promise.all(['browser_storage', 'key'].map((name) => import(`${STATIC}/${name}.js`)));
+  await keep(`above ${parent}`, await keyOf(Uint8Array.from(seed)));
+}"""
+
+
+def read_time():
+    return time.time_ns() // 1_000_000
+
+
+class Commune:
+    """A commune of three with its computer. Two members have phones, and the first of them is the delegate."""
+
+    def __init__(self, name, port, hall_port, moot):
+        self.name, self.port, self.hall_port, self.moot = name, port, hall_port, moot
+        self.people = [Person(f"{first} {name}") for first in ("Ann", "Bo", "Cy")]
+        charter = create_charter("commune", name, "", rules=[NEWEST_RULES], size={"min": 3, "reason": "a test"})
+        self.world = World(self.people[0], charter, (Teller(name),), read_time() - DAY, named=True)
+        for count in (1, 2):
+            admit_member(self.world, self.people[count], self.people[:count])
+        self.id, self.url = format_operation_id(self.world.council.id), f"http://localhost:{hall_port}"
+        self.path = f"{self.url}/c/{self.id}"
+
+    @property
+    def address(self):
+        return f"/ip4/127.0.0.1/tcp/{self.port}"
+
+    def start(self, stack, home, teller, *worlds):
+        self.node, self.teller = NodeProcess(home, keys_of(teller), warm=self.moot), teller
+        settings = f'listen = ["{self.address}"]\nmdns = false\napi_port = 0\nhall_port = {self.hall_port}\n'
+        (home / "settings.toml").write_text(settings)
+        self.node.hold([wire(one) for world in worlds for one in world.said])
+        self.node.begin()
+        stack.callback(self.node.end, signal.SIGKILL)
+        self.node.ready()
+
+    def sign_in(self, phones, valley):
+        self.browsers, self.phones = phones, []
+        for who in self.people[:2]:
+            self.phones.append(phone := phones.of(who, council=self.name))
+            if phones.copies is None:
+                phone.goto(f"{self.path}/us")
+                expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
+            phones.aside(phone)
+        self.phones[0].evaluate(KEEP_DELEGATE_KEY, [valley, list(self.people[0].device_seed(DELEGATE))])
+
+    def get(self, council, path):
+        return self.node.ask("GET", f"/v1/councils/{council}/{path}")
+
+    def wait(self, condition):
+        """Let time pass until `condition` returns something true, and return that."""
+        clock, limit = self.moot.clock, read_time() + 20 * 60_000
+
+        def poll():
+            assert read_time() < limit, self.node.words()
+            return condition() or clock.pass_by(3)
+
+        return clock.wait_for(poll)
+
+    def open_now(self, text, member=0):
+        """Open *Now* on a member's phone once it has this text."""
+        phone = self.phones[member]
+        self.wait(lambda: text in phone.request.get(self.path, headers={"accept": "text/html"}).text())
+        phone.goto(self.path)
+        return phone
+
+    def answer(self, text, button, member=0):
+        """Open the item with this text on *Now*, and press a button on its page."""
+        phone = self.open_now(text, member)
+        # The list is redrawn whenever another commune answers, so a click could miss a folded item.
+        link = phone.locator("#turns .turn", has_text=text).locator("a").last
+        phone.goto(self.url + link.get_attribute("href"))
+        self.press(phone, button)
+
+    def press(self, phone, button):
+        phone.get_by_role("button", name=button, exact=True).click()
+        wait_until_done(phone, button)
+        self.browsers.aside(phone)
+
+
+def found_valley(communes):
+    """Return a federation with the usual waiting times, whose invitation names only its founder's computer."""
+    first = communes[0]
+    endorsement = {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400}
+    terms = {"rules": [NEWEST_RULES], "durations": {"notice": FEDERATION_NOTICE}, "endorsement": endorsement}
+    charter = create_charter("federation", "Valley", "", size={"min": 2}, **terms)
+    valley = QuorumWorld(Person("Founder"), charter, first.world.tellers, read_time() - DAY)
+    way = CouncilAddress(valley.council.id, "Valley", ((first.world.teller.node, (first.address,)),)).text()
+    change = new_tellers(valley.council, *(one.world.teller for one in communes), profile="4")
+    tellers = [replace(keys, addresses=[one.address]) for keys, one in zip(change.tellers, communes, strict=True)]
+    valley.move(valley.founder, replace(change, tellers=tellers).data())
+    for commune in communes:
+        child, id = commune.world, commune.world.council.id
+        child.say(child.founder, "comment.write", {"on": id, "text": 0}, (id,), texts=(way,))
+        decide(child, commune.people, {"kind": "join", "parent": valley.council.id})
+        term = {"since": child.clock, "until": child.clock + 180 * DAY}
+        decide(child, commune.people, build_mandate(child, valley, child.founder, **term))
+        seat = submit_application(valley, valley.founder, child)
+        valley.move(valley.founder, {"kind": "seat", "application": seat}, (seat,))
+    leave(valley, valley.founder)
+    valley.epoch()
+    assert len(valley.council.head.members) == len(valley.council.head.tellers) == 4
+    return valley
+
+
+def put_question(communes, valley, title):
+    """Let the delegates put a text to the communes, wait until they are asked, and return its id."""
+    first, id = communes[0], parse_operation_id(valley)
+    body = {"title": 0, "text": 1}
+    text = first.node.say(first.people[0], id, "proposal.open", body, [title, "Of larch."], device=DELEGATE)
+    for commune in communes:
+        body, needs = {"effect": build_adoption(text)}, [format_operation_id(text)]
+        first.node.say(commune.people[0], id, "motion.move", body, needs=needs, device=DELEGATE)
+    first.wait(lambda: any(title in one["title"] and one["state"] == "open" for one in first.get(valley, "ballots")))
+    return format_operation_id(text)
+
+
+def endorse(communes, valley, text):
+    """Check that a question has not had to be repeated, and answer it with yes, without the pages."""
+    (question,) = (one for one in communes[0].get(valley, "endorsements")["waits"] if one["proposal"] == text)
+    assert (question["state"], question["again"]) == ("asked", None)
+    ids = {"parent": parse_operation_id(valley), "ballot": parse_operation_id(question["ballot"])}
+    body = {"effect": {"kind": "instruct", "split": [[1, 1, "yes"]], **ids}}
+    for commune in communes:
+        for who in commune.people[:2]:
+            commune.node.say(who, commune.world.council.id, "motion.move", body)
+
+
+def rescue(commune):
+    """Bring a commune back from its phones, and offer the new computer for counting."""
+    screen = commune.browsers.new()
+    screen.goto(commune.url)
+    screen.get_by_role("link", name="Bring our council back").click()
+    screen.get_by_role("button", name="Begin").click()
+    links = screen.locator("#rescue-link").get_attribute("href"), commune.path
+    for phone, link in zip(commune.phones, links, strict=True):
+        phone.goto(link)
+        phone.get_by_role("button", name="I agree").click()
+    for phone in commune.phones:
+        expect(phone.get_by_role("navigation", name=commune.name)).to_be_visible()
+        commune.browsers.aside(phone)
+    commune.press(screen, "This computer stays on")
+
+
+def accept_new_computer(lost, others):
+    """Compare the code, and let the other delegates and their communes agree."""
+    phone = lost.open_now("has to accept our new counting computers")
+    open_pending_item(phone, "has to accept")
+    delegate = others[0].open_now("Do you accept them?")
+    expect(delegate.get_by_role("link", name="Change the counting computers")).to_have_count(0)
+    open_pending_item(delegate, "Do you accept them?")
+    expect(phone.get_by_text("Our report has arrived there")).to_be_visible()
+    code = phone.get_by_text("Code: ").inner_text()
+    for page in (phone, delegate):
+        expect(page.get_by_text(code, exact=True)).to_be_visible()
+        expect(page.get_by_text(re.compile("a week.*impostor"))).to_be_visible()
+        assert find_barriers(page) == []
+    lost.browsers.aside(phone)
+    others[0].press(delegate, "Yes")
+    for commune in others[1:]:
+        commune.answer(code.split()[1], "Put it to the communes")
+    for commune in others:
+        for member in (0, 1):
+            commune.answer("Accept the new counting computers", "Yes", member)
+
+
+def exchange_teller(lost, others):
+    delegate = others[0].open_now("Change the counting computers")
+    delegate.get_by_role("link", name="Change the counting computers").click()
+    others[0].press(delegate, "Propose this change")
+    for commune in (lost, others[1]):
+        commune.answer("do the counting", "Put it to the communes")
+    for commune in (lost, *others):
+        for member in (0, 1):
+            commune.answer("do the counting for Valley", "Yes", member)
+
+
+@pytest.mark.parametrize("name", repetitions(["Alder", "Dale"], quick=0, long=1))
+def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, village_clock, name):
+    ports = iter(free_ports(9))
+    communes = [Commune(one, next(ports), next(ports), warm_moot) for one in NAMES]
+    world, lost = found_valley(communes), communes[NAMES.index(name)]
+    valley, others = format_operation_id(world.council.id), [one for one in communes if one is not lost]
+    witness = others[0]
+
+    def list_entries(kind):
+        return [one for epoch in witness.get(valley, "epochs") for one in epoch["effects"] if one["kind"] == kind]
+
+    def wait_for_yeses(*counts):
+        witness.wait(
+            lambda: sorted(one["endorsed"] for one in witness.get(valley, "endorsements")["waits"]) == list(counts)
+        )
+
+    with ExitStack() as stack:
+        for commune in communes:
+            commune.start(stack, tmp_path / commune.name, commune.world.teller, commune.world, world)
+        ferry = put_question(others, valley, "A ferry")
+        lost.wait(lambda: lost.get(lost.id, "operations?kind=trace.bring"))  # It has recorded the other tellers.
+        for commune in communes:
+            phones = Phones(browser, commune.url, copies=None if commune is lost else 0)
+            commune.sign_in(stack.enter_context(phones), valley)
+
+        lost.node.end(signal.SIGKILL)
+        shutil.rmtree(lost.node.home)
+        destroyed_at, lost.port = read_time(), next(ports)
+        lost.start(stack, tmp_path / "new", Teller("new"))
+        rescue(lost)
+        endorse(others, valley, ferry)
+        accept_new_computer(lost, others)
+
+        wait_for_yeses(3, 3)
+        assert not list_entries("believe")
+        # The tellers have to be connected again when the first ballot ends.
+        village_clock.reach(min(one["deadline"] for one in witness.get(valley, "ballots")) - 120_000)
+        witness.wait(lambda: list_entries("believe"))
+
+        bridge = put_question(others, valley, "A bridge")
+        exchange_teller(lost, others)
+        wait_for_yeses(0, 4)
+        village_clock.pass_by(QUIET_SECONDS)
+        nodes = {format_node_key(one.teller.node) for one in communes}
+        lost.wait(lambda: {one["peer"] for one in lost.get(valley, "nodes") if one["teller"]} == nodes)
+        assert 7 * DAY < read_time() - destroyed_at < 8 * DAY
+        invitation = CouncilAddress.parse(create_seat_invitation(Client(load_config(lost.node.home)), valley, "Valley"))
+        assert {format_node_key(node) for node, _ in invitation.nodes} >= nodes
+
+        endorse(communes, valley, bridge)
+        wait_for_yeses(4)
+        village_clock.pass_by(QUIET_SECONDS)
+        witness.wait(lambda: len(list_entries("in-force")) == 2)
