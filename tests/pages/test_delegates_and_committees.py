@@ -15,6 +15,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     quin.get_by_role("link", name="Us", exact=True).click()
     quin.get_by_role("link", name="See The Glen").click()
     quin.get_by_role("link", name="You are our delegate").click()
+    expect(quin.locator("#mine").get_by_role("link", name="Go to The Glen")).to_be_visible()  # it has his mandate
     parent_url = quin.url
     quin.get_by_text("Cannot sign there on this phone?").click()
     words = quin.get_by_label("Your 24 recovery words")

@@ -80,7 +80,7 @@ def list_seat_rows(visit: Visit, parent: Council) -> list[SeatRow]:
 def _describe_seat(visit: Visit, parent: Council, names: PeopleNames, seat: bytes) -> PictureCommune:
     link, member = parent.head.seats[seat], parent.head.members[Membership(seat)]
     speaks = bool(member.devices) and member.seat is not None and member.seat.speaks(visit.service.clock())
-    return PictureCommune(names.council(link.council), link.people, has_delegate=speaks)
+    return PictureCommune(names.council(link.council), link.people or 0, has_delegate=speaks)
 
 
 def _list_quiet_seats(visit: Visit, parent: Council) -> set[bytes]:

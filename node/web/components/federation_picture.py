@@ -23,6 +23,7 @@ _MAX_DOTS: Final = 60
 class PictureCommune(NamedTuple):
     """A member council to draw.
 
+    people: 0 if it has not reported its size.
     teller: whether its computer that counts the federation's votes can be reached; None if it has none.
     """
 
@@ -131,7 +132,7 @@ def _draw_rings(picture: Picture, communes: Sequence[PictureCommune], language: 
 
 def _draw_ring(picture: Picture, commune: PictureCommune, x: float, y: float, language: Language) -> None:
     picture.lines.append(Line((0, 0), (x, y), "ours" if commune.is_ours else "loose" if commune.is_quiet else ""))
-    size = number = language.number(commune.people)
+    size = number = language.number(commune.people) if commune.people else "?"
     if commune.is_ours:
         size = language.gettext("%(number)s of us", number=number)
     elif commune.is_quiet:
