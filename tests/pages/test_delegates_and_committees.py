@@ -3,7 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
+from node.client import Client
+from node.home.config import load_config
 from node.home.recovery_words import seed_to_words
+from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
 from tests.pages.test_reviews import MINE, agree_at_terminal
@@ -11,11 +14,14 @@ from tests.pages.test_reviews import MINE, agree_at_terminal
 
 @pytest.mark.long
 def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: RunningHall) -> None:
+    # The Glen hears of his mandate only after the node has started.
+    mandates = f"/v1/councils/{format_operation_id(hall.others['Reed Lane'].council.id)}/mandates"
+    Client(load_config(hall.node.home)).wait(None, lambda: hall.node.ask("GET", mandates)[0]["heard"] or None, 60)
     quin = phones.of(QUIN, council="Reed Lane")
     quin.get_by_role("link", name="Us", exact=True).click()
     quin.get_by_role("link", name="See The Glen").click()
     quin.get_by_role("link", name="You are our delegate").click()
-    expect(quin.locator("#mine").get_by_role("link", name="Go to The Glen")).to_be_visible()  # it has his mandate
+    expect(quin.locator("#mine").get_by_role("link", name="Go to The Glen")).to_be_visible()
     parent_url = quin.url
     quin.get_by_text("Cannot sign there on this phone?").click()
     words = quin.get_by_label("Your 24 recovery words")
