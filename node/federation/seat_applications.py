@@ -220,6 +220,7 @@ class SeatApplicationExchange:
     async def _run_errands(self) -> None:
         while True:
             self._woken = trio.Event()
+            self._forget_dropped()
             for child, parent in self._list_due():
                 with self._faults.isolate("carrying", f"an application to {format_operation_id(parent)}"):
                     await self._send_application(child, parent)
@@ -230,6 +231,12 @@ class SeatApplicationExchange:
                     await self._offers.send_own(council, self._connected())
             with trio.move_on_after(self._interval):
                 await self._woken.wait()
+
+    def _forget_dropped(self) -> None:
+        """Forget where applications that are no longer kept were sent, since strangers can submit any number."""
+        for peer, parent, child in list(self._delivered):
+            if child not in self._service.councils and self._service.seat_applications.find(parent, child) is None:
+                del self._delivered[peer, parent, child]
 
     def _list_due(self) -> Iterator[tuple[Council, bytes]]:
         """Yield `(council, parent id)` for each council that should now apply to become a member of a parent council.

@@ -86,7 +86,9 @@ def list_offers(
     ]
     offers: dict[bytes, CommuneOffer] = {}
     suppliers: dict[bytes | str, bytes] = {}
-    for offer in sorted(candidates, key=lambda offer: (offer.teller.key not in present, offer.seat is None)):
+    doubtful = _find_doubtful_keys([offer.teller for offer in candidates])
+    candidates.sort(key=lambda offer: (offer.teller.key in doubtful, offer.teller.key not in present, not offer.seat))
+    for offer in candidates:
         if offer.council in suppliers.values():
             continue
         names = _list_host_names(offer.teller)
@@ -122,6 +124,16 @@ def _list_host_names(teller: TellerKeys) -> list[bytes | str]:
     """Return the keys and public hosts that identify a computer. Private addresses repeat in every household."""
     hosts = [host for text in teller.addresses or () if is_public_address(text) for host in text.split("/")[2:3]]
     return [teller.node, teller.key, *hosts]
+
+
+def _find_doubtful_keys(tellers: list[TellerKeys]) -> set[bytes]:
+    """Return the keys of the tellers that claim to share a host with two others which share none with each other.
+
+    Addresses are only claims. If such an offer came first, it would displace all the others.
+    """
+    names = {teller.key: set(_list_host_names(teller)) for teller in tellers}
+    sharing = {key: {other for other in names if names[other] & own} for key, own in names.items()}
+    return {key for key, others in sharing.items() if any(others - sharing[other] for other in others)}
 
 
 class TellerOfferExchange:

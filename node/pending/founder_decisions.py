@@ -19,7 +19,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         seat = None if parent is None else find_seat(parent, snapshot.council.id)
         if parent is None or seat is None or not list_lone_decisions(parent) or not _is_founding_seat(parent, seat):
             continue
-        if (since := _find_first_signature(parent, seat)) is not None and snapshot.has_passed(since + _WARNING_MS):
+        since = _find_first_signature(parent, seat)
+        # The delegate may be the founder, so her clock alone must not end the warning.
+        if since is not None and snapshot.has_passed(max(since, _find_joining(snapshot.council, parent)) + _WARNING_MS):
             continue
         decisions = describe_lone_decisions(snapshot.service, parent)
         words = "; ".join(decisions[:_MAX_NAMED] + ["…"] * (len(decisions) > _MAX_NAMED))
@@ -34,6 +36,17 @@ def _is_founding_seat(parent: Council, seat: bytes) -> bool:
     """Return whether a seat was granted while people were still members in person."""
     before = parent.branch.links[parent.head.members[Membership(seat)].since - 1]
     return len(before.members) > len(before.seats)
+
+
+def _find_joining(commune: Council, parent: Council) -> int:
+    """Return when a commune last decided to join `parent`, in ms, by the latest clock of its signers and its teller."""
+    return max(
+        commune.dag.time[commune.dag.rows[id]]
+        for link in commune.branch.links
+        for entry in link.effects
+        if entry["kind"] == "join" and entry["parent"] == parent.id
+        for id in (link.operation, *entry.get("assents", ()))
+    )
 
 
 def _find_first_signature(parent: Council, seat: bytes) -> int | None:

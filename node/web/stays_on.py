@@ -42,13 +42,14 @@ def find_stays_on_question(visit: Visit, *, only_if_due: bool = False) -> StaysO
 def _is_owner(visit: Visit) -> bool:
     """Return whether the reader administers this computer, or has listed it as their own in a commune.
 
-    Other councils do not count, since any member can found a group or a federation here.
+    Other councils do not count, since any member can found a group or a federation here, and change its charter.
     """
     hall = visit.hall
     if hall.room is not None:
         return False
     for council, me in hall.list_device_memberships(visit.device):
-        is_commune = not (council.charter.chooses or is_common_council(council))
+        first = council.charters[0]
+        is_commune = not (first.chooses or first.template == "federation" or is_common_council(council))
         if is_commune and visit.service.node in council.head.members[me].nodes:
             return True
     user = None if hall.address.secure else find_request_user(visit.browser.scope)

@@ -4,7 +4,7 @@ Her own node refuses to mix other decisions into the start, but she can run any 
 councils check the signed epochs themselves.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Set
 from itertools import takewhile
 from typing import Any, Final
 
@@ -58,6 +58,9 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
     alone = {link.digest for link in links if link.members.keys() == {founder}}
     if parent.charters[0].template == "federation":  # The fellow founders that she has admitted may be her own keys.
         alone |= {link.digest for link in takewhile(lambda link: not link.seats, links)}
+    founders = {one for link in links if link.digest in alone for one in link.members}
+    # While they all stay, this is a council of people and communes, as its pages say.
+    has_handed_over = not founders <= parent.head.members.keys()
     for link in links[1:]:
         for entry in link.effects:
             if entry["kind"] in _HARMLESS or entry.get("referred") or "endorsed" in entry:
@@ -67,12 +70,25 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
                 links[link.number - 1].digest in alone
                 or set(map(parent.membership_of, entry.get("assents", ()))) == {founder}
                 or (ballot is not None and ballot.body.epoch in alone)
+                or (has_handed_over and _is_decided_by(parent, link, entry, founders))
                 # She can choose a newcomer in advance, who is then admitted without any signature.
                 or (entry["kind"] == "admit" and entry["reason"] == entry["membership"])
             )
             if is_lone and not _belongs_to_start(parent, link, entry):
                 entries.append(entry)
     return entries
+
+
+def _is_decided_by(parent: Council, link: BranchEpoch, entry: Mapping[str, Any], people: Set[Membership]) -> bool:
+    """Return whether only these people took part in a decision, or they sufficed to replace the tellers."""
+    if entry.get("by") == "members":
+        members = parent.branch.links[link.number - 1].members
+        return 3 * len(members.keys() & people) >= 2 * len(members)
+    signers = set(map(parent.membership_of, entry.get("assents", ())))
+    ballot = parent.box.ballots.get(entry.get("ballot", b""))
+    if ballot is not None and not ballot.standpoints.has_instructions():
+        signers |= {Membership(cast.voter) for cast in ballot.casts.values()}
+    return bool(signers) and signers <= people
 
 
 def _belongs_to_start(parent: Council, link: BranchEpoch, entry: Mapping[str, Any]) -> bool:

@@ -64,6 +64,8 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         delegate=delegate,
         mine=delegate is not None and delegate.person == format_did_key(visit.person),
         seats=seats,
+        in_person=len(council.head.members) - len(council.head.seats) if council is not None and seats else 0,
+        lacks_endorsement=council is not None and council.charter.endorsement is None,
         tiers=tiers,
         picture=draw_federation(name, communes, language, shown, tiers[0].tier if tiers else None) if seats else None,
         counting=None if council is None else describe_counting(visit, council),

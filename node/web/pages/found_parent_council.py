@@ -75,6 +75,9 @@ async def submit_founding(visit: VisitDependency, body: RawBody) -> FoundedCounc
     is_own = operation.author == visit.device and operation.body.get("person") == visit.person
     if operation.kind != "council.found" or operation.body.get("node") != service.node or not is_own:
         raise AccessDenied
+    # The founder of a commune that lists this node would count as the computer's owner.
+    if not isinstance(charter := operation.body.get("charter"), dict) or charter.get("template") != "federation":
+        raise AccessDenied
     if (
         sum(not council.charter.chooses for council in service.councils.values()) >= _MAX_COUNCILS
         and operation.id not in service.councils

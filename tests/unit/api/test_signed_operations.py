@@ -18,6 +18,7 @@ from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope, decode_envelope
+from tests.federation_starts import found_valley
 from tests.page_client import PageClient, _asked, open_pages
 from tests.small_councils import Person, World, attachment, small_charter
 from tests.unit.features.test_groups import sign_group_founding
@@ -66,7 +67,7 @@ def call(hall: PageClient, time: int) -> bytes:
 
 
 def found(hall: PageClient, time: int) -> bytes:
-    body = {**World(ADA, small_charter("Valley")).said[0].operation.body, "node": hall.node.service.node}
+    body = {**found_valley().said[0].operation.body, "node": hall.node.service.node}
     return Draft(b"", ADA.device(), 0, (), time, "council.found", body, ()).signed(ADA.device_seed()).encode()
 
 
