@@ -46,6 +46,11 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
     mandate = None if home is None or has_left else get_mandate(home, parent)
     delegate = None if mandate is None else find_sitting_delegate(mandate)
     is_seated = council is not None and (is_inside or find_seat(council, visit.council.id) is not None)
+    enters = is_inside or any(one.council is council for one in list_parent_visits(visit))
+    standing = None if is_inside else describe_missing_vote(visit, council, name)
+    # Any council can decide to join any other. Without a seat, its own computer would not get the log.
+    if council is not None and not (is_seated or enters or council.charter.visibility == "public"):
+        council = None
     seats = [] if council is None else list_seat_rows(visit, council)
     tiers = list(list_upper_tiers(visit, council)) if council is not None and is_seated else []
     communes = [row.commune for row in seats]
@@ -58,7 +63,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         name=name,
         is_inside=is_inside,
         is_seated=is_seated,
-        enters=is_inside or any(one.council is council for one in list_parent_visits(visit)),
+        enters=enters,
         home_path=None if home is None else home.path,
         mandate=mandate,
         delegate=delegate,
@@ -69,7 +74,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         tiers=tiers,
         picture=draw_federation(name, communes, language, shown, tiers[0].tier if tiers else None) if seats else None,
         counting=None if council is None else describe_counting(visit, council),
-        standing=None if is_inside else describe_missing_vote(visit, council, name),
+        standing=standing,
         stopped=describe_parent_silence(visit, id, language),
         warnings=[] if is_inside else list_leaving_warnings(visit, id),
         waiting=[] if skip or home is None else list_waiting_proposals(home, parent),

@@ -193,3 +193,18 @@ async def test_node_forgets_the_applications_that_it_has_passed_on_and_dropped(t
             await trio.testing.wait_all_tasks_blocked()
     assert len(sent) == 50
     assert len(exchange._delivered) == len(service.seat_applications.list_all()) < 50
+
+
+async def test_joining_alone_does_not_reveal_a_federation_on_the_same_host(tmp_path):
+    valley = found_valley(size={"min": 1})
+    alder, outsider = (join(found_commune(name), valley) for name in NAMES[:2])
+    sign_steps(valley, [{"kind": "seat", "application": enter(valley, alder)}, None])
+    valley.epoch()
+    id = format_operation_id(valley.council.id)
+    async with open_pages(tmp_path, outsider) as pages:
+        await pages.node.service.submit(list(map(wire, valley.said)))
+        page = await pages.page(outsider.founder, f"/federation/{id}")
+        assert "has not let us in yet" in page
+        assert "Alder" not in page
+        assert "One computer counts" not in page
+        assert (await pages.post(outsider.founder, f"//c/{id}/start/plan", []))[0] == 403
