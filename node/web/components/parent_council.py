@@ -3,6 +3,7 @@
 from node.api.queries.councils_above import list_questions
 from node.api.queries.mandates import list_mandates
 from node.api.queries.seats import build_seats
+from node.api.queries.unheard_seats import list_unbelieving_parents
 from node.api.queries.upward_proposals import list_upward_proposals
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
 from node.api.schemas.upward_proposals import UpwardProposalAnswer
@@ -13,15 +14,19 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
 
-def describe_missing_vote(visit: Visit, parent: Council | None, name: str) -> str | None:
+def describe_missing_vote(visit: Visit, id: bytes, parent: Council | None, name: str) -> str | None:
     """Return a sentence that says why this council cannot vote in a parent council, or None if it can.
 
     One such reason is that its application has not been accepted yet.
 
     parent: the parent council, None if its log is not on this node.
-    name: the parent council's name.
+    id, name: those of the parent council.
     """
     language = get_reader(visit).language
+    if id in list_unbelieving_parents(visit.service, visit.council):
+        return language.gettext(
+            "%(words)s has to accept our new counting computers. Tell the delegates there.", words=name
+        )
     if parent is None:
         return language.gettext(
             "We want to join %(council)s. This computer does not know yet whether we have been let in.", council=name

@@ -47,7 +47,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
     delegate = None if mandate is None else find_sitting_delegate(mandate)
     is_seated = council is not None and (is_inside or find_seat(council, visit.council.id) is not None)
     enters = is_inside or any(one.council is council for one in list_parent_visits(visit))
-    standing = None if is_inside else describe_missing_vote(visit, council, name)
+    standing = None if is_inside else describe_missing_vote(visit, id, council, name)
     # Any council can decide to join any other. Without a seat, its own computer would not get the log.
     if council is not None and not (is_seated or enters or council.charter.visibility == "public"):
         council = None

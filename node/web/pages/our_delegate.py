@@ -88,7 +88,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         lost=mandate.state == "running" and is_delegate_key_lost(visit.council, id),
         soon=mandate.until is not None and mandate.until - MANDATE_WARNING_MS <= visit.service.clock(),
         enters=council is not None and visit.hall.find_membership(council, visit.device) is not None,
-        standing=describe_missing_vote(visit, council, mandate.parent_name),
+        standing=describe_missing_vote(visit, id, council, mandate.parent_name),
         record=[] if council is None else list(_list_record(visit, council, shown, name)),
         older=end if len(questions) > end else None,
         waiting=list_waiting_proposals(visit, parent),

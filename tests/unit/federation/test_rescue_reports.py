@@ -170,7 +170,8 @@ async def test_new_invitation_lets_a_rescued_commune_report(tmp_path):
             return advise_on_belief(seats.council, seats.parents[0])
 
         assert "Paste a new invitation" in await below.page(ada, "/unheard")
-        assert "has to accept our new" in await below.page(ada, f"/together/{parent}")
+        for path in ("/us", f"/together/{parent}", f"/federation/{parent}", f"/federation/{parent}/delegate"):
+            assert "has to accept our new" in await below.page(ada, path), path
         assert "moot seat join INVITATION" in advise()
         invitation = re.search(r"mootway1\w+", await above.page(VALLEY[0], "/communes"))[0]
         way = re.search(r'data-way="(\w+)"', await below.page(ada, f"/together?text={invitation}"))[1]
