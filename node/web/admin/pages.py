@@ -159,7 +159,7 @@ def show_admin_page(hall: HallDependency, request: BrowserRequest) -> Response[s
         "admin.html",
         200 if is_admin else 403,
         keeps=is_admin,
-        find_stays_on_question=lambda **_: question if is_asked else None,
+        owner_question=question if is_asked else None,
         anew=can_start_over(hall, request),
         returned=back_here(hall, request),
         newer=list_newer_copies(hall, request),
