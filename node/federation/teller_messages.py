@@ -40,6 +40,12 @@ class _Errand(Protocol):
 E = TypeVar("E", bound=_Errand)
 
 
+def compute_turn(key: bytes, tellers: list[bytes], subject: bytes) -> int:
+    """Return how many tellers come before the one with this key. The order differs from one subject to the next."""
+    own = sha256(key + subject).digest()
+    return sum(sha256(other + subject).digest() < own for other in tellers)
+
+
 class TellerTask(ABC, Generic[E]):
     """The base class for background tasks that write an operation which is needed from just one of a council's tellers.
 
@@ -105,11 +111,10 @@ class TellerTask(ABC, Generic[E]):
     def _compute_due_time(self, council: Council, errand: E) -> float:
         """Return when this teller should write an operation that any one teller could write, on trio's clock.
 
-        The delay follows from a hash of the teller's key and the errand's subject, so each teller waits for a different
-        time, and usually only one writes it. A council's only teller does not wait.
+        Tellers take turns, so that usually only one writes it. A council's only teller does not wait.
         """
-        jitter = int.from_bytes(sha256(self._key + errand.subject).digest()[:4], "big") / (1 << 32)
-        return trio.current_time() + jitter * (len(council.head.tellers) - 1) * self._patience
+        turn = compute_turn(self._key, [teller.key for teller in council.head.tellers], errand.subject)
+        return trio.current_time() + turn * self._patience
 
     def _compute_sleep(self) -> float:
         return max(0.0, min(self._due.values(), default=math.inf) - trio.current_time())

@@ -11,6 +11,7 @@ import trio.testing
 from node.api.queries.endorsements import build_endorsements
 from node.councils.council_service import CouncilService
 from node.federation.endorsement_ballots import EndorsementBallots, find_endorsement_ballot
+from node.federation.teller_messages import compute_turn
 from node.storage.store import Store
 from protocol.council.voting.ballot import Ballot
 from tests.endorsing_federations import TieredWorld, found_commune, found_federation
@@ -80,6 +81,13 @@ async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: 
         asking._due = dict.fromkeys(asking._due, 0.0)
         await asking._run_due_errands()
         assert [ballot.endorsing for ballot in running.values()] == [True]
+
+
+async def test_no_two_tellers_have_the_same_turn_and_each_is_sometimes_first() -> None:
+    keys = [Teller(name).key for name in "abcd"]
+    orders = [[compute_turn(key, keys, bytes([subject])) for key in keys] for subject in range(40)]
+    assert all(sorted(order) == [0, 1, 2, 3] for order in orders)
+    assert {order.index(0) for order in orders} == {0, 1, 2, 3}
 
 
 async def test_charter_change_opens_an_endorsement_ballot(tmp_path: Path) -> None:
