@@ -7,11 +7,14 @@ from node.api.messages.motion_details import preview_assent_count
 from node.api.messages.objections import list_objections
 from node.api.queries import councils
 from node.api.queries.already_voted import PriorVotes
+from node.api.queries.federation_start import can_start
 from node.api.schemas import PersonAnswer
 from node.i18n.languages import gettext_noop
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.council.operations.kinds import Admit
 from protocol.ids import format_operation_id, parse_operation_id
+
+_BEFORE_START: Final = gettext_noop("%(words)s has applied. You can start once all your communes have.")
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -57,9 +60,10 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             shares=(best or preview_assent_count(council, Admit(request))).shares,
         )
     for applicant in snapshot.service.seat_applications.list_waiting(council):
+        says = _BEFORE_START if can_start(snapshot.service, council) else None
         yield PendingItem(
             format_operation_id(applicant.link.council),
-            (ActionRequest("seat", snapshot.voters, applicant.time, words=applicant.name),),
+            (ActionRequest("seat", snapshot.voters, applicant.time, words=applicant.name, says=says),),
             can={"motion.move": snapshot.members},
         )
 

@@ -11,7 +11,7 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.shown_question import build_shown_question
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.endorsements import build_endorsements
-from node.api.queries.instructions import list_proposed_instructions
+from node.api.queries.instructions import list_proposed_instructions, own_instruction
 from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegate_seats, list_mandates
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.redundant_actions import list_absent_members
@@ -84,7 +84,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             and text.ballot is not None
             and not snapshot.has_passed(text.deadline or snapshot.valid_until)
         ):
-            is_decided = asked.answer.state != "deciding"
+            # Our answer is in our own log before it reaches the parent's.
+            ours = own_instruction(council, parse_operation_id(text.council), parse_operation_id(text.ballot))
+            is_decided = ours is not None or asked.answer.state != "deciding"
             says = _ASKED_AGAIN if text.again else None if text.kind == "adopt" else _EFFECT_PROPOSED
             request = ActionRequest(
                 "endorse", NO_MEMBERS, words=text.council_name, says=_ANSWER_DISPUTED if is_decided else says

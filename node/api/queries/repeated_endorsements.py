@@ -7,9 +7,11 @@ from msgspec.structs import replace
 from node.api.queries.endorsers import list_endorsers
 from node.api.schemas.endorsements import EndorserAnswer
 from node.councils.visitor_view import CouncilSource
-from node.federation.endorsement_ballots import find_lapse_reason, list_same_questions
+from node.federation.endorsement_ballots import find_endorsement_ballot, find_lapse_reason, list_same_questions
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 Cause = Literal["seats", "tellers", "uncounted"]
@@ -25,6 +27,15 @@ def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
         case lapse_reasons.TELLERS_REPLACED:
             return "tellers"
     return None if any(map(ballot.effect, ballot.certified.values())) else "uncounted"
+
+
+def is_spare_endorsement(council: Council, ballot: Ballot) -> bool:
+    """Return whether the councils answer this ballot's question in another one, as when two tellers ask at once."""
+    if ballot.body.endorses is None:
+        return False
+    effect = read_effect(ballot.body.effect)
+    asking = find_endorsement_ballot(council, ballot.body.endorses, 0, effect if isinstance(effect, Instruct) else None)
+    return asking is not None and asking is not ballot
 
 
 def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[Cause | None, list[EndorserAnswer]]:

@@ -31,6 +31,11 @@ def list_upward_proposals(
     ]
 
 
+def is_proposed_up(home: Council, proposal: bytes) -> bool:
+    """Return whether a member of `home` proposes a version of this proposal to a parent council."""
+    return any(home.talk.proposal_of[about.on] == proposal for about in _map_requests(home))
+
+
 def can_propose_up(home: Council, version: bytes) -> bool:
     """Return whether this is a version in `home` that was neither withdrawn nor erased."""
     proposal = home.talk.proposal_of.get(version)

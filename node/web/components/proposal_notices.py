@@ -104,8 +104,11 @@ def list_rivals(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, sh
 
 def _list_votes(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version) -> Iterator[Notice]:
     reader, text = get_reader(visit), statuses.arrange(proposal).current.version
+    if proposal.id in visit.council.head.referred:
+        address = f"{visit.path}/question/{format_operation_id(visit.council.head.adopted[proposal.id].version)}"
+        yield Notice("", reader.language.gettext("What the councils say"), address)
     for ballot, version in sorted(statuses.ballots.get(proposal.id, ()), key=lambda one: one.ballot.current.deadline):
-        if compare_adopted_text(visit.service, visit.council, ballot) == "same":
+        if ballot.endorsing or compare_adopted_text(visit.service, visit.council, ballot) == "same":
             continue
         words = reader.language.gettext(
             "We are voting on %(text)s %(until)s.",

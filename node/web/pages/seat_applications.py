@@ -11,7 +11,7 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.messages.reach import has_failed_check
-from node.api.queries.federation_start import can_start
+from node.api.queries.federation_start import can_start, map_applicant_codes
 from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.peers import build_reach
@@ -96,6 +96,7 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
         waits_for_herself=represents is not None and len(head.members) == len(head.seats) + 1,
         picture=render_qr_code(address, "l"),
         applicants=_list_applicants(visit),
+        codes=map_applicant_codes(visit.hall.local, visit.council),
         rules=", ".join(visit.council.charter.rules),
     )
 

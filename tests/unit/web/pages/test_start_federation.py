@@ -97,12 +97,22 @@ async def test_the_page_says_who_will_count(tmp_path, monkeypatch, offers, conne
         peers = {commune.teller.node for commune in communes[:connected]}
         monkeypatch.setattr(hall.node.peer_connections, "list_connected_peers", lambda: peers)
         page = await hall.page(LEA, "/communes")
-        expected = [*sentences, "The delegates decide alone", "You will no longer be a member here."]
+        expected = [*sentences, "The delegates decide alone", "You give up your own vote in Valley."]
         assert [sentence for sentence in expected if sentence not in page] == []
         shown = json.loads(unescape(re.search('data-shown="(.*?)"', page)[1]))
         assert len(shown["tellers"]) == tellers
         assert (await hall.press(LEA, "/start/plan", shown["communes"]))[1]["terms"] == shown["terms"]
         assert (await hall.press(LEA, "/start", encode([])))[1]["message"].startswith("Nothing was started")
+
+
+@pytest.mark.trio
+async def test_the_founder_is_not_led_to_start_without_her_own_commune(tmp_path: Path) -> None:
+    valley = found_valley()
+    hill, others = build_commune(valley, "Hill", LEA), [build_commune(valley, name) for name in ("Dock", "Elder")]
+    async with open_valley(tmp_path, valley, *others) as hall:
+        await hall.node.service.submit([wire(one) for one in hill.said])
+        assert "Dock has applied. You can start once all your communes have." in await hall.page(LEA)
+        assert "Hill gets no seat" in await hall.page(LEA, "/communes")
 
 
 @pytest.mark.trio
@@ -116,6 +126,10 @@ async def test_a_founder_who_has_seated_a_commune_never_waits_for_herself(tmp_pa
         await hall.node.service.submit([wire(one) for one in hill.said])
         page = await hall.page(LEA, "/communes")
         assert "Hand over to them" in page
+        (code,) = re.findall("<samp.*?>(.*?)</samp>", page)
+        assert code in await hall.page(
+            dock.founder, f"{get_path(dock)}/together/{format_operation_id(valley.council.id)}"
+        )
         assert ("Hand over first." in page, "letIn" in page) == (is_delegate, not is_delegate)
         for home in (await hall.page(LEA), await hall.page(hill.founder, get_path(hill))):
             assert ("you cannot answer in Valley as Hill’s delegate." in home) == is_delegate
