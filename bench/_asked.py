@@ -34,6 +34,7 @@ _UNUSED_ROUTES: Final = re.compile(
     r"|\{(archive|assembly|offer|survey)\}|/ideas/\{ask\}"  # features that the commune does not use
     r"|^/(bring|host)$|/(choose|guests|move|restored)$"  # only in groups, and in public, hosted or restored councils
     r"|^/rescue/arrival$"  # only on a server that has got a council from phones
+    r"|\}/start$|/question/|/upward-proposals/"  # only in a federation
     r"|^/mail/"  # the node sends no email
     r"|/plugins/"  # the node has no plug-ins
 )

@@ -51,3 +51,13 @@ class StartPlan(Answer, frozen=True):
 
     Until an application is in the log, its council's id stands in for it, and the node refuses the batch.
     """
+
+
+class StartAnswer(Answer, frozen=True):
+    """The start of a federation, as its founder has signed it."""
+
+    plan: StartPlan
+    operation: str
+    """The id under which the founder's departure was recorded."""
+    effective: bool
+    """True if the start is known to have taken effect."""

@@ -6,7 +6,7 @@ from typing import Final
 
 import click
 
-from node.api.schemas.federation_start import StartApplicant, StartPlan
+from node.api.schemas.federation_start import StartAnswer, StartApplicant, StartPlan
 from node.cli.actions.seat_applications import NO_ENDORSEMENT
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.actions.wait_for_effect import wait_for_effect, wait_until
@@ -54,10 +54,7 @@ def start(
     Arguments:
         APPLICANT: A council's name, its code, or the first characters of its id. The default is all that have applied.
 
-    JSON:
-        plan: The StartPlan.
-        operation: The id under which your departure was recorded.
-        effective: Whether the start is known to have taken effect.
+    JSON: the StartAnswer.
     """
     signer = unlock_signer(caller)
     try:
@@ -80,7 +77,7 @@ def start(
     if wait:
         wait_for_effect(signer.client, signer.path, operation, seconds)
     if caller.as_json:
-        return print_json({"plan": plan, "operation": operation, "effective": wait})
+        return print_json(StartAnswer(plan=plan, operation=operation, effective=wait))
     name, count = clean_text(signer.council.name), pluralize(sum(one.chosen for one in plan.applicants), "council")
     if wait:
         print_lines(f"{name} has started with {count}, and you have handed over to them.")
