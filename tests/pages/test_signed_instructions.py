@@ -55,9 +55,9 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
             expect(page.locator("#our-answer")).to_contain_text("This phone did not sign")
         for ballot in (rules, other):
             open_question(ballot)
-            expect(page.locator("#wishes li", has_text="You said this.")).to_have_count(0)
+            expect(page.locator("#our-answer", has_text="You said")).to_have_count(0)
             no.click()
-            expect(page.locator("#wishes")).to_contain_text("NoYou said this.")
+            expect(page.locator("#our-answer")).to_contain_text("You said no")
             expect(page.locator("#signed")).to_contain_text("in Valley with: No")
         neighbour = phones.of(mill.people[2], council="Mill")
         neighbour.goto(place)
@@ -66,5 +66,5 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
         card.evaluate("(card) => { card.open = true; }")
         card.get_by_role("button", name="Either is fine").click()
         expect(card).to_contain_text("You said that either is fine")
-        expect(page.locator("#wishes li")).to_have_count(2)
+        expect(page.locator("#wishes li")).to_have_count(1)
         assert bytes(page.evaluate(FETCH, f"{place}/foreign/{format_operation_id(private)}")) == encode({})

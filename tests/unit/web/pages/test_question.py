@@ -74,6 +74,10 @@ async def test_one_page_follows_a_text_and_names_the_delegate_who_agreed(tmp_pat
         await hear(hall, birch)
         page = await hall.page(member, address(ballot))
         assert ("You said yes" in page, 'class="lamp' in page) == (True, False)
+        assert "You said yes One of us says this." in read_part(page)
+        assert 'id="wishes"' not in page
+        assert ("No commune says yes so far." in page) is (answer != "yes")
+        assert "Yes One of us says this." in read_part(await hall.page(birch.people[0], address(ballot)), "wishes")
 
         birch.world.assent(birch.people[0], wished)
         birch.world.epoch()
