@@ -3,7 +3,7 @@
 from typing import Final
 
 from node.api.queries.councils_above import is_running
-from node.api.queries.mandates import list_delegates, list_mandates
+from node.api.queries.mandates import list_delegates, list_mandates, list_retired_keys, list_used_delegate_keys
 from node.councils.visitor_view import CouncilSource
 from node.parsing.ballot_question import parse_question
 from node.parsing.durations import DEFAULT_TERM_SECONDS
@@ -53,6 +53,25 @@ def find_mandate_ballot(service: CouncilSource, council: Council, effect: Mandat
         if is_same and is_soon and is_plain and is_running(service, ballot) and not ballot.refused():
             return ballot.id
     return None
+
+
+def find_reappointment(service: CouncilSource, council: Council, parent: bytes) -> bytes | None:
+    """Return the id of a running ballot that would appoint the sitting delegate's key again, even after a recall."""
+    sitting = [one.device for one in list_delegates(council, parent)[:1]]
+    for ballot in council.box.running.values():
+        match read_effect(ballot.body.effect):
+            case Mandated(above, [first, *_]) if above == parent and first.device in sitting:
+                if is_running(service, ballot) and not ballot.refused():
+                    return ballot.id
+    return None
+
+
+def names_former_key(service: CouncilSource, council: Council, effect: Mandated) -> bool:
+    """Return whether a mandate's delegate has a key that was recalled or replaced, which the parent may refuse."""
+    current = {one.device for one in list_delegates(council, effect.parent)}
+    former = list_used_delegate_keys(council, effect.parent) - current
+    former |= list_retired_keys(service, council, effect.parent)
+    return any(one.device in former for one in effect.delegates[:1])
 
 
 def get_voting_time(council: Council, effect: Mandated | Recall) -> int:

@@ -5,7 +5,7 @@ A seat is the place of a member council in its parent council, where a delegate 
 
 from collections.abc import Mapping
 from fractions import Fraction
-from typing import Any
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -26,6 +26,17 @@ from protocol.ids import Membership
 from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_close import CastVote, choose_casts
 from protocol.tellers.question_fields import BallotQuestion
+
+
+class FormerVote(NamedTuple):
+    """The last vote that was cast with an earlier delegate's key, in words.
+
+    is_overruled: whether it contradicts the instruction that the ballot has received.
+    """
+
+    name: str
+    said: str
+    is_overruled: bool
 
 
 def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership) -> SeatVote:
@@ -83,6 +94,26 @@ def build_seat_vote(service: CouncilSource, parent: Council, ballot: Ballot, sea
     )
 
 
+def list_predecessor_votes(
+    service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership
+) -> list[FormerVote]:
+    """List how a member council's delegates voted in a ballot before they were recalled or replaced."""
+    compliance, delegates = ballot.obedience().get(seat), list_seat_delegates(parent, seat)
+    instruction = None if compliance is None else compliance.point.instruction
+    question = build_shown_question(PeopleNames(service, parent), ballot)
+    return [
+        FormerVote(
+            get_delegate_name(service, parent, ballot.roll[seat].person, delegates[cast.device][0]),
+            _describe_choice(ballot, question, cast),
+            _contradicts(ballot, instruction, cast.choice),
+        )
+        for cast in _list_former_votes(
+            compliance, ballot.own(seat), find_delegate_key(parent, ballot, seat), over=False
+        )
+        if cast.device in delegates
+    ]
+
+
 def is_against_instruction(
     service: CouncilSource, parent: Council, ballot: Ballot, seat: Membership, choice: Any
 ) -> bool:
@@ -93,6 +124,10 @@ def is_against_instruction(
     compliance = ballot.obedience().get(seat)
     received = None if compliance is None else compliance.point.instruction
     instruction = _find_later_instruction(service, parent, ballot, seat, received) or received
+    return _contradicts(ballot, instruction, choice)
+
+
+def _contradicts(ballot: Ballot, instruction: Instruction | None, choice: Any) -> bool:
     if instruction is None or ballot.body.hidden:
         return False
     if instruction.split:

@@ -11,7 +11,7 @@ from node.api.queries.endorsers import list_endorsers
 from node.api.queries.federation_questions import FederationQuestion, find_question_title, get_lasting_id
 from node.api.queries.instructions import list_proposed_instructions, own_instruction
 from node.api.queries.matters import is_bound_by
-from node.api.queries.seat_votes import build_seat_vote
+from node.api.queries.seat_votes import FormerVote, build_seat_vote, list_predecessor_votes
 from node.api.schemas.endorsements import EndorserAnswer
 from node.documents.instruction_text import describe_instruction
 from node.i18n.languages import gettext_noop
@@ -51,6 +51,7 @@ class QuestionRow(NamedTuple):
     is_turn: whether the reader has yet to answer it as a member of a commune.
     we_said, delegate_did: a word or two each, empty for the federation's own members.
     is_overruled: whether the delegate voted against the commune's instruction.
+    former: the translated votes of delegates who were recalled or replaced during the ballot.
     """
 
     title: str
@@ -61,6 +62,12 @@ class QuestionRow(NamedTuple):
     we_said: str = ""
     delegate_did: str = ""
     is_overruled: bool = False
+    former: Sequence[FormerVote] = ()
+
+    @property
+    def has_conflict(self) -> bool:
+        """Whether any of the commune's delegates voted against its instruction."""
+        return self.is_overruled or any(one.is_overruled for one in self.former)
 
 
 def list_marks(visit: Visit, endorsers: Sequence[EndorserAnswer]) -> list[Mark]:
@@ -110,11 +117,14 @@ def build_question_row(visit: Visit, parent: Council, question: FederationQuesti
     row = row._replace(we_said=silence, delegate_did=language.gettext("agreed") if has_agreed else "–")
     if question.vote is not None and (seat := find_own_seat(visit, question.vote)) is not None:
         vote = build_seat_vote(service, parent, question.vote, seat)
+        if former := list_predecessor_votes(service, parent, question.vote, seat):
+            translated = [one._replace(said=translate_choice(one.said, language)) for one in former]
+            row = row._replace(former=translated, delegate_did=row.delegate_did if has_agreed else "")
         if vote.said is not None:
             row = row._replace(
                 delegate_did=translate_choice(vote.said, language), is_overruled=vote.verdict == "differs"
             )
-    for ballot in filter(None, (question.vote, None if row.is_overruled else asking)):
+    for ballot in filter(None, (question.vote, None if row.has_conflict else asking)):
         if (instruction := own_instruction(visit.council, parent.id, ballot.id)) is not None:
             words = describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
             row = row._replace(we_said=translate_choice(words, language))

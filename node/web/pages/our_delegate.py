@@ -11,8 +11,8 @@ from litestar.response import Redirect
 from node.api.queries.ballot_drafts import build_ballot_draft
 from node.api.queries.councils import count_voters
 from node.api.queries.federation_questions import FederationQuestion, find_delegate_assent, list_federation_questions
-from node.api.queries.mandate_renewal import find_mandate_ballot, get_voting_time, plan_renewal
-from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegates
+from node.api.queries.mandate_renewal import find_mandate_ballot, find_reappointment, get_voting_time, plan_renewal
+from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegates, list_retired_keys
 from node.api.queries.motion_drafts import build_motion_plan
 from node.api.queries.seat_votes import build_seat_vote
 from node.api.queries.seats import find_seat
@@ -77,6 +77,9 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     questions = [] if council is None else list_federation_questions(visit.service, council, visit.council)
     end = max(skip, 0) + _PAGE_LENGTH
     shown, name = questions[end - _PAGE_LENGTH : end], delegate.name if delegate else ""
+    reappointment = find_reappointment(visit.service, visit.council, id)
+    retired = {format_did_key(key) for key in list_retired_keys(visit.service, visit.council, id)}
+    substitutes = [one for one in consents[1:] if format_did_key(one.device) not in retired]
     return render_page(
         visit,
         "our_delegate.html",
@@ -95,9 +98,11 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),
         term=mandate.limits["term"] if mandate.limits else DEFAULT_TERM_SECONDS,
         rests=me in mandate.resting,
-        others=encode_delegates([one for one in consents[1:] if format_did_key(one.person) not in mandate.resting]),
+        others=encode_delegates([one for one in substitutes if format_did_key(one.person) not in mandate.resting]),
         beside=encode_delegates(consents) if _can_step_in(visit, council, mandate) else None,
+        retired=retired,
         renewal=renewal,
+        reappointment=None if reappointment is None else format_operation_id(reappointment),
         renewed=encode_delegates(renewal.delegates) if renewal else None,
         renewal_ballot=_offer_ballot(visit, renewal) if renewal else None,
         recall_ballot=_offer_ballot(visit, Recall(id, consents[0].person)) if consents else None,

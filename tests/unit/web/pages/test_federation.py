@@ -16,7 +16,7 @@ from tests.delegate_federations import DelegateFederation, read_part
 from tests.endorsing_federations import TieredWorld, found_federation
 from tests.federations import VALLEY, build_mandate
 from tests.page_client import PageClient, open_pages
-from tests.small_councils import small_charter, wire
+from tests.small_councils import Person, small_charter, wire
 from tests.vectors.council_histories import run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -133,6 +133,24 @@ async def test_record_has_assents_and_votes_under_the_name_of_whoever_signed(tmp
         assert "Yes That was Barn 1." in record
 
 
+@pytest.mark.parametrize("successor", ["", "No "])
+async def test_record_keeps_the_vote_that_a_recall_cancelled(tmp_path: Path, successor: str) -> None:
+    valley = DelegateFederation("Barn", "Dock", named=True)
+    ferry, member = valley.open_vote(), valley.below[0].people[1]
+    valley.vote(0, ferry, "yes")
+    valley.answer(0, ferry, "no")
+    valley.recall(0)
+    valley.deliver(0, ferry)
+    if successor:
+        valley.world.say(member, "ballot.cast", {"ballot": ferry, "revision": 0, "choice": "no"}, (ferry,), device=5)
+    expected = f"A ferry? Our instruction prevails. No {successor}Yes That was Barn 1."
+    async with open_first_commune(tmp_path, valley) as hall:
+        assert expected in read_part(await hall.page(member, get_path(valley, "/delegate")), "record")
+        valley.count(ferry)
+        await copy_logs(hall, valley)
+        assert expected in read_part(await hall.page(member, get_path(valley, "/delegate")), "record")
+
+
 async def test_commune_is_quiet_after_three_missed_questions_until_it_is_heard(tmp_path: Path) -> None:
     valley = DelegateFederation("Barn", "Dock", "Elm", named=True)
     async with valley.pages(tmp_path) as hall:
@@ -172,6 +190,49 @@ async def test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice(tmp_path: Pat
     seat = valley.world.council.head.members[valley.seats[0]]
     assert seat.devices == {who.device(5)}
     assert (seat.seat.until > world.clock + 100 * DAY) is not recalls
+
+
+async def test_renewal_after_a_recall_is_warned_of_and_can_be_repaired(tmp_path: Path) -> None:
+    valley = build_ending_term()
+    barn, path = valley.below[0], get_path(valley, "/delegate")
+    world, (delegate, substitute) = barn.world, barn.people
+    third = Person("Barn 3")  # With her, the renewal has more support than the recall, and so does not lapse.
+    world.admit(third, delegate, substitute)
+    async with open_first_commune(tmp_path, valley) as hall:
+        assert "also voting on another term" not in await hall.page(substitute, path)
+        _, plan = await hall.press(delegate, f"/renewal/{format_operation_id(valley.id)}/vote", {})
+        body = decode(bytes.fromhex(plan["body"]), MAX_ENVELOPE)
+        ballot = world.say(delegate, "ballot.open", body, texts=tuple(plan["texts"]))
+        vote, yes = f"/b/{format_operation_id(ballot)}", {"ballot": ballot, "revision": 0, "choice": "yes"}
+        run_tellers(world, barn.tellers, 0)
+        world.say(delegate, "ballot.cast", yes, (ballot,))
+        await hall.hears()
+        assert "also voting on another term for Barn 1" in await hall.page(substitute, path)
+        assert "was recalled" not in await hall.page(substitute, vote)
+
+        valley.recall(0)
+        valley.bring(0)
+        await copy_logs(hall, barn)
+        for who in barn.people:
+            assert read_part(await hall.page(who, vote)).count("Barn 1 was recalled or replaced") == 1
+
+        for who in (substitute, third):
+            world.say(who, "ballot.cast", yes, (ballot,))
+        run_tellers(world, barn.tellers, 0)
+        world.clock = body["deadline"] - 60_000
+        run_tellers(world, barn.tellers, 1200)
+        valley.bring(0)
+        assert not valley.world.council.head.members[valley.seats[0]].devices
+        await copy_logs(hall, barn, valley)
+        page = await hall.page(substitute, path)
+        assert "We chose Barn 1 with a key that is not accepted there." in page
+        assert "I’d like to represent us" in page
+        # The substitute's key is retired too, so a second recall would not help.
+        assert "takes over straight away" not in page
+        assert format_did_key(substitute.device(5)) in re.findall('data-spent="([^"]*)', page)[0]
+    barn.decide(build_mandate(world, valley.world, substitute, device=6))
+    valley.bring(0)
+    assert valley.world.council.head.members[valley.seats[0]].devices == {substitute.device(6)}
 
 
 async def test_renewal_gets_no_ballot_where_members_could_not_start_one_on_a_recall(tmp_path: Path) -> None:
