@@ -7,6 +7,7 @@ from node.api.messages import status
 from node.api.messages.motion_details import format_short_question
 from node.api.messages.overview import format_inbox_headline
 from node.api.messages.reader_context import Reader, StatusText
+from node.api.queries.federation_start import can_start
 from node.api.queries.lost_assents import list_lost_assents
 from node.api.queries.redundant_actions import list_absent_members
 from node.api.queries.seats import list_missing_rules
@@ -67,7 +68,17 @@ def list_waiting(visit: Visit) -> list[tuple[Visit, TurnAnswer]]:
         and not (is_away and item.urgency > _KEYS_URGENCY)
         and get_page_key(get_item_key(item)) not in opened
     ]
+    # A federation starts with all its applicants at once, so the first one stands for the others.
+    applicants = [item.id for there, item in waiting if _count_founding_applicants(there, item)]
+    waiting = [(there, item) for there, item in waiting if item.id not in applicants[1:]]
     return sorted(waiting, key=lambda entry: (get_due_time(entry[1]), entry[1].time, entry[1].id))
+
+
+def _count_founding_applicants(visit: Visit, item: TurnAnswer) -> int:
+    """Return how many councils wait for a federation's start, if the item is about one of them, and otherwise 0."""
+    if item.kind != "seat" or not can_start(visit.service, visit.council):
+        return 0
+    return len(visit.service.seat_applications.list_waiting(visit.council))
 
 
 def get_due_time(item: TurnAnswer) -> float:
@@ -206,6 +217,11 @@ def describe_pending(visit: Visit, item: TurnAnswer, reader: Reader) -> StatusTe
     item: the vote, question or task.
     """
     state = status.describe_pending_item(item, reader)
+    if (number := _count_founding_applicants(visit, item)) > 1:
+        text = reader.language.ngettext(
+            "%(number)s commune wants to join", "%(number)s communes want to join", number, number=number
+        )
+        return state._replace(words=text)
     if item.kind == "seat" and _is_too_old(visit, parse_operation_id(item.id)):
         text = reader.language.gettext(
             "%(name)s wants to decide with us, but its version of Folkmoot is too old.", name=item.words

@@ -74,6 +74,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         tiers=tiers,
         picture=draw_federation(name, communes, language, shown, tiers[0].tier if tiers else None) if seats else None,
         counting=None if council is None else describe_counting(visit, council),
+        trusts_all_three=council is not None and council.charter.tellers == "3-absence",
         standing=standing,
         stopped=describe_parent_silence(visit, id, language),
         warnings=[] if is_inside else list_leaving_warnings(visit, id),

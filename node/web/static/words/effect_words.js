@@ -42,6 +42,9 @@ async function describeOffice({ office, members }, words) {
 // A teller's key in hexadecimal -> the commune whose signed records list it, where a script has looked that up.
 export const tellerOwners = new Map();
 
+// Tellers are only named at a federation's start. The founder signs that alone, so no one has a code to compare.
+const namesAllTellers = ({ kind, tellers }) => kind === "tellers" && tellers.length > 0 && tellers.every(({ key }) => tellerOwners.get(hex(key)));
+
 function describeTellers({ tellers }) {
   const computers = formatList(tellers.map(({ key }) => tellerOwners.get(hex(key)) ?? gettext("the computer %(id)s", { id: shortenKey(key) })));
   return tellers.length === 1 ? gettext("make %(computers)s the counting computer", { computers })
@@ -103,7 +106,7 @@ export async function describeEffect(effect, records) {
   return [
     await describe(effect, words),
     ...(kind === "charter" ? await describeCharter(effect, records) : []),
-    ...(CODED_KINDS.includes(kind) ? [await formatCode(effect)] : []),
+    ...(CODED_KINDS.includes(kind) && !namesAllTellers(effect) ? [await formatCode(effect)] : []),
     ...Object.entries(fields).filter(([field]) => !covered.split(" ").includes(field)).map(([field, after]) => formatField({ field, after })),
   ];
 }

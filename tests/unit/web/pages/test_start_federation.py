@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from node.api.queries.applicant_codes import find_own_code
 from node.federation.seat_applications import build_application, verify_application
 from node.federation.teller_offers import sign_offer
 from node.home.keystore import NodeKeys
@@ -111,7 +112,9 @@ async def test_the_founder_is_not_led_to_start_without_her_own_commune(tmp_path:
     hill, others = build_commune(valley, "Hill", LEA), [build_commune(valley, name) for name in ("Dock", "Elder")]
     async with open_valley(tmp_path, valley, *others) as hall:
         await hall.node.service.submit([wire(one) for one in hill.said])
-        assert "Dock has applied. You can start once all your communes have." in await hall.page(LEA)
+        home = await hall.page(LEA)
+        assert "2 communes want to join" in home
+        assert home.count("data-item=") == 1
         assert "Hill gets no seat" in await hall.page(LEA, "/communes")
 
 
@@ -130,9 +133,49 @@ async def test_a_founder_who_has_seated_a_commune_never_waits_for_herself(tmp_pa
         assert code in await hall.page(
             dock.founder, f"{get_path(dock)}/together/{format_operation_id(valley.council.id)}"
         )
+        assert ("do not agree, and tell the other delegates why." in page) != is_delegate
         assert ("Hand over first." in page, "letIn" in page) == (is_delegate, not is_delegate)
         for home in (await hall.page(LEA), await hall.page(hill.founder, get_path(hill))):
             assert ("you cannot answer in Valley as Hill’s delegate." in home) == is_delegate
+
+
+@pytest.mark.trio
+async def test_a_new_seat_is_news_for_a_week(tmp_path: Path) -> None:
+    valley, news = found_valley(), "We now decide in Valley too."
+    hill, dock = build_commune(valley, "Hill"), build_commune(valley, "Dock")
+    application = submit_application(valley, LEA, hill)
+    valley.move(LEA, {"kind": "seat", "application": application}, [application])
+    valley.epoch(time=valley.clock)
+    async with open_valley(tmp_path, valley, dock) as hall:
+        await hall.node.service.submit([wire(one) for one in hill.said])
+        link = f'/federation/{format_operation_id(valley.council.id)}" dir="auto">{news}'
+        assert link in await hall.page(hill.founder, get_path(hill))
+        assert news not in await hall.page(dock.founder, get_path(dock))
+        valley.clock += 8 * 86_400_000
+        assert news not in await hall.page(hill.founder, get_path(hill))
+
+
+@pytest.mark.trio
+async def test_a_motion_to_seat_a_commune_shows_its_code(tmp_path: Path) -> None:
+    valley = found_valley()
+    hill, dock = build_commune(valley, "Hill"), build_commune(valley, "Dock")
+    for commune in (hill, dock):
+        application = submit_application(valley, LEA, commune)
+        motion = valley.move(LEA, {"kind": "seat", "application": application}, [application])
+        valley.epoch()  # Lea can only seat the first one alone.
+    async with open_valley(tmp_path, valley) as hall:
+        page = await hall.page(LEA, f"/m/{format_operation_id(motion)}")
+        assert re.findall("<samp.*?>(.*?)</samp>", page) == [find_own_code(dock.council, valley.council.id)]
+
+
+@pytest.mark.trio
+async def test_the_federation_says_that_three_computers_must_be_trusted(tmp_path: Path, monkeypatch) -> None:
+    tellers = tuple(map(Teller, ("Valley", "Dock", "Hill")))
+    valley = World(LEA, template_charter("federation", "Valley", "to test", tellers="3-absence"), tellers, named=True)
+    async with open_valley(tmp_path, valley) as hall:
+        monkeypatch.setattr(hall.node.peer_connections, "list_connected_peers", lambda: {one.node for one in tellers})
+        page = await hall.page(LEA, f"/federation/{format_operation_id(valley.council.id)}")
+        assert "One may be off, but all three must be trusted." in page
 
 
 LIST_ACCEPTED = """
