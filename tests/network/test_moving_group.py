@@ -1,14 +1,18 @@
 """Tests: a group follows its hosted council to a computer of its members, while processes are killed in between."""
 
 import signal
+import time
 from contextlib import closing
 from html import unescape
 from pathlib import Path
 from typing import Any
 
 import pytest
+import trio
 
+from node.councils.council_service import CouncilService
 from node.hosting.peer_exchange import PeerExchange
+from node.storage.store import Store
 from node.testing import node_at
 from protocol.codec import decode, encode
 from protocol.council.charter import NEWEST_RULES
@@ -24,6 +28,23 @@ from tests.pages.gateways import start_warm_moot
 from tests.small_councils import Person, World, attachment, small_charter, wire
 
 NEEDS_TELLER = "The group “Garden” needs a new counting computer."
+
+
+async def store_short_ballots(home: Path) -> None:
+    """Give each council of a stopped node a ballot that its teller will decline. The pages refuse to store those."""
+    now = round(time.time()) * 1000
+    with closing(Store(home / "folkmoot.db")) as store:
+        service = CouncilService(store, lambda: now, bytes(32))
+        service.load()
+        assert len(service.councils) == 2
+        for id, council in service.councils.items():
+            heads, question = service.get_heads(id, ()), {"rule": "majority-simple/1"}
+            body = {"title": 0, "epoch": council.head.digest, "question": question, "deadline": now + 600_000}
+            draft = Draft(
+                id, BEN.device(), heads.depth, heads.deps, now, "ballot.open", body, (attachment("A bench?"),)
+            )
+            await service.submit([draft.signed(BEN.device_seed()).encode()])
+            assert len(council.box.ballots) == 1
 
 
 class GardenGroup:
@@ -101,8 +122,7 @@ def test_a_group_moves_though_a_computer_is_killed_at_each_step(
     ):
         move.start()
         garden = GardenGroup(move, world)
-        for council in (move.council, garden.id):  # too short, so the server declines them and never counts them
-            move.ask_for_vote(BEN, council, seconds=600)
+        move.crash_server(lambda: trio.run(store_short_ballots, move.host.path / "rooms" / MILL))
         assert move.host.moot("gate", "move", MILL).code == 0
         move.let_copy(move.bring())
         move.until(lambda: "Should the group “Garden” move along" in move.see(BEN, ""))

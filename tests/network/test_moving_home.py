@@ -74,9 +74,10 @@ class MoveScenario:
         self.home.end(signal.SIGKILL)
         self.start()
 
-    def crash_server(self) -> None:
-        """Kill only the server, and start it again."""
+    def crash_server(self, meanwhile: Callable[[], None] = lambda: None) -> None:
+        """Kill only the server, call `meanwhile`, and start it again."""
         self._kill_server()
+        meanwhile()
         self._running.enter_context(self.host.running(self.moot))
 
     def crash_home(self) -> None:
@@ -157,9 +158,9 @@ class MoveScenario:
         """Let a member agree to a motion of the council, or of a group."""
         self.phone(who).say(group or self.council, "motion.assent", {"motion": parse_operation_id(motion)}, (motion,))
 
-    def ask_for_vote(self, who: Person, group: bytes | None = None, seconds: int = 3600) -> tuple[str, int]:
-        """Open a vote that lasts `seconds`, in the council or in a group; return its id and its end in ms."""
-        phone, ends, council = self.phone(who), round(time.time() + seconds) * 1000, group or self.council
+    def ask_for_vote(self, who: Person, group: bytes | None = None) -> tuple[str, int]:
+        """Open a vote that lasts an hour, in the council or in a group; return its id and its end in ms."""
+        phone, ends, council = self.phone(who), round(time.time() + 3600) * 1000, group or self.council
         epoch = bytes.fromhex(phone.ask(f"/c/{format_operation_id(council)}/draft", {"needs": []})[1]["epoch_digest"])
         terms = {"epoch": epoch, "question": {"rule": "majority-simple/1"}, "deadline": ends}
         return phone.say(council, "ballot.open", {"title": 0, **terms}, texts=("A bench?",)), ends
