@@ -18,10 +18,9 @@ from node.federation.teller_messages import TellerTask
 from protocol.council.council import Council
 from protocol.council.federation.trace_legs import build_next_leg
 from protocol.council.operation_outcomes import EpochEntered
-from protocol.council.operations.seats import Bring
 from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep
 from protocol.light_client.trace_leg import TraceLeg
-from protocol.log.operation import MAX_PARTS, Content, Draft
+from protocol.log.operation import MAX_PARTS
 
 log = logging.getLogger("folkmoot.bringing")
 
@@ -84,18 +83,7 @@ class DecisionCarrier(TellerTask[_Trace]):
                     "The decisions of %s are too long to be delivered to %s.", parent.charter.name, child.charter.name
                 )
                 continue
-            heads = self._service.get_heads(child.id, ())
-            draft = Draft(
-                council=child.id,
-                author=self._key,
-                depth=heads.depth,
-                deps=heads.deps,
-                time=self._service.clock(),
-                kind="trace.bring",
-                body=Bring(ballot, 0).data(),
-                contents=(Content(b"", encoded),),
-            )
-            (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
+            outcome = await self._sign_bring(child, ballot, encoded)
             if not isinstance(outcome, Accepted):
                 log.error(
                     "The decisions of %s could not be delivered to its member councils: %s",

@@ -21,8 +21,6 @@ from node.serialization.key_offers import CouncilAddress
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import EpochEntered
-from protocol.council.operations.seats import Bring
-from protocol.log.operation import Content, Draft
 
 log = logging.getLogger("folkmoot.following")
 
@@ -90,17 +88,6 @@ class ParentTellerRecorder(TellerTask[_Record]):
     async def _run_errand(self, council: Council, errand: _Record) -> None:
         self._tried[errand] = trio.current_time()
         address = self._build_address(self._service.councils[errand.subject])
-        heads = self._service.get_heads(council.id, ())
-        draft = Draft(
-            council=council.id,
-            author=self._key,
-            depth=heads.depth,
-            deps=heads.deps,
-            time=self._service.clock(),
-            kind="trace.bring",
-            body=Bring(address.council, 0).data(),
-            contents=(Content(b"", address.text().encode()),),
-        )
-        (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
+        outcome = await self._sign_bring(council, address.council, address.text().encode())
         if not isinstance(outcome, Accepted):
             log.error("The addresses of %s could not be recorded: %s", address.name, outcome)

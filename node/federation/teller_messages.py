@@ -14,10 +14,13 @@ import trio
 
 from node.councils.council_service import CouncilService
 from node.councils.event_feed import EventSubject
+from node.councils.submission_result import Outcome
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council
+from protocol.council.operations.seats import Bring
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
+from protocol.log.operation import Content, Draft
 
 _RETRY_DELAY: Final = 20.0
 """The time, in seconds, before checking again whether a log is complete, so that messages can be written into it."""
@@ -107,6 +110,22 @@ class TellerTask(ABC, Generic[E]):
 
         It may open an endorsement ballot, for example. If this fails, it is scheduled again after the next event.
         """
+
+    async def _sign_bring(self, council: Council, subject: bytes, data: bytes) -> Outcome:
+        """Sign and submit a `trace.bring` that carries `data` about a parent council or one of its ballots."""
+        heads = self._service.get_heads(council.id, ())
+        draft = Draft(
+            council=council.id,
+            author=self._key,
+            depth=heads.depth,
+            deps=heads.deps,
+            time=self._service.clock(),
+            kind="trace.bring",
+            body=Bring(subject, 0).data(),
+            contents=(Content(b"", data),),
+        )
+        (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
+        return outcome
 
     def _compute_due_time(self, council: Council, errand: E) -> float:
         """Return when this teller should write an operation that any one teller could write, on trio's clock.
