@@ -43,8 +43,9 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--jobs", type=int, default=1, help="how many processes")
     parser.add_argument("--rules", default=NEWEST_RULES, choices=versions[versions.index(BEFORE_THE_DOOR) :])
     parser.add_argument("--restores", action="store_true", help="stories about backups, under the newest rules")
+    parser.add_argument("--voters-decide", action="store_true", help="councils with a quorum of a fifth")
     terms = parser.parse_args(arguments)
-    story = play_restores if terms.restores else partial(play, rules=terms.rules)
+    story = play_restores if terms.restores else partial(play, rules=terms.rules, voters_decide=terms.voters_decide)
     seeds = range(terms.first, terms.first + terms.stories)
     seen, laws, failed, spent = Counter[str](), Counter[str](), 0, 0.0
     with Pool(terms.jobs, gc.set_threshold, (50_000,)) as pool:

@@ -3,6 +3,7 @@
 from functools import cache
 from typing import Any, NamedTuple
 
+from node.councils.voters_decide import build_voters_terms
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SECRET_RULES, SHARES_RULES, Charter, create_charter
 from protocol.ids import format_operation_id
@@ -24,9 +25,11 @@ class Setting(NamedTuple):
     kind: str
     tellers: str
     rules: str
+    voters_decide: bool = False
 
 
-def _build_charter(kind: str, version: str) -> Charter:
+def _build_charter(setting: Setting) -> Charter:
+    kind, version = setting.kind, setting.rules
     terms: dict[str, Any] = {"rules": [version], "size": {"min": 1, "max": 30, "reason": "a test"}}
     terms |= {"durations": {"discussion": 0, "notice": 3600}, "ballots": {"openers": "Chair"}}
     if kind in ("co-op", "shares", "secret"):
@@ -38,6 +41,8 @@ def _build_charter(kind: str, version: str) -> Charter:
         "hosted": {"thresholds": {"admission": ["at_least", 1, 30]}},
         "federation": {"endorsement": {"threshold": ["more_than", 1, 2], "notice": 3600}},
     }.get(kind, {})
+    if setting.voters_decide:
+        terms |= {part: terms.get(part, {}) | chosen for part, chosen in build_voters_terms().items()}
     return create_charter("commune", "Mill Street", "", **terms)
 
 
@@ -61,7 +66,7 @@ def endorse_all(scene: Scene) -> None:
 
 @cache
 def prepare(setting: Setting) -> Scene:
-    log = Log(charter=_build_charter(setting.kind, setting.rules), tellers=(HALL,))
+    log = Log(charter=_build_charter(setting), tellers=(HALL,))
     scene, log.tellers = Scene(log), TELLERS
     statutes, _ = (log.proposal(log.founder, title, title) for title in ("Statutes", "Ada pays nothing"))
     if setting.kind == "group":
@@ -95,7 +100,8 @@ def prepare(setting: Setting) -> Scene:
 
 
 def _grow(scene: Scene, kind: str) -> None:
-    for count in {"young": [2], "hosted": [2], "secret": [2, 3]}.get(kind, [2, 2, 2 + (kind == "plain")]):
+    sizes = {"young": [2], "hosted": [2], "secret": [2, 3], "twelve": [2, 4, 6]}
+    for count in sizes.get(kind, [2, 2, 2 + (kind == "plain")]):
         join(scene, count)
         _settle(scene)
     if len(actors := scene.list_actors(scene.log)) > 3:

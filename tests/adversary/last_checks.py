@@ -38,6 +38,7 @@ def check_majority(scene: Scene) -> Iterator[str]:
         (effect,) = build_admissions(scene, log, yes[0])
     scene.tell(f"honest {way}", f"{effect['kind']}, by {list_names(yes)}")
     scene.asked |= set(head.waiting())
+    lasts = 1000 * head.charter.durations.notice + 2 * HOUR
     if way == "motion":
         move(log, yes, effect)
     else:
@@ -53,9 +54,9 @@ def check_majority(scene: Scene) -> Iterator[str]:
             for actor in yes + no:
                 cast(scene, log, ballot, actor, choices[actor in yes])
             if not head.seats:
-                scene.run_tellers(log, scene.random.choice([0, 3 * HOUR, 3 * HOUR]), until="teller.close")
+                scene.run_tellers(log, scene.random.choice([0, lasts, lasts]), until="teller.close")
                 lose_phone(scene, no)
-    scene.run_tellers(log, 3 * HOUR)
+    scene.run_tellers(log, lasts)
     endorse_all(scene)
     if not (effect["request"] in log.council.head.members if admits else "Host" in log.council.head.offices):
         yield f"a majority decides: {effect['kind']} by {way}"

@@ -67,7 +67,8 @@ def open_ballot(
 ) -> bytes | None:
     """Open a ballot, and let the tellers answer it. Unless `openly`, it is secret where the charter allows that."""
     effect = fields.get("effect", {}).get("kind")
-    lasts = 15 * DAY if effect == "rekey" and log.council.charter.shares else 2 * HOUR
+    notice = 1000 * log.council.charter.durations.notice if kind == "ballot.open" else HOUR
+    lasts = 15 * DAY if effect == "rekey" and log.council.charter.shares else notice + HOUR
     body = {"title": 0, "epoch": log.council.head.digest, "question": PLAIN, "deadline": log.clock + lasts, **fields}
     ballot = log.write(
         opener.key, kind, body if openly else body | _choose_secrecy(scene, log), attachment("Shall we?")

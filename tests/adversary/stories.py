@@ -42,9 +42,16 @@ def choose_setting(seed: int, rules: str) -> Setting:
     return Setting(kind, tellers, BEFORE_THE_DOOR if random.random() < 0.12 else rules)
 
 
-def play(seed: int, rules: str = NEWEST_RULES) -> Outcome:
-    """Play a story. If its council begins under older rules, the laws apply from its upgrade on."""
+def play(seed: int, rules: str = NEWEST_RULES, *, voters_decide: bool = False) -> Outcome:
+    """Play a story. If its council begins under older rules, the laws apply from its upgrade on.
+
+    voters_decide: the council has chosen *Those who vote decide*. Communes of twelve take the place of federations
+        and hosted councils, which are not founded with it.
+    """
     setting = choose_setting(seed, rules)
+    if voters_decide:
+        kind = "twelve" if setting.kind in ("plain", "federation", "hosted") else setting.kind
+        setting = setting._replace(kind=kind, voters_decide=True)
     scene = prepare(setting).copy(Random(seed))
     log, start, first = scene.log, len(scene.log.said), len(scene.diary.states)
     _cast_roles(scene, setting)

@@ -30,6 +30,13 @@ def test_no_plot_breaks_a_law(seeds):
     assert not broken, "\n".join(broken)
 
 
+@pytest.mark.slow
+def test_no_plot_breaks_a_law_where_those_who_vote_decide():
+    outcomes = [play(seed, voters_decide=True) for seed in range(12)]
+    assert not [outcome.describe() for outcome in outcomes if outcome.broken]
+    assert any({"council: twelve", "kind: teller.certify"} <= outcome.seen.keys() for outcome in outcomes)
+
+
 def test_laws_follow_a_council_whose_last_shareholder_leaves():
     assert not play(4027).broken
 
