@@ -32,13 +32,17 @@ def has_low_quorum(charter: Charter) -> bool:
     return 2 * charter.ballots.quorum.a < charter.ballots.quorum.b
 
 
-def is_choice_offered(charter: Charter, members: int) -> bool:
-    """Return whether to suggest the choice to a council with this many members, present or expected.
+def is_choice_suitable(charter: Charter) -> bool:
+    """Return whether the choice is meant for a council with this charter.
 
     Its price is stated in people, so it is not for councils of delegates, shares or classes. Under rules without a
     door, a low quorum would give a few more power than that price says.
     """
     counts_people = charter.shares is None and charter.ballots.classes is None
     is_common = charter.template == "federation" or charter.endorsement is not None
-    is_suitable = counts_people and not is_common and charter.behaviour.one_door
-    return is_suitable and members >= OFFERED_FROM and not has_low_quorum(charter)
+    return counts_people and not is_common and charter.behaviour.one_door
+
+
+def is_choice_offered(charter: Charter, members: int) -> bool:
+    """Return whether to suggest the choice to a council with this many members, present or expected."""
+    return is_choice_suitable(charter) and members >= OFFERED_FROM and not has_low_quorum(charter)

@@ -6,6 +6,7 @@ from typing import Any, Final
 
 from node.api.messages.assembly_rules import describe_assembly_change, describe_share_risk
 from node.api.messages.charter_diff import find_charter_data
+from node.api.messages.charter_prices import list_charter_warnings
 from node.api.messages.consequences import list_leaving_consequences
 from node.api.messages.matters import format_matter_question, list_matter_consequences
 from node.api.messages.people import PeopleNames
@@ -218,7 +219,7 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, 
             return (
                 [*changes, describe_vote_observers(council, names, language)]
                 if _only_enables_secret_votes(before, charter)
-                else changes
+                else [*list_charter_warnings(before, charter, len(council.head.members), language), *changes]
             )
         case Join(parent):
             return describe_joining(names.council(parent), language)

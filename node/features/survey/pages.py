@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from functools import partial
+from math import ceil
 from typing import Any, Final, NamedTuple
 
 from litestar import Response, get
@@ -23,6 +24,8 @@ from protocol.light_client.survey_sums import SumProof, build_survey_question
 _DAY: Final = 86_400_000  # ms
 _DURATION_CHOICES: Final = (7 * _DAY, 14 * _DAY, 28 * _DAY)
 """The form's choices for how long communes can answer a survey, in ms."""
+_VOTING_DAYS: Final = 3
+"""How long a commune votes, unless its charter's notice and a day for reaching the tellers take longer."""
 
 
 class _SurveyView(NamedTuple):
@@ -84,6 +87,7 @@ def show_surveys(visit: VisitDependency) -> Response[str]:
         "surveys.html",
         "us",
         surveys=[*_list_parent_surveys(visit), *_list_own_surveys(visit)],
+        days=max(_VOTING_DAYS, ceil(1000 * visit.council.charter.durations.notice / _DAY) + 1),
         sums=partial(describe_sums, language=reader.language),
         ends=[reader.now + span for span in _DURATION_CHOICES] if is_common_council(visit.council) else [],
     )

@@ -4,7 +4,7 @@ import { settled } from "./new_pledge_round.js";
 import { call } from "./submit_operation.js";
 
 const oneLine = (text) => text.trim().replace(/\s+/g, " ");
-const [MIN_STATEMENTS, MAX_STATEMENTS, MAX_LENGTH, OPEN_FOR_MS] = [2, 12, 200, 3 * 86400000];
+const [MIN_STATEMENTS, MAX_STATEMENTS, MAX_LENGTH, DAY] = [2, 12, 200, 86400000];
 const PARTS = ["founding", "epochs", "record", "signatures", "opening"];
 
 export async function askCommunes({ say }, { wrong }, formData) {
@@ -16,10 +16,10 @@ export async function askCommunes({ say }, { wrong }, formData) {
 }
 
 // Put a survey of the common council to a vote at home. Its question is fixed, so that the results can be compared.
-export async function openSurvey({ path, say }, { title, text, question }) {
+export async function openSurvey({ path, say }, { title, text, question, days }) {
   await settled(path);
   const body = { question: JSON.parse(question), title: 0, text: 1 };
-  const ballot = await say("ballot.open", (at) => ({ ...body, deadline: at.now + OPEN_FOR_MS, epoch: unhex(at.epoch_digest) }), { texts: [title, text] });
+  const ballot = await say("ballot.open", (at) => ({ ...body, deadline: at.now + days * DAY, epoch: unhex(at.epoch_digest) }), { texts: [title, text] });
   await say("ballot.early", { ballot: parseOperation(ballot) }, { needs: [ballot] }).catch((error) => {
     if (error.rule !== "early-opener") throw error;
   });

@@ -9,6 +9,7 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
+from node.api.messages.charter_prices import list_charter_warnings
 from node.api.messages.motion_details import (
     READERS,
     SHARES,
@@ -21,6 +22,7 @@ from node.api.messages.phrases import EARLIER_TASK_NAMES, TASKS
 from node.api.messages.phrases import format_task as called
 from node.api.queries import councils
 from node.api.schemas.councils import OfficeAnswer
+from node.councils.voters_decide import is_choice_suitable, let_voters_decide
 from node.web.components.first_evening import build_base_charter
 from node.web.components.secret_votes import RulesOffer, build_rules_offer
 from node.web.rendering import get_reader, render_page
@@ -49,11 +51,12 @@ def show_rules(
     notice: FromQuery[int | None] = None,
     visibility: FromQuery[str] = "",
     smallest: FromQuery[int | None] = None,
+    voters: FromQuery[str] = "",
 ) -> Response[str]:
     """Show the council's rules, and the form for changing them.
 
     The query parameters are proposed new values from the form, such as the threshold for `admission`. If there are any,
-    the page also previews what they would change.
+    the page also previews what they would change. `voters=decide` stands for all terms of *Those who vote decide*.
     """
     current, member_count, language = (
         visit.council.coming().charter,
@@ -62,6 +65,8 @@ def show_rules(
     )
     data = build_base_charter(visit.council)
     includes_usual = data != current.data()
+    if voters == "decide" and is_choice_suitable(current):
+        data = let_voters_decide(data)
     for matter, chosen in zip(_MATTERS, (adoption, admission, removal, charter), strict=True):
         data["thresholds"][matter] = _parse_share(chosen) or data["thresholds"][matter]
     data["ballots"]["quorum"] = _parse_share(quorum) or data["ballots"]["quorum"]
@@ -99,6 +104,7 @@ def show_rules(
         ],
         days={name: data["durations"][name] // _DAY_SECONDS for name in ("discussion", "notice")},
         told=changes if visit.browser.url.query else [],
+        prices=list_charter_warnings(current.data(), data, member_count, language),
         includes_usual=includes_usual,
         asked=bool(visit.browser.url.query),
         charter=msgspec.json.encode(data).decode(),

@@ -16,7 +16,7 @@ from node.api.queries import councils
 from node.api.queries.seats import is_common_council
 from node.councils.founding_rules import is_founding_charter
 from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
-from node.web.admin.first_council import can_begin_council, has_join_request
+from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request
 from node.web.admin.start_over import is_founder_alone
 from node.web.components.first_evening import find_rules_vote
 from node.web.rendering import render_public_page
@@ -52,8 +52,9 @@ def open_start_page(hall: HallDependency, request: BrowserRequest) -> Response[s
         minimum_sizes = [compute_minimum_size(people) for people in range(MIN_MEMBERS, MAX_MEMBERS + 1)]
         if has_join_request(hall):
             return render_public_page(hall, request, "join_pending.html")
+        prices = describe_founding_prices(hall.get_language(request))
         return render_public_page(
-            hall, request, "new_council.html", fewest=MIN_MEMBERS, most=MAX_MEMBERS, least=minimum_sizes
+            hall, request, "new_council.html", fewest=MIN_MEMBERS, most=MAX_MEMBERS, least=minimum_sizes, prices=prices
         )
     raise AccessDenied
 

@@ -12,10 +12,14 @@ import { proofs } from "../keys/proofs.js";
 import { call } from "../sending/submit_operation.js";
 import "../frame/page_loaded.js";
 
-const [foundForm, joinForm, quorumHint] = ["begin", "join", "enough"].map((id) => document.getElementById(id));
-const { council: councilName, people } = foundForm.elements;
+const [foundForm, joinForm, quorumHint, choice] = ["begin", "join", "enough", "voters-decide"].map((id) => document.getElementById(id));
+const { council: councilName, people, voters } = foundForm.elements;
+const prices = JSON.parse(choice.dataset.prices);
 
-const submitFounding = () => foundCouncil(foundForm, { name: councilName.value, people: people.valueAsNumber }, { people: people.value });
+function submitFounding() {
+  const settings = { name: councilName.value, people: people.valueAsNumber, voters_decide: !choice.hidden && voters.value === "decide" };
+  return foundCouncil(foundForm, settings, { people: people.value });
+}
 
 async function requestToJoin() {
   const text = joinForm.elements.invitation.value;
@@ -43,5 +47,15 @@ function showQuorum() {
   const least = people.validity.valid && quorumHint.dataset.least.split(" ")[people.value - people.min];
   quorumHint.textContent = least ? quorumHint.dataset.words.replace("{number}", least) : "";
 }
-people.addEventListener("input", showQuorum);
-showQuorum();
+
+// Offer "Those who vote decide" if there are prices for this many people.
+function showChoice() {
+  const sentences = prices[people.valueAsNumber];
+  choice.hidden = !sentences;
+  choice.querySelectorAll(".hint").forEach((hint, index) => { hint.textContent = sentences?.[index] ?? ""; });
+}
+
+for (const show of [showQuorum, showChoice]) {
+  people.addEventListener("input", show);
+  show();
+}

@@ -1,0 +1,29 @@
+"""Offer *Those who vote decide* to a council, on any page that uses the macro in voters_decide.html."""
+
+from typing import NamedTuple
+
+from node.api.messages.charter_prices import ChoicePrices, describe_prices
+from node.councils.founding_rules import is_founding_charter
+from node.councils.voters_decide import let_voters_decide
+from node.web.visits import Visit
+from protocol.council.operations.kinds import CharterChange
+from protocol.ids import format_operation_id
+
+
+class VotersOffer(NamedTuple):
+    """The prices of the choice, and the id of the open motion for it, if there is one."""
+
+    prices: ChoicePrices
+    motion: str | None
+
+
+def find_voters_offer(visit: Visit) -> VotersOffer | None:
+    """Return the offer, or None if it does not suit the council, or the council is still being founded."""
+    council, charter = visit.council, visit.council.coming().charter
+    if council.head.forming or council.head.seats or is_founding_charter(charter):
+        return None
+    if (prices := describe_prices(charter, len(council.head.members), visit.names.language)) is None:
+        return None
+    effect = CharterChange(let_voters_decide(charter.data()), charter.digest())
+    motions = (id for id, motion in council.pending().motions.items() if motion.effect == effect and motion.assents)
+    return VotersOffer(prices, next(map(format_operation_id, motions), None))
