@@ -17,6 +17,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.motions import compute_threshold, count_assents
 from protocol.council.epoch.record import Motion
 from protocol.council.epoch.signatures import count_needed_signers
+from protocol.council.membership.roll import Member
 from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id
 
@@ -59,12 +60,13 @@ _load_signatures: Final = cache_value(_read_new_rows, lambda council: (len(counc
 
 def map_last_signatures(council: Council) -> dict[bytes, int]:
     """Map each person on the roll to the time (ms) of their latest signature, or of their admission if that is later."""
-    latest, links = _load_signatures(council).latest, council.branch.links
-    return {
-        id: max(latest.get(id, 0), council.time_of(links[member.since].operation))
-        for id, member in council.head.members.items()
-        if member.seat is None
-    }
+    return {id: find_last_signature(council, one) for id, one in council.head.members.items() if one.seat is None}
+
+
+def find_last_signature(council: Council, member: Member) -> int:
+    """Return when a person or a seat's delegate last signed anything, in ms. Admission counts as a signature."""
+    admitted = council.time_of(council.branch.links[member.since].operation)
+    return max(_load_signatures(council).latest.get(member.membership, 0), admitted)
 
 
 def list_quiet_members(council: Council, now: int) -> dict[bytes, int]:

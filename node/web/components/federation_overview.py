@@ -3,21 +3,17 @@
 Nothing here reads what happens inside a commune, so a shared host shows what a separate computer would.
 """
 
-from collections import Counter
-from collections.abc import Iterator, Sequence
-from typing import Final, Literal, NamedTuple
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.federation_questions import list_federation_questions
+from node.api.queries.quiet_seats import list_quiet_seats
 from node.api.queries.seats import find_seat
 from node.web.components.federation_picture import PictureCommune, UpperTier
 from node.web.components.tellers import TellerStatus, list_teller_status
 from node.web.visits import Visit
 from protocol.council.council import Council
-from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
-
-_MISSED_QUESTIONS: Final = 3
 
 
 class SeatRow(NamedTuple):
@@ -57,7 +53,7 @@ def describe_counting(visit: Visit, parent: Council) -> Counting:
 
 def list_seat_rows(visit: Visit, parent: Council) -> list[SeatRow]:
     """List a federation's member councils by name. Ours is the reader's council, or the one that she represents."""
-    names, quiet = PeopleNames(visit.service, parent), _list_quiet_seats(visit, parent)
+    names, quiet = PeopleNames(visit.service, parent), list_quiet_seats(parent, visit.service.clock())
     ours = visit.me if parent is visit.council else find_seat(parent, visit.council.id)
     statuses = list_teller_status(visit.hall.local, parent, names)
     reached = {teller.node: status.reached for teller, status in zip(parent.head.tellers, statuses, strict=True)}
@@ -81,28 +77,6 @@ def _describe_seat(visit: Visit, parent: Council, names: PeopleNames, seat: byte
     link, member = parent.head.seats[seat], parent.head.members[Membership(seat)]
     speaks = bool(member.devices) and member.seat is not None and member.seat.speaks(visit.service.clock())
     return PictureCommune(names.council(link.council), link.people or 0, has_delegate=speaks)
-
-
-def _list_quiet_seats(visit: Visit, parent: Council) -> set[bytes]:
-    """Return the seats that missed the last three counted questions, and whose delegates did nothing about any since.
-
-    A commune's lost ballot also arrives as silence, so an active delegate is enough to count as heard.
-    """
-    unheard, quiet, missed = set(parent.head.seats), set[bytes](), Counter[bytes]()
-    for question in sorted(list_federation_questions(visit.service, parent, None), key=lambda one: -one.time):
-        ballots = [ballot for ballot in (question.vote, question.asking) if ballot is not None and not ballot.drawn]
-        unheard -= {question.proposer, *question.assents, *_list_answering_seats(ballots)}
-        missed.update({seat for ballot in ballots if ballot.certified for seat in ballot.roll})
-        quiet |= {seat for seat in unheard if missed[seat] >= _MISSED_QUESTIONS}
-        if unheard <= quiet:
-            break
-    return quiet
-
-
-def _list_answering_seats(ballots: Sequence[Ballot]) -> Iterator[bytes]:
-    for ballot in ballots:
-        yield from (cast.voter for cast in ballot.casts.values())
-        yield from (seat for seat, one in ballot.obedience().items() if one.point.instruction is not None)
 
 
 def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
