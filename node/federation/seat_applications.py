@@ -29,7 +29,7 @@ from node.serialization.seat_application import (
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.codec import decode, encode
 from protocol.council.council import Council
-from protocol.council.federation.carried_epochs import unpack_epochs
+from protocol.council.federation.carried_epochs import CarriedEpochPool, ShownRoll, unpack_epochs
 from protocol.council.federation.epochs_to_carry import ApplicationParts, build_seat_application
 from protocol.council.operation_outcomes import EpochEntered
 from protocol.council.operations.kinds import TellerKeys
@@ -76,6 +76,12 @@ def _list_nodes(link: EpochLink) -> set[bytes]:
     return {*link.nodes, *(node for _, node in link.tellers)}
 
 
+def _require_link(step: EpochLink | Refusal) -> EpochLink:
+    if isinstance(step, Refusal):
+        raise Malformed(step.rule, step.message)
+    return step
+
+
 def verify_application(
     service: CouncilService, parent: Council, data: bytes, peer: bytes | None = None
 ) -> ReceivedApplication:
@@ -88,17 +94,15 @@ def verify_application(
     """
     application = read_application(data)
     founding = decode_envelope(application.founding)
-    link = read_founding_link(founding)
-    for part in application.epochs:
-        for record, signatures, roll in unpack_epochs(part) if isinstance(link, EpochLink) else []:
-            step = follow_epoch(link, record, signatures, roll) if isinstance(link, EpochLink) else link
-            link = (
-                step.counting(roll)
-                if isinstance(step, EpochLink) and roll is not None and roll.digest == step.roll
-                else step
-            )
-    if isinstance(link, Refusal):
-        raise Malformed(link.rule, link.message)
+    link = _require_link(read_founding_link(founding))
+    links: dict[bytes, tuple[EpochLink, bytes]] = {link.digest: (link, b"")}
+    shown: dict[bytes, ShownRoll] = {}
+    for record, signatures, roll in (epoch for part in application.epochs for epoch in unpack_epochs(part)):
+        link = _require_link(follow_epoch(link, record, signatures, roll))
+        if roll is not None and roll.digest == link.roll:
+            link = link.counting(roll)
+            shown[link.digest] = ShownRoll(roll.people, roll.nodes)
+        links[link.digest] = link, b""
     if parent.id not in link.parents:
         raise Malformed("seat-early", "That council has not decided to join this one yet, so it cannot get a seat.")
     is_own = peer in _list_nodes(link)
@@ -108,7 +112,9 @@ def verify_application(
     if offer is not None and is_own and peer != offer.node:
         raise Malformed("offer-node", "A node can offer only itself as a teller.")
     name = founding.operation.body["charter"].get("name")
-    return ReceivedApplication(link, " ".join(str(name or "").split())[:80], data, service.clock(), offer)
+    return ReceivedApplication(
+        link, " ".join(str(name or "").split())[:80], data, service.clock(), CarriedEpochPool(links, shown), offer
+    )
 
 
 def keep_application(

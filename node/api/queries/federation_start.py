@@ -5,7 +5,6 @@ after that epoch the founder no longer decides alone.
 """
 
 from collections.abc import Collection, Iterator, Sequence
-from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
 from node.api.context import NodeContext
@@ -17,16 +16,13 @@ from node.api.schemas.federation_start import StartApplicant, StartPlan
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.federation.teller_offers import list_offers
-from node.serialization.seat_application import read_application
 from protocol.codec import encode
 from protocol.council.council import Council
-from protocol.council.federation.carried_epochs import CarriedEpochPool, ShownRoll, unpack_epochs
+from protocol.council.federation.carried_epochs import CarriedEpochPool
 from protocol.council.operations.kinds import CharterChange, Effect, TellerKeys, TellersChange
 from protocol.council.operations.seats import Believe, SeatChild
 from protocol.ids import digest, format_operation_id
-from protocol.light_client.epoch_link import EpochLink, follow_epoch
-from protocol.light_client.founding import read_founding_link
-from protocol.log.operation import decode_envelope
+from protocol.light_client.epoch_link import EpochLink
 
 _PROFILES: Final = {4: "4", 3: "3-absence", 0: "1"}
 """The number of offers that are taken -> the profile. Two tellers would stop whenever either is off."""
@@ -168,7 +164,7 @@ def _list_applicants(local: NodeContext, council: Council) -> list[_Applicant]:
         if (first := pool.begin()) is not None
     ]
     found += [
-        _read_applicant(local, council, one.name, _read_epochs(one.file_data), None)
+        _read_applicant(local, council, one.name, one.epochs, None)
         for one in local.service.seat_applications.list_waiting(council)
     ]
     latest = {one.link.council: one for one in sorted(found, key=lambda one: one.link.number)}
@@ -192,20 +188,3 @@ def _read_applicant(
             is_old = list_missing_rules(local.service, council, last, local.network)
             return _Applicant(name, last, code, application, belief, "program" if is_old else None)
     return _Applicant(name, newest[0], code, application, None, "rescues")
-
-
-@lru_cache(maxsize=32)
-def _read_epochs(file_data: bytes) -> CarriedEpochPool:
-    """Return the epochs of a verified application as the log would hold them. This checks every signature again."""
-    application = read_application(file_data)
-    link = read_founding_link(decode_envelope(application.founding))
-    assert isinstance(link, EpochLink)
-    links: dict[bytes, tuple[EpochLink, bytes]] = {link.digest: (link, b"")}
-    shown: dict[bytes, ShownRoll] = {}
-    for record, signatures, roll in (epoch for part in application.epochs for epoch in unpack_epochs(part)):
-        link = follow_epoch(link, record, signatures, roll)
-        assert isinstance(link, EpochLink)
-        links[link.digest] = link, b""
-        if roll is not None and roll.digest == link.roll:
-            shown[link.digest] = ShownRoll(roll.people, roll.nodes)
-    return CarriedEpochPool(links, shown)
