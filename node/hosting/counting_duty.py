@@ -10,6 +10,7 @@ from typing import Final
 
 import trio
 
+from node.councils.continuation import find_predecessor
 from node.hosting.peer_exchange import PeerExchange
 from node.run import Node
 from node.web.open_rescue import find_past_rescue
@@ -68,14 +69,15 @@ class CountingDuty:
     def _is_replaced_in(self, council: Council) -> bool:
         """Return whether this server was a teller (vote counter) of the council, and has been replaced.
 
-        Always False for a subgroup of the hosted council, whose move must not take the pages away from all other
-        members, and for a council whose members are all councils.
+        Always False for a subgroup or a continuation of the hosted council, whose move must not take the pages away
+        from all other members, and for a council whose members are all councils.
         """
         node: Final = self._node.service.node
         return (
             not council.charter.chooses
             and all(teller.node != node for teller in council.head.tellers)
             and self._has_hosted(council)
+            and find_predecessor(self._node.service, council) is None
             and any(member.seat is None for member in council.head.members.values())
         )
 

@@ -78,7 +78,7 @@ def check_assent_plan(service: CouncilSource, council: Council, target: bytes, m
             "motion-lapsed",
             f"This has ended without a decision: {describe_failure(answer.why)}. If you still want it, propose it again.",
         )
-    if isinstance(effect, Resume):
+    if isinstance(effect, Resume) and effect.after != council.id:  # Resuming the founding gives up no decision.
         raise Refused(
             "seat-split", "On its own, this could undo a recall. To agree to the whole repair: moot seat resume"
         )

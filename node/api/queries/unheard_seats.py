@@ -14,7 +14,7 @@ from node.councils.seat_applications import was_rescued
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
-from protocol.council.operations.seats import Believe, Resume
+from protocol.council.operations.seats import Believe, Join, Resume
 from protocol.light_client.epoch_link import EpochLink, read_resumed_epochs
 
 
@@ -50,7 +50,10 @@ def list_moved_resumes(service: CouncilSource, council: Council) -> set[bytes]:
         is_gone = parent is not None and council.id in parent.head.gone
         if is_gone or (is_teller and (parent is None or not parent.entitled(service.node))):
             motions = (one for one in council.pending().motions.values() if isinstance(one.effect, Resume))
-            return {one.effect.data()["after"] for one in motions if council.count(one).yes}
+            moved = {one.effect.data()["after"] for one in motions if council.count(one).yes}
+            # The question whether to join includes the `resume` of the founding.
+            is_joining = any(isinstance(one.effect, Join) for one in council.pending().motions.values())
+            return moved - {council.id} if is_joining else moved
     return set()
 
 

@@ -7,17 +7,19 @@ from typing import Final
 
 import msgspec
 from litestar import post
-from litestar.params import JSONBody, RawBody
+from litestar.params import FromQuery, JSONBody, RawBody
 
 from node.api.routes.signed_operations import raise_if_rejected
+from node.councils.continuation import copy_charter, format_predecessor_fact
 from node.errors import Refused
 from node.serialization.key_offers import parse_seat_invitation
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
 from node.web.components.commune_invitation import build_council_address, format_invitation, format_join_reason
+from node.web.components.successors import find_own_federation
 from node.web.operations import submit_from_browser
-from node.web.visits import AccessDenied, VisitDependency
-from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
-from protocol.ids import format_operation_id
+from node.web.visits import AccessDenied, Visit, VisitDependency
+from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter, parse_charter
+from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE, decode_envelope
 
 _NOTICE_SECONDS: Final = 7 * 86_400
@@ -29,10 +31,14 @@ Groups among members do not count.
 
 
 class NewParentCouncil(msgspec.Struct, frozen=True):
-    """The name and purpose of a new parent council."""
+    """The name and purpose of a new parent council.
+
+    old: the id of a parent council that it continues.
+    """
 
     name: str
     purpose: str = ""
+    old: str = ""
 
 
 class FoundedCouncil(msgspec.Struct, frozen=True):
@@ -54,6 +60,10 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
 
     Two thirds of the communes have to agree to a decision, and they have a week for that.
     """
+    if data.old and (old := find_own_federation(visit, parse_operation_id(data.old))) is not None:
+        reason = visit.names.language.gettext("Continues %(council)s", council=old.charter.name)
+        copied = copy_charter(old.charter, " ".join(data.name.split()), 2, reason, "federation")
+        return build_founding_draft(visit.hall.local, copied)
     charter = create_charter(
         "federation",
         " ".join(data.name.split()),
@@ -66,29 +76,41 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
 
 
 @post("/c/{council:str}/above/found", status_code=200, request_max_body_size=MAX_ENVELOPE)
-async def submit_founding(visit: VisitDependency, body: RawBody) -> FoundedCouncil:
+async def submit_founding(visit: VisitDependency, body: RawBody, old: FromQuery[str] = "") -> FoundedCouncil:
     """Accept the operation that founds a parent council.
 
-    It has to be signed by the member who sends it, so that no one can store someone else's council on this disk.
+    old: the id of a parent council that it continues.
     """
-    operation, service = decode_envelope(body).operation, visit.hall.local.service
-    is_own = operation.author == visit.device and operation.body.get("person") == visit.person
-    if operation.kind != "council.found" or operation.body.get("node") != service.node or not is_own:
+    operation, predecessor = decode_envelope(body).operation, parse_operation_id(old) if old else None
+    if operation.body.get("node") != visit.service.node or predecessor not in {None, *visit.council.head.parents}:
         raise AccessDenied
     # The founder of a commune that lists this node would count as the computer's owner.
     if not isinstance(charter := operation.body.get("charter"), dict) or charter.get("template") != "federation":
         raise AccessDenied
-    if (
-        sum(not council.charter.chooses for council in service.councils.values()) >= _MAX_COUNCILS
-        and operation.id not in service.councils
-    ):
-        raise Refused("councils", "This hall cannot have more councils.")
-    raise_if_rejected(*await submit_from_browser(visit.hall, [body]))
+    await store_founding(visit, body, predecessor)
     founded = format_operation_id(operation.id)
     parent_visit = visit.hall.get_visit(visit.browser, founded)
     invitation = format_invitation(parent_visit, build_council_address(parent_visit).text(), visit.names.language)
     address, message = parse_seat_invitation(invitation)
     return FoundedCouncil(founded, message, format_join_reason(address, message))
+
+
+async def store_founding(visit: Visit, body: bytes, predecessor: bytes | None) -> None:
+    """Store the founding of a further council, and which council it continues. Sending it again changes nothing.
+
+    It has to be signed by the member who sends it, so that no one can store someone else's council on this disk.
+    """
+    operation, service = decode_envelope(body).operation, visit.hall.local.service
+    is_own = operation.author == visit.device and operation.body.get("person") == visit.person
+    if operation.kind != "council.found" or not is_own or parse_charter(operation.body.get("charter")).chooses:
+        raise AccessDenied
+    if operation.id in service.councils:
+        return
+    if sum(not council.charter.chooses for council in service.councils.values()) >= _MAX_COUNCILS:
+        raise Refused("councils", "This hall cannot have more councils.")
+    raise_if_rejected(*await submit_from_browser(visit.hall, [body]))
+    if predecessor is not None:
+        service.save_fact(format_predecessor_fact(operation.id), predecessor)
 
 
 ROUTES = [draft_founding, submit_founding]

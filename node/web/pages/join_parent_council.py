@@ -4,7 +4,7 @@ Afterwards they show the progress of joining.
 """
 
 from collections.abc import Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
@@ -23,6 +23,7 @@ from node.api.queries.parent_membership import find_prior_join_motion, list_join
 from node.api.queries.seats import list_parents
 from node.api.queries.twins import group_twins
 from node.api.schemas.mandates import MandateAnswer
+from node.councils.continuation import needs_resume
 from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.serialization.key_offers import parse_seat_invitation
 from node.web.components.commune_invitation import format_join_reason
@@ -32,7 +33,7 @@ from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.epoch.record import Motion
 from protocol.council.federation.waiting_effects import compute_subject
-from protocol.council.operations.seats import Join, Mandated
+from protocol.council.operations.seats import Join, Mandated, Resume
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.mandate import Delegate
@@ -59,6 +60,23 @@ def _get_term(visit: Visit) -> int:
     """Return the length of the term that the pages propose for a new delegate, in seconds."""
     limits = visit.council.charter.mandates
     return DEFAULT_TERM_SECONDS if limits is None else limits.term
+
+
+def _get_resume_state(visit: Visit) -> str:
+    """Return "possible" or "rules" (they are too old for it) if joining needs a `resume`, and otherwise ""."""
+    if not needs_resume(visit.council):
+        return ""
+    return "possible" if visit.council.charter.behaviour.resumes_seats else "rules"
+
+
+def build_joining_fields(visit: Visit) -> dict[str, Any]:
+    """Return the template's values for a form that asks this council to join a parent."""
+    return {
+        "person": format_did_key(visit.person),
+        "seconds": _get_term(visit),
+        "term": format_term(0, _get_term(visit) * 1000, visit.names.language),
+        "resume": _get_resume_state(visit),
+    }
 
 
 def _build_delegate_consent(visit: Visit, parent: bytes, others: Sequence[Delegate]) -> _DelegateConsent:
@@ -109,9 +127,7 @@ def show_parent_invitation(visit: VisitDependency, text: FromQuery[str] = "") ->
         words=message,
         means=describe_joining(name, get_reader(visit).language),
         speaking=consent,
-        person=format_did_key(visit.person),
-        seconds=_get_term(visit),
-        term=format_term(0, _get_term(visit) * 1000, visit.names.language),
+        **build_joining_fields(visit),
         said=None if address is None else format_join_reason(address, message),
     )
 
@@ -149,6 +165,10 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
     asked = [
         motion for motion in (None if has_joined or not join_motions else join_motions[0], best) if motion is not None
     ]
+    stands = next((one for one in list_parents(visit.service, council, visit.names) if one.council == parent), None)
+    resume = "" if stands is not None and (stands.seat or stands.unbelieved) else _get_resume_state(visit)
+    resumes = [motion for motion in group_twins(council).pending if resume and motion.effect == Resume(council.id)]
+    asked = resumes[:1] + asked
     names, twins = visit.names, [id for motion in asked for id in group_twins(council).list_group(motion.id)]
     delegates = [] if best is None else list(best.effect.delegates)
     mandate = next((entry for entry in list_mandates(visit.service, council) if entry.parent == parent), None)
@@ -173,7 +193,9 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
         lacks_shares=any(count.lacks_shares for count in counts),
         mine=all(visit.me in count.yes for count in counts),
         refused=bool(asked) and visit.me in list_objections(visit.service, council, twins),
-        stands=next((entry for entry in list_parents(visit.service, council, names) if entry.council == parent), None),
+        stands=stands,
+        resume=resume,
+        lacks_resume=resume == "possible" and not resumes,
         first=_build_delegate_consent(visit, id, delegates or list_substitutes(council, id)),
         offered=any(delegate.person == visit.person for delegate in delegates),
     )

@@ -10,6 +10,7 @@ from node.api.messages.tellers import describe_handover
 from node.api.queries.ballots import find_ballot_title
 from node.api.queries.councils import list_invitation_addresses
 from node.api.queries.group_moves import get_groups_status, list_open_votes, save_planned_move
+from node.councils.continuation import find_predecessor
 from node.errors import Refused
 from node.web.components.tellers import TellerOffer, is_handover_to
 from node.web.council_move import HomeComputer, MovingCouncil, find_replacement, format_move_text, parse_move_text
@@ -51,6 +52,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         "moving_home.html",
         "us",
         allowed=bool(room.move),
+        is_successor=find_predecessor(visit.service, council) is not None,
         votes=[find_ballot_title(visit.service, council, ballot) for ballot in list_open_votes(council)],
         others=[" ".join(other.charter.name.split()) for other in others],
         bring=_TAKEOVER_URL + quote(format_move_text(_build_move(visit, room.move))),

@@ -15,6 +15,7 @@ export * from "../deciding/absence.js";
 export * from "../deciding/agreement.js";
 export * from "../frame/chat.js";
 export * from "../deciding/first_evening.js";
+export * from "../deciding/further_council.js";
 export * from "../federation/endorsement.js";
 export * from "../deciding/paper_votes.js";
 export * from "../deciding/tellers.js";

@@ -1,0 +1,92 @@
+"""Show the councils that continue an older one, and copy its texts into a proposal."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from node.api.messages.attachments import attachment_text, proposal_title
+from node.api.messages.people import PeopleNames
+from node.api.queries.alternatives import carries_data
+from node.councils.continuation import find_predecessor
+from node.hooks import FormDefaults
+from node.web.auth.invitation_codes import InvitationCode
+from node.web.visits import AccessDenied, Visit
+from protocol.council.council import Council
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+class Successor(NamedTuple):
+    """A council on this node that continues an older one.
+
+    joined: how many of the old members it has, by their keys.
+    has_asked: whether the reader's request to join it is open.
+    code: its first invitation, which is for all old members. None once that cannot be used.
+    """
+
+    council: Council
+    id: str
+    founder: str
+    joined: int
+    is_member: bool
+    has_asked: bool
+    code: InvitationCode | None
+
+
+def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
+    """Yield the councils that were founded on this node to continue the council `old`."""
+    hall, before = visit.hall, visit.service.councils.get(old)
+    for council in visit.service.councils.values():
+        if council.id == old or find_predecessor(visit.service, council) != old:
+            continue
+        people, pending = set(council.head.persons()), council.pending()
+        codes = (hall.find_invitation(digits) for digits, _ in hall.invitation_codes.list_valid(council.id))
+        first = min(council.invitations.invites, key=council.dag.rows.__getitem__, default=None)
+        yield Successor(
+            council,
+            format_operation_id(council.id),
+            PeopleNames(visit.service, council).person(council.id).name,
+            0 if before is None else len(people.intersection(before.head.persons())),
+            hall.find_membership(council, visit.device) is not None,
+            any(request.person == visit.person for _, _, request in pending.requests.values()),
+            next((one for one in codes if one and one.invitation == first and not hall.check_uses_left(one)), None),
+        )
+
+
+def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
+    """Yield `(sentence, address, link text)` for each council that continues this one, and that is open to the reader."""
+    gettext = visit.names.language.gettext
+    for one in list_successors(visit, visit.council.id):
+        if one.code or one.is_member:
+            words = gettext(
+                "%(name)s invites us to continue in %(council)s.", name=one.founder, council=one.council.charter.name
+            )
+            yield words, f"{visit.path}/continue", gettext("Take a look")
+
+
+def get_old_council(visit: Visit, id: str) -> Council:
+    """Return a council of the reader, or one in which this council has a seat. Raises `AccessDenied` for others."""
+    return find_own_federation(visit, parse_operation_id(id)) or visit.hall.get_visit(visit.browser, id).council
+
+
+def find_own_federation(visit: Visit, id: bytes) -> Council | None:
+    """Return a parent council, if this council has a seat in it and this node has its log."""
+    parent = visit.service.councils.get(id)
+    return parent if parent is not None and visit.council.id in parent.head.persons() else None
+
+
+def prefill_old_texts(visit: Visit, id: str) -> FormDefaults:
+    """Return one proposal with the titles and words of the texts in force in the council `id`.
+
+    Texts that carry data, or that bind only some communes, are left out: a copy would not have the same effect.
+    """
+    service, old, parts = visit.service, get_old_council(visit, id), []
+    if old.charter.chooses:
+        raise AccessDenied
+    for key in old.head.adopted:
+        text, proposal = old.head.in_force(key), old.talk.proposals[key]
+        if text is not None and not text.matter and not carries_data(service, old, text.version):
+            version = proposal.versions[text.version]
+            if (words := attachment_text(service, old, version.id, version.body.text)) is not None:
+                title = " ".join((proposal_title(service, old, proposal, version) or "…").split())
+                parts.append(f"# {title}\n\n{words}")
+    title = visit.names.language.gettext("The texts of %(council)s", council=old.charter.name)
+    return FormDefaults(title, "\n\n".join(parts))
