@@ -3,7 +3,7 @@
 The computer that serves the pages counts the new council's votes until another one is chosen.
 """
 
-from typing import Final
+from typing import Final, Literal
 
 import msgspec
 from litestar import post
@@ -22,7 +22,6 @@ from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_cha
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE, decode_envelope
 
-_NOTICE_SECONDS: Final = 7 * 86_400
 _MAX_COUNCILS: Final = 16
 """Members cannot found a council on a node that already has this many, since each needs disk space.
 
@@ -34,11 +33,13 @@ class NewParentCouncil(msgspec.Struct, frozen=True):
     """The name and purpose of a new parent council.
 
     old: the id of a parent council that it continues.
+    days: how long the communes have to answer.
     """
 
     name: str
     purpose: str = ""
     old: str = ""
+    days: Literal[7, 14, 28] = 7
 
 
 class FoundedCouncil(msgspec.Struct, frozen=True):
@@ -58,7 +59,7 @@ class FoundedCouncil(msgspec.Struct, frozen=True):
 def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> FoundingDraft:
     """Draft the operation that founds a parent council, with the default rules for a council of communes.
 
-    Two thirds of the communes have to agree to a decision, and they have a week for that.
+    Two thirds of the communes have to agree to a decision.
     """
     if data.old and (old := find_own_federation(visit, parse_operation_id(data.old))) is not None:
         reason = visit.names.language.gettext("Continues %(council)s", council=old.charter.name)
@@ -70,7 +71,7 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
         " ".join(data.purpose.split()),
         rules=[NEWEST_RULES],
         durations={"notice": FEDERATION_NOTICE},
-        endorsement={"threshold": ["at_least", 2, 3], "notice": _NOTICE_SECONDS},
+        endorsement={"threshold": ["at_least", 2, 3], "notice": data.days * 86_400},
     )
     return build_founding_draft(visit.hall.local, charter)
 

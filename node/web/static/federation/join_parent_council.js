@@ -41,7 +41,7 @@ export async function foundAbove(context, { me, old = "", ...terms }, formData) 
   const { path, device } = context;
   if (!pending) {
     const personKey = await loadOwnKey(terms.person, formData);
-    const draft = await call(`${path}/above/draft`, { name: formData.get("name"), purpose: formData.get("purpose") ?? "", old });
+    const draft = await call(`${path}/above/draft`, { name: formData.get("name"), purpose: formData.get("purpose") ?? "", old, days: Number(formData.get("days") ?? 7) });
     pending = await signFounding(personKey, device, draft, me);
     await keep(`leave ${operationText(pending.id)}`, await leaving(personKey, pending.id, pending.id));
   }
