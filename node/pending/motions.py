@@ -12,6 +12,7 @@ from node.api.messages.motions import describe_motion
 from node.api.messages.objections import list_objections
 from node.api.messages.phrases import format_task
 from node.api.queries.already_voted import PriorVotes
+from node.api.queries.margin import find_return, list_outdated_signers
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.parent_membership import find_prior_join_motion, get_shared_page
 from node.api.queries.seat_repair import find_repair
@@ -127,6 +128,13 @@ def _build_item(
     has_passed = council.passed(motion.id)
     kind, by = ("keys", concerned) if isinstance(motion.effect, Rekey) else ("motion", mover)
     notices = [] if concerned is None else [ActionRequest("mine", [concerned], motion.time, mover, description)]
+    if (returned_at := find_return(council, motion, snapshot.now)) is not None and not has_passed:
+        outdated = list_outdated_signers(council, motion, snapshot.now)
+        if outdated == count.yes:  # No one has agreed since the member came back, so no further assents are sought.
+            awaited = NO_MEMBERS
+            if concerned in alike.objectors:
+                notices = []
+        notices.append(ActionRequest("returned", outdated, returned_at, concerned))
     return PendingItem(
         format_operation_id(motion.id),
         (
@@ -189,6 +197,7 @@ FEATURE: Final = Feature(
     list_responsibilities=_list_responsibilities,
     item_kinds={
         "mine": ItemKind(1, gettext_noop("This is about you, so you are not asked to agree: %(words)s. If it is not right, tell the others at once."), ("say",), "m/{id}", "moot comment {id}"),
+        "returned": ItemKind(1, gettext_noop("%(name)s is still here. Do you withdraw your agreement to take them off the list?"), ("take-back",), "m/{id}", "moot assent {id} --withdraw"),
         "keys": ItemKind(1, gettext_noop("%(name)s has new keys. Do you know about this?"), ("agree",), "m/{id}", "moot assent {id}"),
         "motion": ItemKind(5, gettext_noop("%(name)s asks us to agree: %(words)s."), ("agree",), "m/{id}", "moot assent {id}"),
     },

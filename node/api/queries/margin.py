@@ -113,17 +113,21 @@ def find_margin(council: Council, now: int) -> MarginAnswer | None:
     )
 
 
-def find_return(council: Council, motion: Motion) -> int | None:
-    """Return when (ms) the member whom a motion would remove ended a long silence, if that was after it was moved."""
+def find_return(council: Council, motion: Motion, now: int) -> int | None:
+    """Return when (ms) the member whom a motion would remove ended a long silence.
+
+    None unless that was after it was moved, and they have not gone quiet again.
+    """
     if not isinstance(motion.effect, Remove):
         return None
-    time = _load_signatures(council).returns.get(motion.effect.membership, 0)
-    return time if time > council.time_of(motion.id) else None
+    found, member = _load_signatures(council), motion.effect.membership
+    time = found.returns.get(member, 0)
+    return time if time > council.time_of(motion.id) and now - found.latest[member] < QUIET_MS else None
 
 
-def list_outdated_signers(council: Council, motion: Motion) -> frozenset[bytes]:
+def list_outdated_signers(council: Council, motion: Motion, now: int) -> frozenset[bytes]:
     """Return those whose assent to a removal still counts, although its member has come back since they gave it."""
-    if (time := find_return(council, motion)) is None:
+    if (time := find_return(council, motion, now)) is None:
         return frozenset()
     earlier = {council.membership_of(id) for id in council.count(motion).assents if council.time_of(id) < time}
     return council.count(motion).yes & earlier

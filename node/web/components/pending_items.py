@@ -9,6 +9,7 @@ from node.api.messages.overview import format_inbox_headline
 from node.api.messages.reader_context import Reader, StatusText
 from node.api.queries.federation_start import can_start
 from node.api.queries.lost_assents import list_lost_assents
+from node.api.queries.margin import list_quiet_members
 from node.api.queries.redundant_actions import list_absent_members
 from node.api.queries.seats import list_missing_rules
 from node.api.schemas.pending import TurnAnswer
@@ -17,7 +18,9 @@ from node.web.delegate_roles import list_all_pending, list_group_visits, list_pa
 from node.web.opened_pages import get_page_key
 from node.web.rendering import get_reader
 from node.web.visits import Visit
-from protocol.ids import parse_operation_id
+from protocol.council.epoch.record import Motion
+from protocol.council.operations.kinds import Remove
+from protocol.ids import Membership, parse_operation_id
 
 WEEK_MS: Final = 7 * 86_400_000
 """The age up to which a vote, question or task counts as new for someone who has never opened the pages, in ms."""
@@ -118,6 +121,20 @@ def list_pending_elsewhere(visit: Visit) -> list[OtherCouncilItems]:
     return elsewhere
 
 
+def find_removal(visit: Visit, item: TurnAnswer) -> tuple[Motion, Membership] | None:
+    """Return the motion of a pending item and the member whom it would remove. None for any other item."""
+    if item.kind not in ("motion", "mine", "returned"):
+        return None
+    motion = visit.council.pending().motions.get(parse_operation_id(item.id))
+    return (motion, Membership(motion.effect.membership)) if motion and isinstance(motion.effect, Remove) else None
+
+
+def _is_expulsion(visit: Visit, item: TurnAnswer) -> bool:
+    """Return whether an item asks to remove someone who takes part. No one is led there from another answer."""
+    removal = find_removal(visit, item) if item.kind == "motion" else None
+    return removal is not None and removal[1] not in list_quiet_members(visit.council, visit.service.clock())
+
+
 def find_next_item(visit: Visit, *answered_ids: str) -> NextItem | None:
     """Return a link to the most urgent vote, question or task that the reader still has to answer, or None.
 
@@ -126,11 +143,12 @@ def find_next_item(visit: Visit, *answered_ids: str) -> NextItem | None:
     answered_ids: the ids of the items that the reader has just answered, which are skipped.
     """
     reader = get_reader(visit)
-    item_visit, item = next(
-        ((item_visit, item) for item_visit, item in list_waiting(visit) if item.id not in answered_ids), (visit, None)
-    )
+    waiting = [(there, item) for there, item in list_waiting(visit) if item.id not in answered_ids]
+    item_visit, item = next((entry for entry in waiting if not _is_expulsion(*entry)), (visit, None))
     if (item is None or item.urgency > _KEYS_URGENCY) and list_lost_assents(visit.service, visit.council, visit.me):
         return NextItem(reader.language.gettext("What you agreed to on your lost phone no longer counts."), visit.path)
+    if item is None and waiting:
+        return NextItem(reader.language.gettext("Waiting for you"), visit.path)
     return (
         None
         if item is None

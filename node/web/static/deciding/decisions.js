@@ -61,6 +61,13 @@ function showSheet([[first, ...rest], ...details]) {
   });
 }
 
+// Ask once about several effects that this press is about to sign.
+export async function confirmTogether(council, title, effects) {
+  const described = await Promise.all(effects.map((effect) => describeEffect(effect, recordsOf(council))));
+  if (!(await showSheet([title, ...described.flat()]))) throw new Error("");
+  for (const lines of described) confirmed.add(lines.join("\n"));
+}
+
 async function checkDecision(operation) {
   const { council, kind, body, at } = operation, records = recordsOf(council), subject = kind.startsWith("motion.") && (body.motion ?? body.assent);
   insistMatches(!at || !subject || at.deps.includes(operationText(subject)));  // it would have no effect
