@@ -166,9 +166,9 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
         motion for motion in (None if has_joined or not join_motions else join_motions[0], best) if motion is not None
     ]
     stands = next((one for one in list_parents(visit.service, council, visit.names) if one.council == parent), None)
-    resume = "" if stands is not None and (stands.seat or stands.unbelieved) else _get_resume_state(visit)
+    resume = "" if stands is not None and stands.seat else _get_resume_state(visit)
     resumes = [motion for motion in group_twins(council).pending if resume and motion.effect == Resume(council.id)]
-    asked = resumes[:1] + asked
+    asked[1:1] = resumes[:1]
     names, twins = visit.names, [id for motion in asked for id in group_twins(council).list_group(motion.id)]
     delegates = [] if best is None else list(best.effect.delegates)
     mandate = next((entry for entry in list_mandates(visit.service, council) if entry.parent == parent), None)
@@ -195,6 +195,7 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
         refused=bool(asked) and visit.me in list_objections(visit.service, council, twins),
         stands=stands,
         resume=resume,
+        can_resume=bool(resumes) and council.head.members[visit.me].has_vote,
         lacks_resume=resume == "possible" and not resumes,
         first=_build_delegate_consent(visit, id, delegates or list_substitutes(council, id)),
         offered=any(delegate.person == visit.person for delegate in delegates),

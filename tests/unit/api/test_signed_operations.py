@@ -14,6 +14,7 @@ from node.api.routes import log
 from node.councils.program_limits import limit_program
 from node.councils.scheduled_returns import list_scheduled_returns
 from node.home.start_record import RESTORE_FACT
+from node.web.admin.founding_draft import build_founding_body
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
@@ -71,6 +72,12 @@ def found(hall: PageClient, time: int) -> bytes:
     return Draft(b"", ADA.device(), 0, (), time, "council.found", body, ()).signed(ADA.device_seed()).encode()
 
 
+def found_successor(hall: PageClient, time: int) -> bytes:
+    body = build_founding_body(hall.hall.local, hall.world.charter, bytes(32), listed=False)
+    body |= {key: ADA.enrolment(bytes(32))[key] for key in ("person", "grant")}
+    return Draft(b"", ADA.device(), 0, (), time, "council.found", body, ()).signed(ADA.device_seed()).encode()
+
+
 def in_json(envelope: bytes, **fields: Any) -> dict[str, Any]:
     return {"envelope": base64.b64encode(envelope).decode(), **fields}
 
@@ -87,6 +94,7 @@ BODIES: dict[str, Callable[[PageClient, int], Any]] = {
     "/c/{council}/again": lambda hall, time: encode([call(hall, time)]),
     "/c/{council}/again/signed": lambda hall, time: encode([call(hall, time)] * 2),
     "/c/{council}/above/found": found,
+    "/c/{council}/continue/found": found_successor,
 }
 """Builds the request with which a route takes an operation by Ada that is dated `time`."""
 

@@ -1,0 +1,87 @@
+"""A member founds a council that continues hers, without gaining any power over the old one or its computer."""
+
+import pytest
+
+from node.councils.continuation import copy_charter, find_predecessor
+from node.councils.founding_rules import create_founding_charter, is_founding_charter
+from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.hosting.counting_duty import CountingDuty
+from protocol.codec import decode
+from protocol.council.charter import NEWEST_RULES
+from protocol.council.council import Council
+from protocol.ids import format_operation_id
+from protocol.log.operation import Draft
+from tests.federations import decide, found_test_commune
+from tests.page_client import open_pages
+from tests.real_charters import build_adoption
+from tests.restored_councils import replace_teller
+from tests.small_councils import Person, World, attachment, wire
+
+pytestmark = pytest.mark.slow
+
+
+async def sign_founding(hall, who, route="/continue/draft") -> World:
+    """Return a new council, founded as the hall drafts it."""
+    _, draft = await hall.press(who, route, {"name": "Hill 2", "people": 1})
+    enrolment = who.enrolment(bytes.fromhex(draft["nonce"]))
+    body = decode(bytes.fromhex(draft["body"]), 1 << 16) | {key: enrolment[key] for key in ("person", "grant")}
+    unsigned = Draft(
+        b"", who.device(), 0, (), draft["now"], "council.found", body | {"name": 0}, (attachment(who.name),)
+    )
+    world, founding = World(who, clock=draft["now"]), unsigned.signed(who.device_seed())
+    world.council, world.said = Council.found(founding), [founding]
+    return world
+
+
+@pytest.mark.trio
+async def test_hosted_council_continues_and_keeps_its_pages_if_the_new_one_moves(tmp_path):
+    save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
+    world, people = found_test_commune("Hill")
+    ada, ben = people[:2]
+    for title in ("Never adopted", "Quiet <b>hours"):
+        text = world.say(ada, "proposal.open", {"title": 0, "text": 1}, texts=(title, "From ten."))
+    decide(world, people, build_adoption(text), text)
+    async with open_pages(tmp_path, world) as hall:
+        assert "Both councils share this address" in await hall.page(ada, "/continue")
+        new, service = await sign_founding(hall, ada), hall.node.service
+        for _ in range(2):
+            assert (await hall.post(ada, "/continue/found", wire(new.said[0])))[0] == 200
+        assert new.council.charter.thresholds == world.council.charter.thresholds
+        assert new.council.charter.rules == [NEWEST_RULES]
+        assert "invites us to continue" not in await hall.page(ben)
+        for_all, personal = new.invite(ada), new.invite(ada)
+        await service.submit([wire(one) for one in new.said])
+        hall.hall.invitation_codes.add_invitation(new.council.id, personal.id, personal.seed)
+        assert "ask one of its members" in await hall.page(ben, "/continue")
+        hall.hall.invitation_codes.add_invitation(new.council.id, for_all.id, for_all.seed)
+        assert "invites us to continue" in await hall.page(ben)
+        assert for_all.seed.hex() in await hall.page(ben, "/continue")
+
+        old_id, new_id = (format_operation_id(one.council.id) for one in (world, new))
+        editor = await hall.page(ada, f"//c/{new_id}/new?old={old_id}")
+        assert "# Quiet &lt;b&gt;hours\n\nFrom ten." in editor
+        assert "Never adopted" not in editor
+        assert "The texts of" not in (await hall.asks(ben, f"/new?old={new_id}"))[1]
+        assert "cannot take it along" in await hall.page(ada, f"//c/{new_id}/move")
+
+        moving = await sign_founding(hall, ben)
+        await hall.post(ben, "/continue/found", wire(moving.said[0]))
+        replace_teller(moving, [ben], "Ben's own")
+        await service.submit([wire(one) for one in moving.said])
+        assert service.councils[moving.council.id].head.tellers[0].node != service.node
+        assert CountingDuty(hall.node, None).is_counting
+
+
+@pytest.mark.trio
+async def test_only_an_own_founding_that_claims_no_computer_is_stored(tmp_path):
+    world, (ada, ben, *_) = found_test_commune("Hill")
+    async with open_pages(tmp_path, world) as hall:
+        as_owner, by_ben = await sign_founding(hall, ada, "/above/draft"), await sign_founding(hall, ben)
+        for refused in (as_owner, by_ben, World(Person("Stranger")), world):
+            assert (await hall.post(ada, "/continue/found", wire(refused.said[0])))[0] == 403
+        assert list(hall.node.service.councils) == [world.council.id]
+        assert find_predecessor(hall.node.service, world.council) is None
+
+
+def test_rules_of_a_first_day_are_not_copied():
+    assert not is_founding_charter(copy_charter(create_founding_charter("Hill", "friends"), "Hill 2", 3, "", "commune"))
