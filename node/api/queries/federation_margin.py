@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from node.api.messages.motion_details import preview_assent_count
-from node.api.queries.quiet_seats import list_quiet_seats
+from node.api.queries.quiet_seats import list_missing_seats, list_quiet_seats
 from node.api.queries.unheard_seats import list_believable_epochs
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -27,6 +27,7 @@ class FederationMargin:
     quiet: those that seem dormant. This is only evidence: they can come back.
     unheard: those whose answers do not count until their new tellers are believed.
     speaking: those with a delegate in office.
+    missing: others whose members have not answered lately. They may have voted no, so they are expected to answer.
     """
 
     state: EpochState
@@ -34,6 +35,12 @@ class FederationMargin:
     quiet: Seats
     unheard: Seats
     speaking: Seats
+    missing: Seats
+
+    @property
+    def observed(self) -> "FederationMargin":
+        """The margin if the missing seats go on giving no answer."""
+        return replace(self, quiet=self.quiet | self.missing, missing=frozenset())
 
     @property
     def answering(self) -> Seats:
@@ -135,9 +142,9 @@ def assess_federation(service: CouncilSource, parent: Council, present: bytes = 
         return None
     unheard = frozenset(seat for seat in voting if list_believable_epochs(parent, seat))
     speaking = frozenset(id for id, one in voters.items() if one.devices and one.seat and one.seat.speaks(now))
-    return FederationMargin(
-        head, voting, voting & list_quiet_seats(parent, now) - unheard - {present}, unheard, speaking
-    )
+    quiet = (voting & list_quiet_seats(parent, now)) - unheard - {present}
+    missing = (voting & list_missing_seats(parent)) - unheard - quiet if head.refers else frozenset()
+    return FederationMargin(head, voting, quiet, unheard, speaking, missing)
 
 
 def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) -> Literal["motion", "ballot"] | None:

@@ -6,10 +6,12 @@ from litestar import Request, Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.queries import seats
+from node.api.queries.federation_warnings import build_federation_margins
 from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.seat_repair import build_repair
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
+from node.api.schemas.federation_margin import FederationMarginAnswer
 from node.api.schemas.seats import ApplicationReceipt, BranchLine, RepairAnswer, SeatsAnswer
 from node.errors import Refused
 from node.federation.seat_applications import keep_application, verify_application
@@ -23,6 +25,12 @@ _BASE: Final = "/v1/councils/{council:str}"
 def list_seats(local: NodeDependency, council: FromPath[str]) -> SeatsAnswer:
     """List the member councils, those that apply to become members, and the parent councils."""
     return seats.build_seats(local.service, local.get_council(council), local.network)
+
+
+@get(f"{_BASE}/seats/margins", sync_to_thread=False)
+def list_federation_margins(local: NodeDependency, council: FromPath[str]) -> list[FederationMarginAnswer]:
+    """Say whether this council, if it has member councils, and each of its parent councils can still decide."""
+    return build_federation_margins(local, local.get_council(council))
 
 
 @get(f"{_BASE}/seats/repair", sync_to_thread=False)
@@ -82,4 +90,4 @@ def federation(local: NodeDependency) -> list[BranchLine]:
     return seats.list_council_tree(local.service)
 
 
-ROUTES = [application, arrived, bring_application, federation, list_seats, seat_repair]
+ROUTES = [application, arrived, bring_application, federation, list_federation_margins, list_seats, seat_repair]

@@ -59,6 +59,7 @@ _MESSAGES: Final = {
         gettext_noop("Ask the people who run them to switch them on."),
     ),
     ("seats", "bad"): (gettext_noop("A commune’s decisions do not count in its federation at the moment."), gettext_noop("Go to our pages. “Now” says what to do.")),
+    ("federation", "bad"): (gettext_noop("A commune’s decisions do not count in its federation at the moment."), gettext_noop("Go to our pages. “Now” says what to do.")),
     ("branch", "bad"): (
         gettext_noop("The council has split in two."),
         gettext_noop("Some members are following different decisions from yours. Talk to each other, and ask someone who knows about computers."),

@@ -10,8 +10,11 @@ from litestar.params import FromPath, FromQuery
 from litestar.response import Redirect
 
 from node import hooks
+from node.api.messages.people import PeopleNames
 from node.api.queries.asked import fetch_asked_lines
+from node.api.queries.federation_margin import assess_federation
 from node.api.queries.federation_questions import list_federation_questions
+from node.api.queries.federation_warnings import describe_shortage, list_risks
 from node.api.queries.seats import find_seat, is_common_council
 from node.api.schemas.asked import AskedLine
 from node.web.components.federation_overview import describe_counting, list_seat_rows, list_upper_tiers
@@ -76,6 +79,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         counting=None if council is None else describe_counting(visit, council),
         trusts_all_three=council is not None and council.charter.tellers == "3-absence",
         standing=standing,
+        risk=None if council is None else _find_risk(visit, council),
         stopped=describe_parent_silence(visit, id, language),
         warnings=[] if is_inside else list_leaving_warnings(visit, id),
         waiting=[] if skip or home is None else list_waiting_proposals(home, parent),
@@ -83,6 +87,15 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         debated=[] if skip or is_inside else await _fetch_other_debates(visit, id),
         **_describe_questions(visit, council, max(skip, 0)),
     )
+
+
+def _find_risk(visit: Visit, parent: Council) -> str | None:
+    """Return the most serious warning about a federation's ability to decide, or None."""
+    if (margin := assess_federation(visit.service, parent, visit.me)) is None:
+        return None
+    names = PeopleNames(visit.service, parent)
+    warning = describe_shortage(names, margin) or next(list_risks(visit.hall.local, names, margin), None)
+    return None if warning is None else warning.message
 
 
 def _describe_questions(visit: Visit, parent: Council | None, skip: int) -> dict[str, Any]:

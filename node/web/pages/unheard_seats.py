@@ -6,28 +6,29 @@ from typing import NamedTuple
 from litestar import Response, get
 
 from node.api.messages.phrases import format_epoch_code
-from node.api.messages.referrals import find_waiting, needs_endorsement
+from node.api.messages.referrals import needs_endorsement
+from node.api.queries.federation_margin import assess_federation
+from node.api.queries.federation_warnings import list_federations
 from node.api.queries.seat_repair import build_repair, describe_split
 from node.api.queries.unheard_seats import is_reported, is_split, list_believable_epochs, list_unbelieving_parents
+from node.web.components.seat_proposals import SeatProposal, plan_seat_proposal
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
-from protocol.codec import encode
 from protocol.council.operations.seats import Believe
+from protocol.ids import format_operation_id
 
 
 class _Claim(NamedTuple):
     """New tellers who sign for a member council.
 
-    effect: the `believe` that the visitor can move, as hex CBOR, or empty.
-    motion: the open motion for it.
-    is_waiting: whether it waits for the member councils.
-    needs_endorsement: whether they are asked after the delegates.
+    proposal: the next step towards believing them; None if that could not pass.
+    can_propose: whether the visitor may start it.
+    needs_endorsement: whether the member councils are asked after the delegates.
     """
 
     code: str
-    effect: str
-    motion: str | None
-    is_waiting: bool
+    proposal: SeatProposal | None
+    can_propose: bool
     needs_endorsement: bool
 
 
@@ -50,9 +51,13 @@ def show_unheard_seats(visit: VisitDependency) -> Response[str]:
         repair=repair,
         to_sign=[[step.motion, step.effect] for step in repair.steps if step.to_sign],
         unbelieving=[
-            (visit.names.council(id), codes, is_reported(visit.service, visit.council, id))
+            (format_operation_id(id), visit.names.council(id), codes, is_reported(visit.service, visit.council, id))
             for id, codes in list_unbelieving_parents(visit.service, visit.council).items()
         ],
+        locked=[
+            format_operation_id(one.id) for one, margin in list_federations(visit.service, visit.council) if margin.lock
+        ],
+        own_id=format_operation_id(visit.council.id),
         seats=list(_list_seat_rows(visit)),
         has_older_rules=not visit.council.charter.behaviour.resumes_seats,
     )
@@ -70,9 +75,8 @@ def _build_claim(visit: Visit, effect: Believe) -> _Claim:
     can_move = effect.seat != visit.me and visit.council.head.members[visit.me].has_vote
     return _Claim(
         code=format_epoch_code(effect.epoch),
-        effect=encode(effect.data()).hex() if can_move else "",
-        motion=visit.find_open_motion(effect),
-        is_waiting=find_waiting(visit.council, effect) is not None,
+        proposal=plan_seat_proposal(visit, assess_federation(visit.service, visit.council, visit.me), effect),
+        can_propose=can_move,
         needs_endorsement=needs_endorsement(visit.council, effect),
     )
 

@@ -1,0 +1,14 @@
+"""Ask the node whether a council's federations can still decide."""
+
+from node.api.schemas.federation_margin import FederationMarginAnswer
+from node.client.connection import Client, UnknownPath
+
+__all__ = ["fetch_federation_margins"]
+
+
+def fetch_federation_margins(client: Client, council: str) -> list[FederationMarginAnswer]:
+    """Return the margins of a council with seats, and of its parents. A node of an earlier release has none."""
+    try:
+        return client.get(f"/v1/councils/{council}/seats/margins", list[FederationMarginAnswer])
+    except UnknownPath:
+        return []

@@ -1,0 +1,30 @@
+"""Report whether a federation can still decide, and what could stop it."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.api.schemas.federation_margin import FederationMarginAnswer
+from node.api.schemas.maintenance import Finding
+from node.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
+
+_HANDOVER: Final = "If an old counting computer or its backup survives, first let it hand over to the new one, and then resume the seat: see the guide 'Bring your council back from your phones'."
+_COMMANDS: Final = {
+    "locked": "To continue in a new federation: moot council found NAME --from {id}",
+    "margin": "The delegates type: moot seat suspend NAME -c {id}",
+    "time": "The delegates type: moot motion charter --endorsement-notice 14d -c {id}",
+}
+
+
+def examine_federation(margin: FederationMarginAnswer) -> Iterator[Finding]:
+    """Yield a federation's margin and warnings. Silence is only evidence, so it gives a note, and not a problem."""
+    count = f"Councils that answer: {margin.answering} of {margin.voting}. A decision takes {margin.needed}."
+    if not margin.warnings:
+        build = build_ok_finding if margin.spare >= 0 else build_note_finding
+        yield build("federation", f"{' '.join(margin.name.split())}: {count}")
+    for warning in margin.warnings:
+        message = f"{warning.message} {count}" if warning.kind not in ("host", "time") else warning.message
+        command = _COMMANDS.get(warning.kind, "").format(id=margin.council[:15])
+        if warning.kind == "locked" and margin.lock == "unheard":
+            yield build_problem_finding("federation", message, f"{warning.advice} {_HANDOVER} {command}")
+        else:
+            yield build_note_finding("federation", message, f"{warning.advice} {command}".strip())

@@ -1,0 +1,96 @@
+"""The page that says whether a federation can still decide. Delegates suspend, restore and remove seats there."""
+
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+from litestar import Response, get
+from litestar.params import FromPath
+from litestar.response import Redirect
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.federation_margin import FederationMargin, SeatDecision, assess_federation
+from node.api.queries.federation_warnings import describe_shortage, list_risks
+from node.api.queries.quiet_seats import map_last_answers
+from node.api.queries.seats import find_seat
+from node.web.components.federation_overview import describe_counting
+from node.web.components.seat_proposals import SeatProposal, plan_seat_proposal
+from node.web.delegate_roles import list_parent_visits
+from node.web.rendering import render_page
+from node.web.visits import Visit, VisitDependency
+from protocol.council.council import Council
+from protocol.council.operations.kinds import CharterChange, Remove
+from protocol.council.operations.seats import Suspend
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+_ANSWER_DAYS: Final = (7, 14, 28)
+
+
+class _Seat(NamedTuple):
+    """A member council.
+
+    answered: when the latest question that it answered was asked, in ms.
+    proposals: `suspend`, `restore` or `remove` -> the next step, for those that the reader can get decided.
+    """
+
+    id: bytes
+    name: str
+    has_vote: bool
+    answered: int | None
+    proposals: dict[str, SeatProposal]
+
+
+@get("/c/{council:str}/federation/{parent:str}/margin", sync_to_thread=False)
+def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Response[str]:
+    """Show the margin of a parent, or of this council. A delegate is led into the parent, where she can sign."""
+    id = parse_operation_id(parent)
+    council, page = visit.service.councils.get(id), f"federation/{format_operation_id(id)}"
+    is_inside = council is visit.council
+    if council is None or not council.head.seats or not (is_inside or find_seat(council, visit.council.id)):
+        return Redirect(f"{visit.path}/{page}")
+    if above := next((one for one in list_parent_visits(visit) if one.council is council), None):
+        return Redirect(f"{above.path}/{page}/margin")
+    names, margin = PeopleNames(visit.service, council), assess_federation(visit.service, council, visit.me)
+    me = visit.council.head.members[visit.me]
+    can_propose = is_inside and me.has_vote and (me.seat is None or me.seat.speaks(visit.service.clock()))
+    return render_page(
+        visit,
+        "federation_margin.html",
+        "us",
+        parent=format_operation_id(id),
+        name=names.council(id),
+        is_inside=is_inside,
+        can_propose=can_propose,
+        margin=margin,
+        shortage=margin and describe_shortage(names, margin),
+        risks=list(list_risks(visit.hall.local, names, margin)) if margin else [],
+        counting=describe_counting(visit, council),
+        seats=sorted(_list_seats(visit, council, margin, can_propose=can_propose), key=lambda one: one.name.casefold()),
+        endorsement=council.charter.endorsement,
+        times=list(_list_answer_times(visit, margin)) if can_propose else [],
+    )
+
+
+def _list_seats(
+    visit: Visit, parent: Council, margin: FederationMargin | None, *, can_propose: bool
+) -> Iterator[_Seat]:
+    names, answers, check = PeopleNames(visit.service, parent), map_last_answers(parent), parent.charter.check
+    for seat, link in parent.head.seats.items():
+        has_vote, effects = parent.head.members[Membership(seat)].has_vote, dict[str, SeatDecision]()
+        if can_propose and seat != visit.me and (check is None or check.id != link.council):
+            effects = {"suspend" if has_vote else "restore": Suspend(seat, has_vote), "remove": Remove(seat)}
+        proposals = {kind: plan for kind, one in effects.items() if (plan := plan_seat_proposal(visit, margin, one))}
+        answered = min(answers[seat], visit.service.clock()) if seat in answers else None
+        yield _Seat(seat, names.council(link.council), has_vote, answered, proposals)
+
+
+def _list_answer_times(visit: Visit, margin: FederationMargin | None) -> Iterator[tuple[int, SeatProposal]]:
+    """Yield the other numbers of days for endorsements that the reader can propose."""
+    charter, data = visit.council.charter, visit.council.charter.data()
+    for days in _ANSWER_DAYS:
+        if charter.endorsement is not None and charter.endorsement.notice != days * 86_400:
+            changed = {**data, "endorsement": {**data["endorsement"], "notice": days * 86_400}}
+            if proposal := plan_seat_proposal(visit, margin, CharterChange(changed, charter.digest())):
+                yield days, proposal
+
+
+ROUTES = [show_federation_margin]
