@@ -9,6 +9,9 @@ from node.i18n.languages import gettext_noop
 FORMER_TELLER_WARNING: Final = gettext_noop(
     "A former counting computer is still counting a vote. The new rules would leave that vote without effect, so wait for its result."
 )
+CHOICES_WARNING: Final = gettext_noop(
+    "Proposing this withdraws the open invitations with which people could join without asking us. You can invite them again."
+)
 
 
 def list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str]) -> list[ListedNode]:

@@ -9,8 +9,9 @@ from node.api.schemas import PersonAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.epoch.retractions import can_withdraw_invitation
-from protocol.council.operations.kinds import REQUEST_KINDS
-from protocol.ids import Membership
+from protocol.council.operations.kinds import REQUEST_KINDS, CharterChange
+from protocol.council.rules import RULES_BY_VERSION
+from protocol.ids import Membership, format_operation_id
 
 
 class SentInvitation(NamedTuple):
@@ -60,3 +61,17 @@ def may_withdraw_invitation(council: Council, invitation: bytes, member: Members
     state = council.coming()
     known = state.invitations.get(invitation)
     return known is None or can_withdraw_invitation(state, invitation, known.inviter, member)
+
+
+def list_choices_to_withdraw(council: Council, effect: object) -> list[str]:
+    """List the ids of the unused choices that whoever proposes `effect` withdraws, if it is an upgrade to the door.
+
+    They admit a person without anyone's agreement. Older rules accept them even from a member who has left.
+    """
+    rules = effect.charter.get("rules") if isinstance(effect, CharterChange) else None
+    if council.charter.behaviour.one_door or not isinstance(rules, list):
+        return []
+    if not any(one.one_door and version in rules for version, one in RULES_BY_VERSION.items()):
+        return []
+    invitations = sorted(council.pending().invitations.items())
+    return [format_operation_id(id) for id, one in invitations if one.decided and not one.used and not one.withdrawn]

@@ -191,6 +191,8 @@ class AgreeingAnswer(Answer, frozen=True):
     """
     version: str | None = None
     """The version of a proposal to which the member would agree; null if this is not about a proposal."""
+    choices: list[str] = msgspec.field(default_factory=list)
+    """For a new motion that upgrades a group's rules: the open choices of people to withdraw by `council.uninvite`."""
 
 
 class FileAnswer(Answer, frozen=True):

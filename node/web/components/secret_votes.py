@@ -7,7 +7,12 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from node.api.messages.motion_details import describe_vote_observers, preview_assent_count
-from node.api.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
+from node.api.messages.rule_versions import (
+    CHOICES_WARNING,
+    FORMER_TELLER_WARNING,
+    list_outdated_nodes,
+    list_unknown_nodes,
+)
 from node.api.messages.secret_ballots import (
     describe_opening_quorum,
     find_sole_observer,
@@ -15,6 +20,7 @@ from node.api.messages.secret_ballots import (
     format_secret_label,
 )
 from node.api.queries import councils
+from node.api.queries.invitations import list_choices_to_withdraw
 from node.api.queries.seats import list_missing_rules
 from node.api.queries.secret_ballots import build_secrecy_answer
 from node.api.schemas import ListedNode
@@ -53,6 +59,8 @@ class RulesOffer(NamedTuple):
     """Sentences about members whose version of the program is too old for the change."""
     includes_usual: bool
     """Whether the motion also replaces a new council's first rules by the usual ones (see `build_base_charter`)."""
+    choices: list[str]
+    """The ids of a group's open choices of people, which the proposer withdraws."""
 
 
 class SecrecyOptions(NamedTuple):
@@ -110,13 +118,17 @@ def build_rules_offer(visit: Visit, rules: list[str], **parts: object) -> RulesO
     changed = {name: part for name, part in {**base, "rules": rules, **parts}.items() if part is not None}
     effect = CharterChange(parse_charter(changed).data(), charter.digest())
     stops, old = check_programs(visit, rules)
+    moved = visit.find_open_motion(effect)
+    if choices := [] if moved else list_choices_to_withdraw(council, effect):
+        old.append(language.gettext(CHOICES_WARNING))
     return RulesOffer(
         effect=encode(effect.data()).hex(),
         needed=preview_assent_count(council, effect).needed,
-        moved=visit.find_open_motion(effect),
+        moved=moved,
         looks=describe_vote_observers(council, visit.names, language),
         stops=stops,
         old=old,
+        choices=choices,
         includes_usual=base != charter.data(),
     )
 
