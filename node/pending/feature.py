@@ -181,6 +181,8 @@ class PendingItem(NamedTuple):
     """
     shares: tuple[int, int] | None = None
     """`(the shares of those who agree, all shares)`, if they also need more than half of the shares."""
+    warning: str = ""
+    """For a vote that would undo a decision, the sentence that says so. Notifications mention it."""
 
     @property
     def lacks_shares(self) -> bool:

@@ -102,6 +102,7 @@ def _build_inbox_item(
         needed=item.needed,
         how=item.how,
         idle=item.idle,
+        warning=item.warning,
         says=request.says or kind.says,
         can=list(kind.can),
         page=request.page

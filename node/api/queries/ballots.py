@@ -22,6 +22,7 @@ from node.api.messages.waiting_effects import describe_ballot_title, find_asked_
 from node.api.queries.assignments import build_assignment_answer
 from node.api.queries.ballot_results import build_ballot_result, build_result_line, find_certificate
 from node.api.queries.ballot_texts import build_pinned_texts, compare_adopted_text
+from node.api.queries.ballot_warnings import list_ballot_warnings
 from node.api.queries.doubtful_decisions import describe_ballot_doubt
 from node.api.queries.endorsements import build_ballot_endorsement, find_idle_endorsement_reason
 from node.api.queries.obsolete_motions import find_obsolete_reason
@@ -124,6 +125,12 @@ def _get_state(ballot: Ballot, now: int) -> State:
     if not ballot.accepted():
         return "waiting"
     return "open" if now < ballot.get_end(ballot.current, now) and not ballot.current.closes else "closed"
+
+
+def takes_votes(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot is open, or may still be accepted by its tellers."""
+    state = _get_state(ballot, service.earliest_clock())
+    return state in ("waiting", "open") and _find_void_reason(service, council, ballot) is None
 
 
 def is_open(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
@@ -357,6 +364,9 @@ def build_ballot_answer(
         effect_words=None if effect is None else describe_motion(service, council, names, effect, charter),
         notes=describe_people_choices(names, ballot),
         needs=[] if head.void else list_ballot_needs(council, ballot, names.language),
+        warnings=[]
+        if head.void or ballot.certificates or ballot.refused()
+        else list_ballot_warnings(service, council, ballot, names.language),
         doubt=describe_ballot_doubt(council, ballot, names.language),
         weighted=bool(ballot.weights),
         by_class=None if ballot.classes is None or ballot.drawn else ballot.classes.by,

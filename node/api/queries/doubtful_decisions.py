@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.queries.ballot_results import find_epoch_effect
+from node.api.queries.old_assemblies import map_outdated_results
 from node.api.queries.teller_alarm import list_alarming_ballots
 from node.i18n.languages import Language
 from protocol.council import lapse_reasons
@@ -18,7 +19,15 @@ from protocol.council.voting.decision_record import is_decision_adopted, read_de
 
 
 def describe_ballot_doubt(council: Council, ballot: Ballot, language: Language) -> str | None:
-    """Return a warning if the door would have refused a ballot's result, or one of its winners."""
+    """Return a warning if the door would have refused a ballot's result, or one of its winners.
+
+    The result of an assembly under terms that the council had given up also gets one.
+    """
+    if ballot.assembly is not None and ballot.id in map_outdated_results(council):
+        return language.gettext(
+            "This vote followed rules for assemblies that we had given up, but its result counts. "
+            "If you did not know of this assembly, replace the counting computer, and then decide the question again."
+        )
     settled, certified = find_epoch_effect(council, ballot), ballot.final
     if settled is None or certified is None or ballot.endorsing or not _is_unchecked(council, certified.operation):
         return None

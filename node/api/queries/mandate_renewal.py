@@ -3,8 +3,15 @@
 from typing import Final
 
 from node.api.queries.councils_above import is_running
-from node.api.queries.mandates import list_delegates, list_mandates, list_retired_keys, list_used_delegate_keys
+from node.api.queries.mandates import (
+    get_delegate_name,
+    list_delegates,
+    list_mandates,
+    list_retired_keys,
+    list_used_delegate_keys,
+)
 from node.councils.visitor_view import CouncilSource
+from node.i18n.languages import Language
 from node.parsing.ballot_question import parse_question
 from node.parsing.durations import DEFAULT_TERM_SECONDS
 from protocol.council.council import Council
@@ -66,12 +73,24 @@ def find_reappointment(service: CouncilSource, council: Council, parent: bytes) 
     return None
 
 
-def names_former_key(service: CouncilSource, council: Council, effect: Mandated) -> bool:
-    """Return whether a mandate's delegate has a key that was recalled or replaced, which the parent may refuse."""
-    current = {one.device for one in list_delegates(council, effect.parent)}
-    former = list_used_delegate_keys(council, effect.parent) - current
-    former |= list_retired_keys(service, council, effect.parent)
-    return any(one.device in former for one in effect.delegates[:1])
+def list_former_keys(service: CouncilSource, council: Council, parent: bytes) -> set[bytes]:
+    """Return the keys of delegates who were recalled or replaced, which the parent may refuse."""
+    current = {one.device for one in list_delegates(council, parent)}
+    return (list_used_delegate_keys(council, parent) - current) | list_retired_keys(service, council, parent)
+
+
+def list_recall_warnings(service: CouncilSource, council: Council, recall: Recall, language: Language) -> list[str]:
+    """Warn those who would recall the sitting delegate while a ballot on her next term is running."""
+    is_sitting = any(one.person == recall.person for one in list_delegates(council, recall.parent)[:1])
+    if not is_sitting or find_reappointment(service, council, recall.parent) is None:
+        return []
+    return [
+        language.gettext(
+            "We are also voting on another term for %(name)s. "
+            "If that passes after a recall, it can leave us without a delegate until we choose again.",
+            name=get_delegate_name(service, council, council.id, recall.person),
+        )
+    ]
 
 
 def get_voting_time(council: Council, effect: Mandated | Recall) -> int:

@@ -10,11 +10,13 @@ from node.api.messages.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.queries.ballots import is_open
+from node.api.queries.mandate_renewal import list_recall_warnings
 from node.api.queries.obsolete_motions import find_superseded_reason
 from node.api.queries.twins import group_twins
 from node.api.schemas import ConsequenceAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.operations.seats import Recall
 
 
 def list_related_items(
@@ -65,4 +67,7 @@ def list_related_items(
                     "We have just decided this: %(what)s. Your request would replace it.", what=description
                 )
             warnings.append(text)
+    for parent, mandate in council.head.mandates.items():
+        if effect_data((recall := Recall(parent, mandate.delegates[0][0])).data()) == wanted:
+            warnings += list_recall_warnings(service, council, recall, language)
     return [ConsequenceAnswer(kind="beside", words=text) for text in warnings]

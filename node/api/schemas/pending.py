@@ -61,3 +61,5 @@ class TurnAnswer(Answer, frozen=True):
 
     `waiting`: an answer is missing. `news`: it only informs. `day`: it takes place today.
     """
+    warning: str = ""
+    """For a vote that would undo a decision, the sentence that says so."""

@@ -9,22 +9,20 @@ from node.api.messages.motion_details import list_motion_consequences
 from node.api.messages.opener_choices import describe_counting_choices, describe_people_choices
 from node.api.messages.phrases import format_task
 from node.api.messages.vote_counts import ANSWER_LABELS
-from node.api.queries.mandate_renewal import names_former_key
-from node.api.queries.mandates import get_delegate_name
+from node.api.queries.ballot_warnings import list_ballot_warnings
 from node.api.queries.proxies import find_present_member
 from node.i18n.languages import gettext_noop
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange, Elect
-from protocol.council.operations.seats import Mandated
 from protocol.council.voting.ballot import Ballot
 
 
 def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     """List the sentences that go with the form of a running ballot."""
     notes = [
-        *list_ballot_warnings(visit, ballot),
+        *list_ballot_warnings(visit.service, visit.council, ballot, visit.names.language),
         *hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id),
         *_describe_voters(visit, ballot),
         *describe_counting_choices(visit.names, ballot),
@@ -59,20 +57,6 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
             )
         )
     return notes
-
-
-def list_ballot_warnings(visit: Visit, ballot: Ballot) -> list[str]:
-    """List those notes of a running ballot that are also news to members who have voted."""
-    effect, council = read_effect(ballot.body.effect), visit.council
-    if not isinstance(effect, Mandated) or not names_former_key(visit.service, council, effect):
-        return []
-    return [
-        visit.names.language.gettext(
-            "%(name)s was recalled or replaced, and this vote names the old key. "
-            "If it passes, it can leave us without a delegate until we choose again.",
-            name=get_delegate_name(visit.service, council, council.id, effect.delegates[0].person),
-        )
-    ]
 
 
 def list_result_notes(visit: Visit, ballot: Ballot) -> list[str]:

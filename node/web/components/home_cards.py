@@ -175,7 +175,7 @@ def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None
     ballot = ballots.get_ballot(visit.council, parse_operation_id(item.id))
     line = ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot)
     state = status.describe_ballot_status(line, get_reader(visit))
-    return state if state.name == "extended" else None
+    return state._replace(words=f"{item.warning} {state.words}".lstrip()) if state.name == "extended" else None
 
 
 def _build_form(visit: Visit, id: str, item: TurnAnswer | None = None) -> AnswerForm | None:

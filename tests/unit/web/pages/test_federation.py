@@ -8,8 +8,12 @@ from typing import Any
 
 import pytest
 
+from node.api.messages.json_data import effect_data
+from node.api.messages.people import PeopleNames
+from node.api.queries.related_items import list_related_items
 from node.web.components.picture_labels import omit_shared_words
 from protocol.codec import decode
+from protocol.council.operations.seats import Recall
 from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
 from tests.delegate_federations import DelegateFederation, read_part
@@ -209,6 +213,11 @@ async def test_renewal_after_a_recall_is_warned_of_and_can_be_repaired(tmp_path:
         await hall.hears()
         assert "also voting on another term for Barn 1" in await hall.page(substitute, path)
         assert "was recalled" not in await hall.page(substitute, vote)
+        council = hall.node.service.councils[world.council.id]
+        for who in (delegate, substitute):  # Commands print these warnings before they sign a recall.
+            recall, names = effect_data(Recall(valley.id, who.key).data()), PeopleNames(hall.node.service, council)
+            related = list_related_items(hall.node.service, council, names, recall, by_vote=False)
+            assert any("without a delegate" in one.words for one in related) is (who == delegate)
 
         valley.recall(0)
         valley.bring(0)
