@@ -17,6 +17,7 @@ from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.peers import build_reach
 from node.api.queries.seats import list_applications, list_missing_rules
 from node.api.schemas.seats import ApplicationReceipt
+from node.councils.continuation import find_predecessor
 from node.federation.seat_applications import keep_application, verify_application
 from node.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
@@ -118,6 +119,7 @@ def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
         )
         for other in others
         if not other.charter.chooses
+        and other.id != find_predecessor(visit.service, visit.council)
         and visit.council.id not in other.head.parents
         and other.id not in visit.council.head.parents
         and not any(
