@@ -3,6 +3,7 @@
 from typing import NamedTuple
 
 from node.api.messages.charter_prices import ChoicePrices, describe_prices
+from node.api.queries.margin import find_margin
 from node.councils.founding_rules import is_founding_charter
 from node.councils.voters_decide import let_voters_decide
 from node.web.visits import Visit
@@ -18,11 +19,14 @@ class VotersOffer(NamedTuple):
 
 
 def find_voters_offer(visit: Visit) -> VotersOffer | None:
-    """Return the offer, or None if it does not suit the council, or the council is still being founded."""
+    """Return the offer, or None if it does not suit the council, or the council is new or cannot change its charter."""
     council, charter = visit.council, visit.council.coming().charter
     if council.head.forming or council.head.seats or is_founding_charter(charter):
         return None
     if (prices := describe_prices(charter, len(council.head.members), visit.names.language)) is None:
+        return None
+    margin = find_margin(council, visit.service.clock())
+    if margin is not None and "charter" in margin.blocked:
         return None
     effect = CharterChange(let_voters_decide(charter.data()), charter.digest())
     motions = (id for id, motion in council.pending().motions.items() if motion.effect == effect and motion.assents)

@@ -88,6 +88,8 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     ana.get_by_role("button", name="Start again").click()
     ana.get_by_label("How many people have agreed to take part?").fill("12")
     expect(ana.get_by_text("You can decide once 6 people have joined.")).to_be_visible()
+    expect(ana.get_by_label("The usual rules")).to_be_checked()
+    expect(ana.get_by_label("If only 3 of 12 vote")).to_be_visible()
     assert find_barriers(ana) == []
     intercept_next(ana, "**/begin?*", drop_response)
     submit_founding_form(ana, "Ana")

@@ -26,8 +26,11 @@ def describe_prices(charter: Charter, members: int, language: Language) -> Choic
         people=members,
         needed=charter.thresholds["adoption"].needed(members),
     )
-    chosen = _describe_low_quorum(parse_charter(let_voters_decide(charter.data())), members, language)
-    return ChoicePrices(kept, f"{chosen} {language.gettext('Votes stay open for at least four days.')}")
+    new = parse_charter(let_voters_decide(charter.data()))
+    chosen = [_describe_low_quorum(new, members, language), language.gettext("Votes stay open for at least four days.")]
+    if new.mandates is not None and new.mandates.notice < new.durations.notice:
+        chosen.append(language.gettext("A vote to recall our delegate can be shorter."))
+    return ChoicePrices(kept, " ".join(chosen))
 
 
 def list_charter_warnings(

@@ -62,7 +62,7 @@ def fetch_effect_warnings(signer: "MemberSigner", effect: Mapping[str, Any]) -> 
     if effect.get("kind") != "charter":
         return []
     answer = signer.client.get(f"{signer.path}/charter", CharterAnswer)
-    return _list_warnings(answer.coming or answer.charter, effect["charter"], signer.council.members)
+    return _list_warnings(answer.coming or answer.charter, effect.get("charter", {}), signer.council.members)
 
 
 def _list_warnings(before: Mapping[str, Any], after: Mapping[str, Any], members: int) -> list[str]:

@@ -332,6 +332,35 @@ def test_the_charter_is_changed(hall: Hall) -> None:
     assert "adoption" in hall.look("council", "charter").out
 
 
+@pytest.mark.slow
+def test_voters_decide_only_in_councils_that_are_founded_so(hall: Hall) -> None:
+    for name, options, quorum, days, share in (
+        ("Usual", (), 2, 1, ["at_least", 2, 3]),
+        ("Busy", ("--voters-decide",), 5, 4, ["more_than", 1, 2]),
+        ("Slow", ("--voters-decide", "--notice", "5d"), 5, 5, ["more_than", 1, 2]),
+    ):
+        done = hall.sign("ana", "council", "found", "--name", name, "--people", "30", *options)
+        assert ("If only 6 of 30 vote" in done.err) == bool(options)
+        charter = hall.look("council", "charter", "-c", name, "--json").json["charter"]
+        assert charter["ballots"]["quorum"] == ["at_least", 1, quorum]
+        assert charter["durations"]["notice"] == days * 86_400
+        assert charter["thresholds"]["removal"] == charter["thresholds"]["charter"] == share
+    for options in (("--template", "federation"), ("--rules", "folkmoot/6")):
+        done = hall.moot("ana", "council", "found", "--name", "Other", "--voters-decide", *options)
+        assert (done.code, "--voters-decide" in done.err) == (1, True)
+
+
+@pytest.mark.slow
+def test_a_charter_that_lets_fewer_decide_names_its_price(hall: Hall) -> None:
+    for options, price in (
+        (("--threshold", "admission=at_least:1/4"), "This ends the guarantee"),
+        (("--voters-decide",), "If only 1 of 2 votes"),
+    ):
+        moved = hall.sign("ana", "motion", "charter", *options, "--json")
+        assert moved.err.count(price) == 1
+        assert price in hall.sign("ben", "assent", moved.json["motion"], "--dry-run").err
+
+
 def test_tellers_are_changed_by_valid_offers_only(hall: Hall) -> None:
     council = hall.look("council", "show", "--json").json["council"]
     offer = hall.look("node", "teller", council).out.strip()

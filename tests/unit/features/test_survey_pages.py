@@ -8,6 +8,7 @@ import pytest
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
 from protocol.log.operation import Content
+from tests.attacks.councils import found_with_members
 from tests.federations import VALLEY, found_parent, found_test_commune, seat_council
 from tests.page_client import open_pages
 from tests.small_councils import wire
@@ -42,6 +43,19 @@ async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path
         page = plain_page_text(await hall.page(VALLEY[1], "/surveys"))
         assert "The last bus waits Mill Lane: 3 yes · 1 if need be · 1 no or no answer Bicycles ride free" in page
         assert "No answer yet" not in page
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("notice", "days"), [(1, 3), (3, 4), (4, 5)])
+async def test_the_vote_on_a_survey_outlasts_the_charters_notice(notice: int, days: int, tmp_path: Path) -> None:
+    above = found_parent()
+    mill, people = found_with_members("Ben", durations={"notice": notice * 86_400})
+    seat_council(above, mill, people)
+    above.say(VALLEY[0], "survey.ask", {"title": 0, "statements": ["A", "B"], "until": 10**13}, texts=("River",))
+    async with open_pages(tmp_path, mill) as hall:
+        await hall.node.service.submit([*map(wire, above.said)])
+        page = await hall.page(people[0], "/surveys")
+    assert re.search(f'(?s)data-days="{days}".*Ask all of us, for {days} days', page)
 
 
 @pytest.mark.slow

@@ -64,6 +64,15 @@ def test_a_person_at_the_computer_founds_its_only_council(tmp_path: Path) -> Non
         assert "This page is for members." in browser.ask("GET", "/").said
 
 
+@pytest.mark.parametrize(("choice", "quorum"), [({}, 15), ({"voters_decide": True}, 6)])
+def test_voters_decide_only_if_the_founder_chooses_it(
+    empty: tuple[RunningNode, Browser], choice: dict[str, bool], quorum: int
+) -> None:
+    drafted = empty[1].ask("POST", "/begin/draft", {"name": "Mill Street", "people": 30, **choice})
+    body = decode(bytes.fromhex(drafted.said["body"]), MAX_ENVELOPE)
+    assert parse_charter(body["charter"]).ballots.quorum.needed(30) == quorum
+
+
 @pytest.mark.parametrize(("people", "least"), [(3, 3), (6, 3), (12, 6), (50, 7)])
 def test_minimum_size_is_half_the_group_between_3_and_7(
     empty: tuple[RunningNode, Browser], people: int, least: int
