@@ -66,7 +66,7 @@ def map_last_signatures(council: Council) -> dict[bytes, int]:
 def find_last_signature(council: Council, member: Member) -> int:
     """Return when a person or a seat's delegate last signed anything, in ms. Admission counts as a signature."""
     admitted = council.time_of(council.branch.links[member.since].operation)
-    return max(_load_signatures(council).latest.get(member.membership, 0), admitted)
+    return max(_load_signatures(council).latest.get(member.membership) or council.time_of(member.membership), admitted)
 
 
 def list_quiet_members(council: Council, now: int) -> dict[bytes, int]:

@@ -87,7 +87,8 @@ def build_quiet_cards(visit: Visit, pending: Sequence[tuple[Visit, TurnAnswer]])
     for item, motion, member in removals:
         person = visit.names.person(member)
         if item.kind == "returned":
-            cards.append(_build_card(item, language.gettext("%(name)s is still here", name=person.name), ""))
+            title = language.gettext("%(name)s is still here", name=person.name)
+            cards.append(_build_card(item, title, language.gettext("While you are here")))
         elif item.kind == "mine" and (member in quiet or _is_back_without_answer(visit, motion)):
             title = language.gettext("Are you staying, %(name)s?", name=person.own_name or person.name)
             cards.append(_build_card(item, title, language.gettext("Good to see you")))

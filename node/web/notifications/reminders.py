@@ -1,0 +1,30 @@
+"""Remind members of changes that need most of the roll to sign: after three days, after ten, and then monthly."""
+
+from typing import Final
+
+from node.api.queries.margin import list_quiet_members
+from node.api.schemas.pending import TurnAnswer
+from node.councils.visitor_view import CouncilSource
+from protocol.council.epoch.door import changes_who_decides
+from protocol.council.operations.kinds import Remove
+from protocol.ids import parse_operation_id
+
+_DAY_MS: Final = 86_400_000
+
+
+def format_reminder(service: CouncilSource, item: TurnAnswer) -> str:
+    """Return a suffix for the key of an unanswered item, which changes whenever a reminder is due.
+
+    It is empty before the first one, for other kinds of items, and for the removal of someone who takes part.
+    """
+    days = (service.clock() - item.time) // _DAY_MS
+    if item.kind not in ("join", "motion") or days < 3:
+        return ""
+    if item.kind == "motion":
+        council = service.councils[parse_operation_id(item.council)]
+        effect = getattr(council.motions[parse_operation_id(item.id)].body, "effect", None)
+        if not changes_who_decides(effect):
+            return ""
+        if isinstance(effect, Remove) and effect.membership not in list_quiet_members(council, service.clock()):
+            return ""
+    return f" {1 if days < 10 else 2 + (days - 10) // 30}"
