@@ -123,3 +123,15 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
             phone.get_by_text(choice).click()
             phone.get_by_role("button", name=button).click()
             expect(phone.get_by_role("heading", name=outcome)).to_be_visible()
+
+
+def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -> None:
+    hall, valley, _ = site
+    with Phones(browser, hall.url) as phones:
+        phone = phones.of(valley.people[0])
+        for fold, button in (("#seats", "Propose a pause for Cedar"), ("#time", "Propose 14 days")):
+            phone.goto(f"{hall.place(valley.world)}/federation/{format_operation_id(valley.id)}/margin")
+            phone.locator(f"{fold} summary").click()
+            assert find_barriers(phone) == []
+            phone.get_by_role("button", name=button).click()
+            phone.wait_for_url("**/m/*")

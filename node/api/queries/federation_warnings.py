@@ -41,7 +41,7 @@ def describe_shortage(names: PeopleNames, margin: FederationMargin) -> Federatio
     elif lock == "quiet":
         message = language.gettext("%(name)s cannot decide unless more communes answer.", name=name)
         advice = language.gettext(
-            "Call people in %(names)s. The others are too few even to suspend a seat.",
+            "Call people in %(names)s. The others are too few even to pause their vote.",
             names=format_seats(names, margin, margin.quiet),
         )
     elif margin.missing and not margin.observed.decides:
@@ -54,7 +54,7 @@ def describe_shortage(names: PeopleNames, margin: FederationMargin) -> Federatio
     elif margin.quiet and margin.observed.spare <= 0:
         message = language.gettext("%(name)s has no commune to spare.", name=name)
         advice = language.gettext(
-            "Call people in %(names)s. If they are taking a break, suspend them while that is still possible.",
+            "Call people in %(names)s. If they are taking a break, pause their vote while that is still possible.",
             names=format_seats(names, margin, margin.quiet),
         )
     else:

@@ -79,7 +79,7 @@ def list_quiet_seats(parent: Council, now: int) -> frozenset[bytes]:
     for seat, link in parent.head.seats.items():
         mandate, member = link.mandates.get(parent.id), parent.head.members[Membership(seat)]
         since, until = (0, 0) if mandate is None else (mandate.since, mandate.until)
-        heard = max(answered.get(seat, 0), find_last_signature(parent, member), since)
+        heard = max(answered.get(seat, 0), find_last_signature(parent, member), parent.time_of(seat), since)
         has_ignored = len(ignored) == _MISSED_QUESTIONS and heard < ignored[-1]
         is_dormant = now - heard >= QUIET_MS and (has_ignored or now - until >= QUIET_MS)
         if is_dormant or any(heard < one.asked.get(seat, 0) for one in results):

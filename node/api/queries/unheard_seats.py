@@ -14,6 +14,7 @@ from node.councils.seat_applications import was_rescued
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
+from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Believe, Join, Resume
 from protocol.light_client.epoch_link import EpochLink, read_resumed_epochs
 
@@ -110,7 +111,10 @@ def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
 
 
 def is_belief_proposed(parent: Council, effect: Believe) -> bool:
-    """Return whether a motion to believe an epoch has supporters, or waits for the member councils."""
+    """Return whether believing an epoch has a ballot or a supported motion, or waits for the member councils."""
+    ballots = (one for one in parent.box.running.values() if read_effect(one.body.effect) == effect)
+    if any(not (one.refused() or one.declined() or one.withdrawn()) for one in ballots):
+        return True
     motions = (motion for motion in parent.pending().motions.values() if motion.effect == effect)
     return any(parent.count(motion).yes for motion in motions) or find_waiting(parent, effect) is not None
 

@@ -1,0 +1,222 @@
+"""The pages say whether a federation can still decide, and what they offer passes under the real rules."""
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.api.queries.federation_margin import assess_federation
+from node.api.queries.federation_warnings import build_federation_margins
+from node.api.queries.quiet_seats import list_quiet_seats
+from node.api.queries.seat_repair import find_repair
+from node.home.keystore import NodeKeys
+from node.maintenance.federation_doctor import examine_federation
+from protocol.codec import decode
+from protocol.ids import format_operation_id
+from protocol.log.operation import MAX_PARTS
+from tests.attacks.councils import new_tellers
+from tests.attacks.valleys import DELEGATE, Valley
+from tests.delegate_federations import DelegateFederation, read_part
+from tests.endorsing_federations import found_federation, found_named_commune
+from tests.federations import build_mandate
+from tests.page_client import PageClient, open_pages
+from tests.real_charters import DAY, PLAIN
+from tests.restored_councils import back_up, carry_all, sign_effects
+from tests.small_councils import Person, Teller, World, seed
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+def get_path(valley: Valley) -> str:
+    return f"/federation/{format_operation_id(valley.council.id)}/margin"
+
+
+async def read_page(hall: PageClient, valley: Valley, path: str | None = None, by: int = 0) -> str:
+    """Return a page of the federation as a commune's delegate sees it, by default that of the margin."""
+    await hall.hears()
+    return await hall.page(valley.communes[by].founder, get_path(valley) if path is None else path, device=DELEGATE)
+
+
+async def add_council(hall: PageClient, world: World) -> PageClient:
+    other = PageClient(hall.hall, hall.node, world, hall.app)
+    await other.hears()
+    return other
+
+
+def find_offers(page: str) -> dict[str, tuple[str, dict[str, Any]]]:
+    """Map the label of each button that proposes something to its action and effect."""
+    forms = re.findall(r'data-act="(\w+)"[^>]* data-effect="(\w+)".*?<button[^>]*>([^<]+)', page, re.DOTALL)
+    return {label: (action, decode(bytes.fromhex(effect), MAX_PARTS)) for action, effect, label in forms}
+
+
+def press(valley: Valley, page: str, label: str, by: range) -> None:
+    action, effect = find_offers(page)[label]
+    (valley.move if action == "allow" else valley.vote)(effect, by)
+    valley.endorse(by)
+
+
+def ask_three_times(valley: Valley, delegates: range, communes: range) -> None:
+    for number in range(3):
+        charter = valley.council.charter
+        changed = {**charter.data(), "purpose": f"Purpose {number}"}
+        valley.vote({"kind": "charter", "charter": changed, "replaces": charter.digest()}, delegates)
+        valley.endorse(communes)
+
+
+def run_doctor(hall: PageClient) -> list[tuple[str, str]]:
+    margins = build_federation_margins(hall.hall.local, hall.node.service.councils[hall.world.council.id])
+    return [(one.state, f"{one.message} {one.advice}") for margin in margins for one in examine_federation(margin)]
+
+
+def hand_over(commune: World, teller: Teller) -> None:
+    sign_effects(commune, new_tellers(commune.council, teller).data())
+    commune.tellers = (teller,)
+
+
+@pytest.mark.parametrize(
+    ("size", "rescued", "rules", "is_locked"),
+    [
+        *((size, rescued, "folkmoot/7", True) for size, rescued in [(2, 2), (3, 2), (4, 2), (5, 3)]),
+        *((size, rescued, "folkmoot/7", False) for size, rescued in [(2, 1), (3, 1), (5, 2)]),
+        (3, 2, "folkmoot/6", False),
+    ],
+)
+async def test_belief_is_offered_exactly_if_it_can_pass(tmp_path: Path, size, rescued, rules, is_locked) -> None:
+    valley, everyone = Valley(size, rules), range(size)
+    beliefs = [valley.rescue(number) for number in range(rescued)]
+    async with open_pages(tmp_path, valley.world) as hall:
+        page, now, margin = [await read_page(hall, valley, path, size - 1) for path in ("/unheard", "", None)]
+        assert ("Valley cannot decide any more" in now) == ("Try the old computer first" in margin) == is_locked
+        assert ("Do you accept them" not in now) == (run_doctor(hall)[0][0] == "bad") == is_locked
+    if is_locked:
+        assert not find_offers(page + margin)
+        assert get_path(valley) in page
+        valley.vote(beliefs[0], everyone)
+        valley.endorse(everyone)
+    else:
+        press(valley, page, "Put it to a vote" if size == 2 else "Yes", everyone)
+    assert any(map(valley.is_heard, range(rescued))) != is_locked
+
+
+async def test_open_ballot_takes_the_place_of_the_request_to_believe(tmp_path: Path) -> None:
+    valley = Valley(2)
+    body = {"effect": valley.rescue(0), "title": 0, "epoch": valley.council.head.digest, "question": PLAIN}
+    body["deadline"] = valley.world.clock + 5 * DAY
+    ballot = valley.world.say(valley.communes[1].founder, "ballot.open", body, texts=("?",), device=DELEGATE)
+    valley.wait()
+    async with open_pages(tmp_path, valley.world) as hall:
+        assert "Do you accept them" not in await read_page(hall, valley, "", by=1)
+        assert f"/b/{format_operation_id(ballot)}" in await read_page(hall, valley, "/unheard", by=1)
+
+
+async def test_delegates_suspend_restore_and_remove_a_quiet_seat_and_allow_more_time(tmp_path: Path) -> None:
+    valley, awake = Valley(4), range(3)
+    ask_three_times(valley, awake, awake)
+    async with open_pages(tmp_path, valley.world) as hall:
+        assert "Valley has no commune to spare" in await read_page(hall, valley, "")
+        assert "moot seat suspend" in run_doctor(hall)[0][1]
+        page = await read_page(hall, valley)
+        assert "If Commune 3 is taking a break" in page
+        assert (page.count("Last question answered"), page.count("No question answered yet")) == (3, 1)
+        press(valley, page, "Propose a pause for Commune 3", awake)
+        assert "no commune to spare" not in await read_page(hall, valley, "")
+        press(valley, await read_page(hall, valley), "Propose to restore Commune 3", awake)
+        assert len(valley.council.head.list_voters()) == 4
+        for label in ("Propose to remove Commune 3", "Propose 14 days"):
+            _, effect = find_offers(await read_page(hall, valley))[label]
+            for delegates, state in ((range(1), "Someone has already asked"), (awake, "We proposed this")):
+                valley.move(effect, delegates)
+                page = await read_page(hall, valley)
+                assert state in page
+                assert label not in page
+            valley.endorse(awake)
+    assert (len(valley.council.head.seats), valley.council.charter.endorsement.notice) == (3, 14 * 86_400)
+
+
+async def test_suspension_is_possible_but_not_suggested_while_the_delegate_takes_part(tmp_path: Path) -> None:
+    valley = Valley(3)
+    ask_three_times(valley, range(3), range(1))
+    async with open_pages(tmp_path, valley.world) as hall:
+        page = await read_page(hall, valley)
+    assert "Ask people in Commune 1 and Commune 2 whether they voted no" in page
+    assert "taking a break" not in page
+    assert "Propose a pause for Commune 2" in find_offers(page)
+
+
+async def test_members_are_warned_before_a_rescue_locks_and_told_afterwards(tmp_path: Path) -> None:
+    valley, member = Valley(4), Person("Member")
+    ask_three_times(valley, range(3), range(3))
+    commune = back_up(valley.communes[0])  # The original goes on deciding with one member.
+    commune.admit(member, commune.founder)
+    keys = NodeKeys(seed("node", "hall 0"), seed("teller", "elsewhere"))
+    async with open_pages(tmp_path, valley.world, keys=keys) as hall:
+        home = await add_council(hall, commune)
+        assert "This could stop Valley for good" in await home.page(member, "/computers")
+        assert get_path(valley) not in await home.page(member)
+        valley.rescue(1)
+        assert not find_offers(await read_page(hall, valley) + await read_page(hall, valley, "/unheard"))
+        assert get_path(valley) in await home.page(member)
+        page = await home.page(member, get_path(valley))
+        assert "Call people in Commune 3. The others are too few" in page
+        assert f"/continue/{format_operation_id(valley.council.id)}" in page
+        press(valley, await read_page(hall, valley, "/unheard", by=3), "Yes", range(4))
+    assert valley.is_heard(1)
+
+
+async def test_shared_host_is_named_and_its_surviving_key_frees_the_federation(tmp_path: Path) -> None:
+    valley = Valley(3)
+    async with open_pages(tmp_path, valley.world) as hall:
+        assert [state for state, _ in run_doctor(hall)] == ["ok"]
+        for number in (0, 1):
+            hand_over(valley.communes[number], Teller("shared"))
+            valley.carry(number)
+        assert "Commune 0 and Commune 1 seem to count their votes on the same" in await read_page(hall, valley)
+        commune, service = valley.communes[0], hall.node.service
+        backup = back_up(commune)
+        _, belief = valley.rescue(0), valley.rescue(1)
+        assert assess_federation(service, valley.council).lock == "unheard"
+        hand_over(backup, commune.teller)
+        carry_all(valley.world, backup, valley.seats[0])
+        valley.wait(DAY)
+        await hall.hears()
+        await add_council(hall, commune)
+        sign_effects(commune, *(one.data() for one in find_repair(service, commune.council).effects))
+        valley.carry(0)
+        assert assess_federation(service, valley.council).lock is None
+    valley.move(belief, (0, 2))
+    valley.endorse((0, 2))
+    assert valley.is_heard(1)
+
+
+async def test_seats_become_quiet_although_nothing_reaches_a_ballot() -> None:
+    valley = Valley(4)
+    now, commune = valley.world.clock, valley.communes[3]
+    valley.decide_below(3, **build_mandate(commune, valley.world, commune.founder, device=6, until=now + DAY))
+    assert list_quiet_seats(valley.council, now + 200 * DAY) == {valley.seats[3]}
+    for seat in valley.seats[1:]:
+        valley.move({"kind": "suspend", "seat": seat, "suspended": True}, [0])
+    assert not list_quiet_seats(valley.council, now + 100 * DAY)
+    assert list_quiet_seats(valley.council, now + 200 * DAY) == set(valley.seats[1:])
+
+
+async def test_large_commune_leaves_none_to_spare(tmp_path: Path) -> None:
+    valley = Valley(3)
+    valley.communes[2].admit(Person("Member"), valley.communes[2].founder)
+    valley.carry(2)
+    valley.move({"kind": "office", "office": "chair", "members": [valley.seats[0]]}, range(3))
+    async with open_pages(tmp_path, valley.world) as hall:
+        text = read_part(await read_page(hall, valley), "margin")
+    assert "Yes with none to spare" in text
+    assert "must have 3 of the 4 people" in text
+
+
+async def test_three_tiers_are_advised_to_allow_fourteen_days_which_founding_offers(tmp_path: Path) -> None:
+    valley = DelegateFederation("Barn", "Dock")
+    top = found_federation(found_named_commune("Coast", 2), valley, name="Riverland")
+    async with open_pages(tmp_path, top.world) as hall:
+        district = await add_council(hall, valley.world)
+        assert "--endorsement-notice 14d" in run_doctor(hall)[0][1]
+        for asked, days in (({}, 7), ({"days": 14}, 14)):
+            _, draft = await district.press(valley.people[0], "/above/draft", {"name": "Top", **asked})
+            assert decode(bytes.fromhex(draft["body"]), MAX_PARTS)["charter"]["endorsement"]["notice"] == days * 86_400
