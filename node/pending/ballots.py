@@ -6,6 +6,8 @@ from typing import Final, NamedTuple
 from node.api.messages.attachments import signed_at
 from node.api.messages.ballot_status import LASTING_DECLINES
 from node.api.messages.shown_question import build_shown_question
+from node.api.queries.answer_ballots import is_part_of_question
+from node.api.queries.ballot_warnings import describe_reversal
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.proxies import is_barred, list_represented_voters
 from node.api.queries.seat_votes import build_seat_vote
@@ -115,7 +117,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service, council = snapshot.service, snapshot.council
     for ballot in council.box.running.values():
         until = ballot.get_end(ballot.current, service.earliest_clock())
-        if ballot.drawn or ballot.endorsing:
+        if ballot.drawn or ballot.endorsing or is_part_of_question(service, council, ballot):
             continue
         title = find_ballot_title(service, council, ballot)
         if ballot.refused():
@@ -148,6 +150,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             answered=frozenset(asked - requests.keys()),
             participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
             page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
+            warning=describe_reversal(council, ballot, snapshot.names.language),
             how=None
             if ballot.secret
             else describe_answer_format(build_shown_question(snapshot.names, ballot), len(ballot.roll)),

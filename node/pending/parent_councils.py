@@ -9,6 +9,7 @@ from typing import Final
 from node.api.messages.attachments import signed_at
 from node.api.messages.people import PeopleNames
 from node.api.messages.shown_question import build_shown_question
+from node.api.queries import answer_ballots
 from node.api.queries.ballots import find_ballot_title, is_open
 from node.api.queries.endorsements import build_endorsements
 from node.api.queries.instructions import list_proposed_instructions, own_instruction
@@ -91,14 +92,31 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             request = ActionRequest(
                 "endorse", NO_MEMBERS, words=text.council_name, says=_ANSWER_DISPUTED if is_decided else says
             )
-            yield _build_instruction_item(snapshot, parse_operation_id(text.ballot), request, is_decided)._replace(
-                title=text.title, until=text.deadline
-            )
+            above = service.councils[parse_operation_id(text.council)].box.ballots[parse_operation_id(text.ballot)]
+            item = _build_instruction_item(snapshot, above.id, request, is_decided)
+            item = item._replace(title=text.title, until=text.deadline)
+            yield item if is_decided else _ask_for_votes(snapshot, above, item)
     for review in list_reviews(service, council):
         for question in review.questions if review.council == format_operation_id(council.id) else []:
             if question.state == "open":
                 request = ActionRequest("question", snapshot.members, words=question.text)
                 yield PendingItem(question.question, (request,), review.words, can={"motion.move": snapshot.members})
+
+
+def _ask_for_votes(snapshot: CouncilSnapshot, above: Ballot, item: PendingItem) -> PendingItem:
+    """Give an endorsement's item the deadline of our own ballot, and keep asking those who answered without voting."""
+    service, council, (request,) = snapshot.service, snapshot.council, item.requests
+    running = answer_ballots.list_answer_ballots(service, council, above)
+    running = [one for one in running if not snapshot.has_vote_ended(one.current.deadline)]
+    if not running:
+        return item
+    standard = [one for one in running if answer_ballots.is_part_of_question(service, council, one)]
+    missing = answer_ballots.list_missing_voters(council, standard, list_proposed_instructions(council, above.id))
+    return item._replace(
+        requests=(request._replace(members=frozenset(request.members) | missing),),
+        answered=item.answered - missing,
+        until=(answer_ballots.find_deciding_ballot(above, running) or above).current.deadline,
+    )
 
 
 def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:

@@ -45,3 +45,10 @@ export async function buildVote(signer, ballot, answer, reason) {
   const texts = reason?.trim() ? [reason] : [];
   return signer.buildSigned("ballot.cast", texts.length ? { ...body, reason: 0 } : body, draft.needs, { texts, parts });
 }
+
+// Sign the votes that go with an answer to the parent council's ballot `question`.
+export async function signAnswerVotes(signer, question, answer) {
+  const { opening, ballots } = await signer.post(`/endorsements/${question}/votes`, { membership: signer.me.membership, answer });
+  if (opening) ballots.push(await signer.write("ballot.open", () => buildBallot(signer, opening)));
+  for (const ballot of ballots) await signer.write("ballot.cast", () => buildVote(signer, ballot, answer));
+}

@@ -76,7 +76,7 @@ class Script:
 def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
     assemble(tmp_path / "folkmoot")
     with people("ana", "ben") as (ana, ben):
-        mill = ana.found("Mill", ben, **QUICK)
+        mill = ana.found("Mill", ben, ballots={"quorum": "at_least:1/5"}, **QUICK)
         last_word = {"threshold": "at_least:2/3", "notice": 0}
         valley = ana.found("Valley", template="federation", endorsement=last_word, **QUICK)
         founder, python, script = ana.at(valley), ana.at(mill), Script(ben, mill, tmp_path / "mill.key")
@@ -122,9 +122,10 @@ def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
         assert [(one["state"], one["by"]["name"]) for one in python.get("/upward-proposals")] == [("waiting", "ben")]
         text = delegate("proposeUp", draft)
         assert delegate("proposeUp", draft) == ben.at(valley).propose_up(draft) == text
-        asked = ben.at(valley).ask_councils(text, lasts="1d")
+        asked = ben.at(valley).ask_councils(text, lasts="2d")
         assert delegate("askCouncils", text, lasts="1d") == asked
-        answer = script("endorse", text, "no", why="Too\nsmall.")
+        answer = script("endorse", text, "no", why="Too\nsmall.", vote=True)
+        assert [(one["title"], one["voted"]) for one in python.get("/ballots")] == [("Valley asks us: A ferry", 1)]
         assert python.get(f"/motions/{answer}")["effect"]["why"] == "Too small."
         assert python.endorse(text, "no") == answer
 

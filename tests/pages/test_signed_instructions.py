@@ -9,6 +9,7 @@ from node.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id
+from tests.busy_communes import AskedCommunes
 from tests.endorsing_federations import found_federation, found_named_commune
 from tests.pages.halls import Phones, run_hall, wait_until_interactive
 
@@ -68,3 +69,52 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
         expect(card).to_contain_text("You said that either is fine")
         expect(page.locator("#wishes li")).to_have_count(1)
         assert bytes(page.evaluate(FETCH, f"{place}/foreign/{format_operation_id(private)}")) == encode({})
+
+
+def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path, real_time_moot):
+    asked = AskedCommunes(12, 3, 3, clock=time.time_ns() // 1_000_000 - 3_600_000)
+    effects = [
+        None,
+        asked.build_answer("no"),
+        *(asked.build_answer() | {name: bytes(32)} for name in ("ballot", "parent")),
+    ]
+    others = [asked.open(effect=effect) for effect in effects]
+    others += [asked.open(hidden=True), asked.open(question={"rule": "consent/1"})]
+    worded, home = asked.open("Sell the house?"), asked.home
+    with (
+        run_hall(tmp_path / "home", others=[home.world, asked.valley.world], warm=real_time_moot) as hall,
+        Phones(browser, hall.url) as phones,
+    ):
+        page, path = phones.of(home.people[1], council="Cedar"), f"/v1/councils/{format_operation_id(home.id)}/ballots"
+        form, dialogs = page.locator("#our-answer"), []
+        page.on("dialog", lambda dialog: (dialogs.append(dialog.message), dialog.dismiss()))
+
+        def press(label, lie=None):
+            page.goto(f"{hall.place(home.world)}/question/{asked.id}")
+            wait_until_interactive(page)
+            if lie:
+                page.evaluate(REPLY_WITH.replace("/asked/", "/votes"), lie)
+            form.locator("details").evaluate_all("(all) => all.forEach((one) => { one.open = true; })")
+            form.get_by_role("button", name=label, exact=True).click()
+
+        def list_votes():
+            ballots = [hall.node.ask("GET", f"{path}/{one['ballot']}") for one in hall.node.ask("GET", path)]
+            return [
+                (one["title"].split(":")[0], one["deadline"], vote["cast"]["choice"])
+                for one in ballots
+                for vote in one["votes"]
+                if vote["cast"]
+            ]
+
+        lies = [("Yes", {"ballots": [format_operation_id(id)]}) for id in others]
+        for label, lie in (*lies, ("Either is fine", {"ballots": [], "opening": True})):
+            press(label, lie)
+            expect(form).to_contain_text("This phone did not sign")
+        assert list_votes() == []
+        press("Yes", {"ballots": [format_operation_id(worded)], "opening": {"texts": ["Sell the van?"]}})
+        expect(form).to_contain_text("You said yes")
+        assert ["Sell the house?" in one for one in dialogs] == [True]
+        assert list_votes() == [("Valley asks us", asked.deadline, "yes")]
+        press("Either is fine")
+        expect(form).to_contain_text("You said that either is fine")
+        assert list_votes() == [("Valley asks us", asked.deadline, "abstain")]

@@ -8,6 +8,7 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from node.api.messages.answer_title import find_answered_question, has_standard_words
 from node.api.messages.attachments import attachment_text, format_version_title, load_title, proposal_title
 from node.api.messages.audience_language import audience_language
 from node.api.messages.instructed_answers import describe_instructed_answer
@@ -111,9 +112,18 @@ def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ball
     """Return the title of the effect that a ballot asks about, or else its opener's title, if that is here.
 
     On the pages, the title of the text that it would adopt or replace comes first, unless the opener's contains it.
-    Commands and programs find a ballot by the opener's title, so they get that alone.
+    Commands and programs find a ballot by the opener's title, so they get that alone. The standard title of a ballot
+    on a question from above is replaced by the subject of that question.
     """
     asked, language = find_asked_effect(service, council, ballot), audience_language(service)
+    if (above := find_answered_question(service, ballot)) and has_standard_words(service, council, ballot):
+        parent, subject = service.councils[above.council], above.body.endorses or b""
+        is_text = subject in parent.talk.proposal_of
+        about = (
+            format_version_title(service, parent, subject) if is_text else describe_ballot_title(service, parent, above)
+        )
+        asker = language.gettext("%(name)s asks us", name=format_one_line(parent.charter.name))
+        return f"{asker}: {about}" if about else asker
     if asked is None:
         own = load_title(service, council, ballot.id, ballot.body.title)
         text = None if language.is_precise else _find_text_title(service, council, ballot)

@@ -1,13 +1,15 @@
 """API routes for texts that member councils have to endorse, and for subjects on which parent councils decide."""
 
-from litestar import get
-from litestar.params import FromPath
+from litestar import get, post
+from litestar.params import FromPath, JSONBody
 from msgspec.structs import replace
 
 from node.api.messages.waiting_details import word_question
 from node.api.queries import endorsements, matters
+from node.api.queries.answer_drafts import plan_answer_votes
 from node.api.queries.endorsement_drafts import parse_subject
 from node.api.routes.dependencies import NodeDependency
+from node.api.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked
 from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer, MattersAnswer
 
 _BASE = "/v1/councils/{council:str}/endorsements"
@@ -35,10 +37,21 @@ def one_endorsement(local: NodeDependency, council: FromPath[str], subject: From
     return answer if worded is None else replace(answer, relay_text=worded[1])
 
 
+@post(f"{_BASE}/{{subject:str}}/votes", status_code=200, sync_to_thread=False)
+def draft_answer_votes(
+    local: NodeDependency, council: FromPath[str], subject: FromPath[str], data: JSONBody[AnswerVotesAsked]
+) -> AnswerVotes:
+    """Return the ballots that a member opens and votes in when answering a parent council's question.
+
+    subject: the id of the ballot in which the parent council asks for an endorsement.
+    """
+    return plan_answer_votes(local, local.get_council(council), parse_subject(subject), data)
+
+
 @get("/v1/councils/{council:str}/matters", sync_to_thread=False)
 def list_matters(local: NodeDependency, council: FromPath[str]) -> MattersAnswer:
     """Return which topics (matters) a council lets its parents decide, and which its member councils let it decide."""
     return matters.build_matters(local.service, local.get_council(council))
 
 
-ROUTES = [list_endorsements, list_matters, one_endorsement]
+ROUTES = [draft_answer_votes, list_endorsements, list_matters, one_endorsement]

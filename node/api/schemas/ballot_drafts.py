@@ -1,6 +1,6 @@
 """The API's request and answer for planning a new ballot."""
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 import msgspec
 
@@ -55,3 +55,23 @@ class BallotDraft(Answer, frozen=True):
     """False while a change of the voters is pending, or a teller is about to ask the same. Wait, and ask again."""
     running: str | None = None
     """The ballot in which the member councils are being asked already. There is nothing to sign then."""
+
+
+class AnswerVotesAsked(Answer, frozen=True, forbid_unknown_fields=True):
+    """A member's answer to a parent council that asks for an endorsement."""
+
+    membership: str
+    """The member who will sign."""
+    answer: Literal["yes", "no", "abstain"]
+    """The answer, which is also the choice in each vote."""
+    skipped: tuple[str, ...] = ()
+    """Ballots in which the member does not want to vote. The plan ignores them."""
+
+
+class AnswerVotes(Answer, frozen=True):
+    """The votes that go with an answer to a parent council. There are none unless the quorum is below half."""
+
+    opening: BallotDraft | None
+    """The ballot to open and to vote in; null if none is needed or possible."""
+    ballots: list[str]
+    """The open ballots for a yes in which the member's vote is missing, or differs from the answer."""

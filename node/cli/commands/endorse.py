@@ -145,6 +145,7 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
 @click.argument("text", metavar="TITLE")
 @click.argument("answer", type=click.Choice(_ANSWERS, case_sensitive=False))
 @click.option("--why", metavar="TEXT", help="The reason for your council's answer. The common council can read it.")
+@click.option("--vote", is_flag=True, help="Also vote for your answer, if your council's quorum is below half.")
 @ballot_deadline_options
 @deciding_options
 @pass_command_context
@@ -155,6 +156,10 @@ def answer(caller: CommandContext, /, text: str, answer: str, **params: Any) -> 
     have agreed, the answer is sent to the common council automatically. To let all members vote on the answer instead,
     add --in or --deadline.
 
+    If your council's quorum is below half, add --vote to answer as the pages do. Your yes or no then also counts in the
+    council's vote on saying yes. If there is none and enough time is left, you start one, which ends 36 hours before
+    the common council's deadline. Abstaining only replaces a vote that you have cast.
+
     If your council has member councils of its own, they are asked to approve the text before your council answers.
 
     You can leave out the word `answer`, and type `moot endorse TITLE yes`.
@@ -163,10 +168,11 @@ def answer(caller: CommandContext, /, text: str, answer: str, **params: Any) -> 
         TITLE: The title of the text, or the first characters of its id.
 
     JSON:
-    One MotionAnswer object. If the command starts a vote, one BallotAnswer object.
+    One MotionAnswer object. With --in or --deadline, or if the question is passed on, one BallotAnswer object.
     """
 
-    is_ballot_requested(params)
+    if is_ballot_requested(params) and params["vote"]:
+        raise click.UsageError("--vote sets the deadline itself. Leave out --in and --deadline.")
     row = pick_text_to_answer(connect_to_node(caller), caller, caller.council, text)
     if row.passes:
         return open_endorsement_ballot(caller, row, {**params, "reason": params["why"]})

@@ -12,7 +12,7 @@ from node.api.messages.reader_context import Reader
 from node.api.messages.repeated_endorsements import describe_repetition
 from node.api.messages.shown_question import build_shown_question
 from node.api.messages.vote_counts import ANSWER_LABELS, format_choice
-from node.api.queries import ballots
+from node.api.queries import answer_ballots, ballots
 from node.api.queries.asked import list_voted_rules
 from node.api.queries.binding_decisions import build_binding_answer, get_endorsement_title
 from node.api.queries.endorsements import get_endorsement
@@ -22,7 +22,9 @@ from node.api.queries.pledges_between_councils import find_matching_ballot, sum_
 from node.api.queries.requested_instructions import list_requested_instructions
 from node.api.schemas.ballots import BallotAnswer, QuestionAnswer, VoterAnswer
 from node.api.schemas.endorsements import EndorsementAnswer
+from node.councils.voters_decide import has_low_quorum
 from node.i18n.languages import Language
+from node.pending.ballots import list_allowed_openers
 from node.web.components.ballot_form import BallotForm, build_ballot_form
 from node.web.components.change import ChangeView
 from node.web.components.decision_path import build_decision_path
@@ -43,6 +45,18 @@ from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
 
+class _OwnVote(NamedTuple):
+    """The accepted ballot on a commune's answer.
+
+    quorum: how many have to vote; None if votes differ in weight.
+    """
+
+    id: str
+    voted: int
+    quorum: int | None
+    deadline: int
+
+
 class QuickAnswer(NamedTuple):
     """What surrounds the buttons with which a member answers an endorsement.
 
@@ -50,6 +64,9 @@ class QuickAnswer(NamedTuple):
     needed: how many have to give the same one.
     own: the reader's answer in English; None if they have given none, or have to give it again.
     repetition: why the communes are asked again; empty the first time.
+    can_vote: whether the charter lets an answer be a vote too.
+    opens: whether the reader's yes or no would open the ballot.
+    lacks_vote: whether the reader has answered, but not voted accordingly.
     """
 
     ballot: str
@@ -59,6 +76,10 @@ class QuickAnswer(NamedTuple):
     own: str | None
     is_decided: bool
     repetition: str
+    can_vote: bool
+    opens: bool
+    lacks_vote: bool
+    vote: _OwnVote | None
 
 
 class _InstructionRow(NamedTuple):
@@ -102,14 +123,31 @@ def build_quick_answer(visit: Visit, ballot: Ballot, endorsement: EndorsementAns
         said = list_requested_instructions(visit.service, home, ballot.id, visit.me)
         own = [one.words for one in said if one.decided and one.own == "yes" and one.words in decided.choices]
     ours = next((one for one in endorsement.councils if one.council == format_operation_id(home.id)), None)
+    running = [] if decided else answer_ballots.list_answer_ballots(visit.service, home, ballot)
+    deciding, vote = answer_ballots.find_deciding_ballot(ballot, running), None
+    if deciding is not None:
+        choices, charter = answer_ballots.map_choices(home, deciding), deciding.charter
+        quorum = (
+            None
+            if charter.shares is not None or charter.ballots.classes
+            else charter.ballots.quorum.needed(len(deciding.roll))
+        )
+        vote = _OwnVote(format_operation_id(deciding.id), len(choices), quorum, deciding.current.deadline)
+    standard = [one for one in running if answer_ballots.is_part_of_question(visit.service, home, one)]
+    lacks_vote = visit.me in answer_ballots.list_missing_voters(home, standard, proposed)
+    is_first = answer_ballots.needs_answer_ballot(visit.service, home, ballot, running)
     return QuickAnswer(
         format_operation_id(ballot.id),
         len({member for one in proposed for member in one.yes | one.apart}),
         len(head.members),
         needed,
-        next((one for one in own if one in ("yes", "no", "abstain")), None),
+        None if lacks_vote else next((one for one in own if one in ("yes", "no", "abstain")), None),
         decided is not None,
         describe_repetition(endorsement, ours, visit.names.language),
+        can_vote=has_low_quorum(home.charter),
+        opens=is_first and visit.me in list_allowed_openers(home),
+        lacks_vote=lacks_vote,
+        vote=vote,
     )
 
 

@@ -51,7 +51,8 @@ def build_question_card(visit: Visit, id: str) -> AnswerForm | None:
         or any(list_ballot_terms(visit, parent, ballot))
     )
     asker = language.gettext("%(name)s asks us", name=endorsement.council_name)
-    until = language.until(ballot.current.deadline, service.clock())
+    deadline = (quick.vote or ballot.current).deadline
+    until = language.until(deadline, service.clock())
     context = {
         "headline": None if quick.is_decided else f"{asker} · {until}",
         "changed": change,
@@ -61,4 +62,4 @@ def build_question_card(visit: Visit, id: str) -> AnswerForm | None:
         "scope": describe_scope_for_commune(visit, parent, get_ballot_matter(parent, ballot)),
         "is_whole": is_short and not has_more,
     }
-    return AnswerForm("question_card.html", context, title, ballot.current.deadline)
+    return AnswerForm("question_card.html", context, title, deadline)

@@ -60,9 +60,11 @@ const formatMotion = async (copy, id) => formatEffect(copy, await findEffect(cop
 async function describeCast(copy, { id, body }, results) {
   const opening = await withShownOptions(await copy.find(body.ballot), copy), choices = results.get(opening.id)?.choices, choice = choices?.get(id) ?? body.choice ?? null;
   const answer = choice === null ? gettext("(not shown)") : (formatChoice(opening, choice) ?? formatFields(choice));
+  const { effect } = opening.body, words = effect && !effect.candidates && (await formatEffect(copy, effect));
   return [
     gettext("Voted on “%(title)s”: %(answer)s.", { title: await readTitle(copy, body.ballot), answer }),
-    opening.body.effect && !opening.body.effect.candidates && `(${await formatEffect(copy, opening.body.effect)})`,
+    // The answer in an instruction could be mistaken for the voter's own.
+    words && (effect.kind === "instruct" ? gettext("If this vote passes, the decision is: %(words)s.", { words }) : `(${words})`),
     body.for && gettext("By proxy, for %(name)s.", { name: await nameMember(body.for, copy) }),
     choices && (choices.has(id) ? gettext("This vote was counted.") : gettext("This vote was not counted.")),
   ].filter(Boolean).join(" ");

@@ -1,0 +1,48 @@
+"""Commands and programs vote on a question from above only if they are told to."""
+
+import time
+from contextlib import closing
+
+import pytest
+import trio
+from folkmoot import Person
+
+from node.councils.council_service import CouncilService
+from node.home.keystore import Keystore
+from node.storage.store import Store
+from protocol.ids import format_operation_id
+from tests.busy_communes import AskedCommunes
+from tests.homes import CHEAP, PASSPHRASE, Home, run_in_thread
+from tests.real_charters import HOUR
+
+pytestmark = pytest.mark.slow
+
+
+def test_an_answer_is_a_vote_only_on_request(tmp_path):
+    asked, home = AskedCommunes(12, clock=time.time_ns() // 1_000_000 - HOUR), Home(tmp_path / "home")
+    for name, who in zip(("ana", "ben"), asked.home.people, strict=False):
+        keystore = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size, who=who: who.device_seed()[:size])
+        keystore.create(name, PASSPHRASE.encode(), who.seed)
+    with closing(Store(home.config.database_path)) as store:
+        envelopes = [one.encode() for tier in asked.tiers for one in tier.world.said]
+        trio.run(CouncilService(store, lambda: 0, bytes(32)).submit, envelopes)
+    with run_in_thread(home.path) as running:
+        ballots = running.node.service.councils[asked.home.id].box.ballots
+
+        def answer(name, *words):
+            return home.sign("--as", name, "endorse", asked.id, *words, "-c", "Cedar")
+
+        answer("ana", "yes", "--vote", "--dry-run")
+        assert not answer("ana", "yes").err
+        assert not ballots
+        assert answer("ana", "yes", "--vote", "--json").json["yes"] == 1
+        (ballot,) = ballots.values()
+        assert ballot.body.deadline == asked.start + (169 - 36) * HOUR
+        assert f"moot ballot cast {format_operation_id(ballot.id)[:10]}" in answer("ben", "no").err
+        program = Person("ben", home.path, passphrase=PASSPHRASE).at("Cedar")
+        program.endorse(asked.id, "no")
+        assert len(ballot.casts) == 1
+        for _ in range(2):
+            program.endorse(asked.id, "no", vote=True)
+        answer("ben", "abstain", "--vote")
+        assert [one.choice for one in ballot.casts.values()] == ["yes", "no", "abstain"]
