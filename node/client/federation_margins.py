@@ -3,8 +3,6 @@
 from node.api.schemas.federation_margin import FederationMarginAnswer
 from node.client.connection import Client, UnknownPath
 
-__all__ = ["fetch_federation_margins"]
-
 
 def fetch_federation_margins(client: Client, council: str) -> list[FederationMarginAnswer]:
     """Return the margins of a council with seats, and of its parents. A node of an earlier release has none."""
