@@ -17,7 +17,7 @@ from node.errors import Refused
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
 def plan_answer_votes(local: NodeContext, council: Council, question: bytes, asked: AnswerVotesAsked) -> AnswerVotes:
@@ -25,7 +25,7 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
 
     An abstention only replaces a vote. Otherwise it would fill the quorum, and one yes could answer for everyone.
     """
-    service, me = local.service, parse_operation_id(asked.membership)
+    service, me = local.service, Membership(parse_operation_id(asked.membership))
     above = next((one for _, one in list_questions(service, council) if one.id == question), None)
     if above is None or not above.endorsing or not is_running(service, above):
         raise Refused("unknown-endorsement", "No common council is asking this council about that now.")
