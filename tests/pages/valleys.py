@@ -68,11 +68,8 @@ class Commune(NamedTuple):
         self.until(lambda: len(self.hall.client.get("/v1/councils", list[CouncilLine])) >= count)
 
 
-@contextlib.contextmanager
-def run_commune(
-    folder: Path, moot: PreloadedMoot, browser: Browser, name: str, *people: Person, **charter: Any
-) -> Iterator[Commune]:
-    """Run a node with a council of these people.
+def found_commune(name: str, *people: Person, **charter: Any) -> World:
+    """Return a council of these people that was founded yesterday.
 
     charter: changes to the usual charter.
     """
@@ -86,9 +83,23 @@ def run_commune(
     )
     for index, who in enumerate(people[1:], 1):
         admit_member(world, who, list(people[:index]))
-    hall = Computer(folder / name, NodeKeys(seed("node", name), teller.seed), warm=moot)
+    return world
+
+
+def run_commune(
+    folder: Path, moot: PreloadedMoot, browser: Browser, name: str, *people: Person, **charter: Any
+) -> contextlib.AbstractContextManager[Commune]:
+    """Run a node with a new council of these people. See `found_commune`."""
+    return run_hall(folder, moot, browser, found_commune(name, *people, **charter))
+
+
+@contextlib.contextmanager
+def run_hall(folder: Path, moot: PreloadedMoot, browser: Browser, world: World, *others: World) -> Iterator[Commune]:
+    """Run the node of a commune's teller, which also has the logs of `others`."""
+    name, teller = world.charter.name, world.teller
+    hall = Computer(folder / name, NodeKeys(seed("node", teller.name), teller.seed), warm=moot)
     (hall.home / "settings.toml").write_text(SETTINGS)
-    hall.hold([wire(one) for one in world.said])
+    hall.hold([wire(one) for council in (world, *others) for one in council.said])
     hall.on()
     try:
         with Phones(browser, hall.url, PhonePool()) as phones:

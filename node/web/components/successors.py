@@ -40,6 +40,8 @@ def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
         people, pending = set(council.head.persons()), council.pending()
         codes = (hall.find_invitation(digits) for digits, _ in hall.invitation_codes.list_valid(council.id))
         first = min(council.invitations.invites, key=council.dag.rows.__getitem__, default=None)
+        if hall.is_device_removed(council, visit.device):  # Returning takes a new key, and so the usual way in.
+            first = None
         yield Successor(
             council,
             format_operation_id(council.id),
@@ -52,7 +54,7 @@ def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
 
 
 def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
-    """Yield `(sentence, address, link text)` for each council that continues this one, and that is open to the reader."""
+    """Yield `(sentence, address, link text)` for each successor that is open to the reader, or lacks the old texts."""
     gettext = visit.names.language.gettext
     for one in list_successors(visit, visit.council.id):
         if one.code or one.is_member:
@@ -60,6 +62,16 @@ def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
                 "%(name)s invites us to continue in %(council)s.", name=one.founder, council=one.council.charter.name
             )
             yield words, f"{visit.path}/continue", gettext("Take a look")
+    for new in filter(None, [visit.council, *(find_own_federation(visit, id) for id in visit.council.head.parents)]):
+        old = None if new.talk.proposals else visit.service.councils.get(find_predecessor(visit.service, new) or b"")
+        if old is None or not old.head.adopted:
+            continue
+        words = gettext("%(council)s has no texts yet.", council=new.charter.name)
+        id, label = format_operation_id(old.id), gettext("Propose the old texts")
+        if old.id in visit.council.head.parents:
+            yield words, f"{visit.path}/continue/{id}", label
+        elif visit.hall.find_membership(old, visit.device) is not None:
+            yield words, f"/c/{id}/continue", label
 
 
 def get_old_council(visit: Visit, id: str) -> Council:

@@ -58,6 +58,7 @@ async def test_hosted_council_continues_and_keeps_its_pages_if_the_new_one_moves
         assert for_all.seed.hex() in await hall.page(ben, "/continue")
 
         old_id, new_id = (format_operation_id(one.council.id) for one in (world, new))
+        assert "has no texts yet" in await hall.page(ada, f"//c/{new_id}")
         editor = await hall.page(ada, f"//c/{new_id}/new?old={old_id}")
         assert "# Quiet &lt;b&gt;hours\n\nFrom ten." in editor
         assert "Never adopted" not in editor
