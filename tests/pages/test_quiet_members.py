@@ -19,8 +19,8 @@ from tests.quiet_councils import PEOPLE, found_cedar
 def test_one_visit_signs_the_ticked_removals_and_a_member_can_stay(browser: Browser, tmp_path: Path) -> None:
     cedar = found_cedar(9, time.time_ns() // 1_000_000)
     with run_hall(tmp_path / "home", others=[cedar]) as hall, Phones(browser, hall.url) as phones:
-        with Client(load_config(tmp_path / "home")) as client:
-            assert fetch_margin(client, format_operation_id(cedar.council.id)).spare == 1
+        client = Client(load_config(tmp_path / "home"))
+        assert fetch_margin(client, format_operation_id(cedar.council.id)).spare == 1
         omar = phones.of(PEOPLE[0], council="Cedar")
         omar.get_by_role("link", name="Can we still decide?").click()
         for name in ("Hugo", "Ines"):

@@ -59,7 +59,9 @@ def build_quiet_rows(visit: Visit, quiet: Mapping[bytes, int]) -> list[QuietMemb
                 quiet[id],
                 council.head.members[id].absent,
                 contact.words if contact else "",
-                motion and build_motion_answer(visit.service, council, visit.names, council.motions[motion.id]),
+                build_motion_answer(visit.service, council, visit.names, council.motions[motion.id])
+                if motion
+                else None,
                 motion is not None and (council.passed(motion.id) or visit.me in council.count(motion).done),
             )
         )

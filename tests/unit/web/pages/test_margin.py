@@ -8,6 +8,7 @@ from node.api.queries.margin import find_margin, list_outdated_signers, list_qui
 from node.i18n.languages import load_language
 from node.maintenance.margin_doctor import examine_margin
 from node.web.notifications.push_messages import build_push_message
+from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import remove
@@ -15,6 +16,7 @@ from tests.page_client import open_pages
 from tests.quiet_councils import PEOPLE, found_cedar, get_membership, write_about_self
 from tests.real_charters import DAY
 from tests.small_councils import Person
+from tests.vectors.assemblies import SHARED_RULES
 from tests.vectors.council_histories import decide
 
 OMAR, NINA, LENA, *_, INES, HUGO = PEOPLE
@@ -62,7 +64,7 @@ def test_removals_that_each_member_signs_in_one_visit_restore_the_margin() -> No
 
 
 def test_one_silent_member_with_half_of_the_shares_locks_the_council() -> None:
-    world = found_cedar(12, shares=1, rules=[NEWEST_RULES, "folkmoot/shares/1"])
+    world = found_cedar(12, shares=1, assembly=SHARED_RULES, rules=[NEWEST_RULES, ASSEMBLY_RULES, SHARES_RULES])
     decide(world, PEOPLE, {"kind": "shares", "shares": [[get_membership(world, HUGO), 11]]})
     world.epoch()
     world.clock += 400 * DAY
@@ -109,11 +111,16 @@ async def test_pages_offer_removals_only_once_enough_have_come_back(tmp_path: Pa
         assert "unless others come back" not in await pages.page(OMAR, "/letters")
         assert 'data-act="remove"' not in await pages.page(OMAR, hugo)
         page = await pages.page(INES, "/margin")
-        assert "we are 1 short" in page and "/continue" in page and "stayMember" in page and "tidyRoll" not in page
+        assert "we are 1 short" in page
+        assert "/continue" in page
+        assert "stayMember" in page
+        assert "tidyRoll" not in page
         write_about_self(world, INES, "I am still here")
         await pages.hears()
         page = await pages.page(OMAR, "/margin")
-        assert page.count('name="left"') == 4 and " checked" not in page and 'href="tel:5550142"' in page
+        assert page.count('name="left"') == 4
+        assert " checked" not in page
+        assert 'href="tel:5550142"' in page
         assert "few to spare" in await pages.page(OMAR)
         assert 'data-act="remove"' in await pages.page(OMAR, hugo)
 
