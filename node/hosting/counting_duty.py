@@ -69,12 +69,13 @@ class CountingDuty:
     def _is_replaced_in(self, council: Council) -> bool:
         """Return whether this server was a teller (vote counter) of the council, and has been replaced.
 
-        Always False for a subgroup or a continuation of the hosted council, whose move must not take the pages away
-        from all other members, and for a council whose members are all councils.
+        Always False for a subgroup, a continuation or a federation. One member can found these, so their move must not
+        take the pages away from all others.
         """
         node: Final = self._node.service.node
         return (
             not council.charter.chooses
+            and council.charters[0].template != "federation"
             and all(teller.node != node for teller in council.head.tellers)
             and self._has_hosted(council)
             and find_predecessor(self._node.service, council) is None

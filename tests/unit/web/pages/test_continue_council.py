@@ -86,3 +86,16 @@ async def test_only_an_own_founding_that_claims_no_computer_is_stored(tmp_path):
 
 def test_rules_of_a_first_day_are_not_copied():
     assert not is_founding_charter(copy_charter(create_founding_charter("Hill", "friends"), "Hill 2", 3, "", "commune"))
+
+
+@pytest.mark.trio
+async def test_hosted_council_keeps_its_pages_if_a_member_moves_a_federation_of_his_own(tmp_path):
+    save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
+    world, (_, ben, *_) = found_test_commune("Hill")
+    async with open_pages(tmp_path, world) as hall:
+        moving, service = await sign_founding(hall, ben, "/above/draft"), hall.node.service
+        assert (await hall.post(ben, "/above/found", wire(moving.said[0])))[0] == 200
+        replace_teller(moving, [ben], "Ben's own")
+        await service.submit([wire(one) for one in moving.said])
+        assert service.councils[moving.council.id].head.tellers[0].node != service.node
+        assert CountingDuty(hall.node, None).is_counting
