@@ -58,7 +58,7 @@ class BusyCommune(BusyCouncil):
         )
         self.remaining = [Person(f"{name} {number}") for number in range(size)]
         self.gone, self.seat, self.rescued = list[bytes](), b"", b""
-        world = self.world
+        self.voters_decide, world = voters_decide, self.world
         invitation = world.invite(world.founder, size)
         for person in self.remaining[1:]:
             request = world.request(invitation, person, named=True)
@@ -111,9 +111,10 @@ class BusyFederation(BusyCouncil):
         return self.council.head.seats[commune.seat].tellers[0][0] != commune.world.teller.key
 
     def needs_suspension(self, commune: BusyCommune) -> bool:
-        """Return whether a commune has a vote, although at least half of its members are gone."""
+        """Return whether a commune has a vote, although too few remain for it to answer."""
         has_vote = self.council.head.members[commune.seat].has_vote
-        return has_vote and len(commune.remaining) <= len(commune.list_gone())
+        left, roll = len(commune.remaining), len(commune.council.head.members)
+        return has_vote and (5 * left < roll if commune.voters_decide else 2 * left <= roll)
 
     def find_delegate(self, commune: BusyCommune) -> Person | None:
         """Return the person whom a commune has chosen, unless she is gone or her term is over."""
@@ -131,6 +132,11 @@ class BusyFederation(BusyCouncil):
             if who and who.device(self.get_device(who)) in member.devices
             if member.has_vote and member.seat.speaks(self.world.clock)
         ]
+
+    def list_unasked(self) -> list[bytes]:
+        """List what waits for the communes, without the texts that they have returned."""
+        head = self.council.head
+        return [*head.pending, *(head.adopted[id].version for id, text in head.referred.items() if not text.returned)]
 
     def ask_communes(self, subject: bytes) -> bytes:
         """Open the ballot that a teller's node opens on a waiting decision, and return its id."""

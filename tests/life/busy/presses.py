@@ -111,7 +111,7 @@ async def decide_federal_text(phones: Phones, valley: BusyFederation, turnout: T
 
 
 async def _endorse(phones: Phones, valley: BusyFederation, turnout: Turnout) -> None:
-    for subject in list(valley.council.head.waiting()):
+    for subject in valley.list_unasked():
         ballot = valley.ask_communes(subject)
         for commune in valley.list_awake():
             await _answer(phones, commune, turnout(commune), format_operation_id(ballot))

@@ -32,7 +32,7 @@ def test_councils_decide_or_are_offered_a_new_start(tmp_path):
 
 
 def test_federations_decide_or_are_offered_a_new_start(tmp_path):
-    assert play_stories(tmp_path, 18, LOCKED_FEDERATION, REPAIRED_FEDERATION) >= {
+    assert play_stories(tmp_path, 18, 129, LOCKED_FEDERATION, REPAIRED_FEDERATION) >= {
         "answers by the votes of a few",
         "renews a mandate by a vote",
         "lets a mandate expire",
@@ -41,6 +41,7 @@ def test_federations_decide_or_are_offered_a_new_start(tmp_path):
         "falls dormant",
         "is suspended",
         "is believed",
+        "its lock looks like dissent",
         "ending: the federation decides",
         "ending: the federation is locked",
     }

@@ -140,6 +140,7 @@ async def test_suspension_is_possible_but_not_suggested_while_the_delegate_takes
     async with open_pages(tmp_path, valley.world) as hall:
         page = await read_page(hall, valley)
     assert "Ask people in Commune 1 and Commune 2 whether they voted no" in page
+    assert "If nothing helps" in page
     assert "taking a break" not in page
     assert "Propose a pause for Commune 2" in find_offers(page)
 
