@@ -1,4 +1,4 @@
-"""The law `no dead end`: those who remain can decide by what the pages offer, or the pages say why not, and offer to
+"""The law `way out`: those who remain can decide by what the pages offer, or the pages say why not, and offer to
 continue.
 
 The verdict comes from a real attempt by everyone who remains. It must not come from the product's margins.
@@ -23,6 +23,7 @@ async def check_council(phones: Phones, commune: BusyCommune) -> None:
 
     No one may have moved away within the last year, since pages cannot know that yet.
     """
+    await presses.finish_removals(phones, commune)
     path, gone, size = f"/c/{commune.id}/margin", commune.list_gone(), len(commune.council.head.members)
     text = await presses.decide_text(phones, commune, commune.remaining)
     spare = await presses.change_rules(phones, commune)

@@ -12,6 +12,7 @@ from typing import Any, Final
 import cbor2
 
 from node.api.queries.instructions import own_instruction
+from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.federations import build_mandate
 from tests.life.busy.councils import BusyCommune, BusyCouncil, BusyFederation
@@ -26,6 +27,7 @@ __all__ = [
     "decide_federal_text",
     "decide_text",
     "fill_mandates",
+    "finish_removals",
     "force_repairs",
     "recall",
     "repair_seats",
@@ -99,6 +101,22 @@ async def tidy(phones: Phones, commune: BusyCommune, people: Sequence[Person]) -
     if commune.list_gone() != gone:
         phones.note(commune, "tidies its roll")
     return len(ticked)
+
+
+async def finish_removals(phones: Phones, commune: BusyCommune) -> None:
+    """Let all who remain agree to the open removals. These may have assents of people who have gone since."""
+    council, gone = commune.council, commune.list_gone()
+    for link in list_links(await phones.read(commune, commune.remaining[0], "/margin")):
+        motion = council.pending().motions.get(parse_operation_id(link.rpartition("/")[2])) if "/m/" in link else None
+        if motion is not None and isinstance(motion.effect, Remove):
+            signed, members = council.count(motion).yes, council.head.persons()
+            others = [who for who in commune.remaining if members[who.key] not in signed]
+            if others and list_forms(await phones.read(commune, others[0], link), "agree"):
+                for who in others:
+                    sign(commune, who, "motion.assent", {"motion": motion.id}, motion.id)
+    phones.wait()
+    if commune.list_gone() != gone:
+        phones.note(commune, "finishes an old removal")
 
 
 async def decide_federal_text(phones: Phones, valley: BusyFederation, turnout: Turnout) -> bool:

@@ -21,9 +21,10 @@ def play_stories(folder, *seeds):
 
 
 def test_councils_decide_or_are_offered_a_new_start(tmp_path):
-    assert play_stories(tmp_path, 2, 4, NARROW_COUNCIL, LOCKED_COUNCIL) >= {
+    assert play_stories(tmp_path, 4, 164, NARROW_COUNCIL, LOCKED_COUNCIL) >= {
         "adopts a text by a vote",
         "tidies its roll",
+        "finishes an old removal",
         "is warned in time",
         "ending: the council decides",
         "ending: the council only adopts texts",
