@@ -5,13 +5,14 @@ import re
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import compress, zip_longest
 from shutil import get_terminal_size
 from typing import TYPE_CHECKING, Any, TextIO, TypeVar
 
 import click
 
 from node.parsing.durations import ZONED_TIME_FORMAT, format_duration, format_local_time
-from node.support.text_width import measure_width, pad_text
+from node.support.text_width import measure_width, pad_text, wrap_text
 from node.texts.invisible import reveal_invisible
 from node.texts.paragraphs import normalize_line_breaks
 
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
 _T = TypeVar("_T")
 _ID_PREFIX = "bafyrei"
 _SHORT_ID_LENGTH = 15
+_GAP = "  "
+_MIN_WRAPPED_WIDTH = 14
 _ONE_LINE = str.maketrans(dict.fromkeys("\n\t\u2028\u2029", " "))
 # Characters that change the reading direction. A name that contains one can make a line appear to say something else.
 _BIDI_CONTROLS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
@@ -99,21 +102,90 @@ def style_text(text: str, stream: TextIO, **style: Any) -> str:
     return click.style(text, **style) if has_colour else text
 
 
+def terminal_width() -> int:
+    """Return how many columns stdout has. There is no limit in a pipe, or if the terminal does not tell its size."""
+    return get_terminal_size((sys.maxsize, 0)).columns if sys.stdout.isatty() else sys.maxsize
+
+
+def print_wrapped(lines: Iterable[str] | str, *, hang: int = 2, **style: Any) -> None:
+    """Print lines to stdout. For a terminal, wrap them between words, but never within a `moot` command.
+
+    hang: by how many columns the rest of a line is indented further than its start.
+    style: as for `style_text`.
+    """
+    width = terminal_width()
+    for text in [lines] if isinstance(lines, str) else lines:
+        for line in _strip_controls(text).split("\n"):
+            margin = " " * (len(line) - len(line.lstrip(" ")) + hang)
+            for part in [line] if measure_width(line) <= width else wrap_text(line, width, margin):
+                click.echo(style_text(part, sys.stdout, **style) if style else part)
+
+
 def print_columns(rows: Sequence[Sequence[str]], headings: Sequence[str] = ()) -> None:
-    """Print rows with aligned columns. A terminal also gets the `headings`, and colour."""
+    """Print rows with aligned columns. A terminal also gets the `headings`, and colour.
+
+    Nothing is cut to fit a terminal. The widest columns are wrapped, and if that is not enough, each row is printed as
+    a block with one cell on each line.
+    """
     table = [[_strip_controls(cell).translate(_ONE_LINE) for cell in row] for row in rows]
-    has_headings = bool(table and headings) and sys.stdout.isatty()
-    if has_headings:
-        columns = zip(headings, zip(*table, strict=True), strict=True)
-        table.insert(0, [heading.upper() if any(cells) else "" for heading, cells in columns])
-    widths = [max(map(measure_width, column)) for column in zip(*table, strict=True)]
-    for index, row in enumerate(table):
-        cells = [pad_text(cell, width) for cell, width in zip(row, widths, strict=True)]
-        if has_headings and not index:
-            click.echo(style_text("  ".join(cells).rstrip(), sys.stdout, bold=True))
-        else:
-            cells = [style_text(cell, sys.stdout, fg="cyan") if _SHORT_ID.fullmatch(cell) else cell for cell in cells]
-            click.echo("  ".join(cells).rstrip())
+    titles: list[str] = []
+    if table and sys.stdout.isatty():
+        is_filled = [any(column) for column in zip(*table, strict=True)]
+        table = [list(compress(row, is_filled)) for row in table]
+        titles = [heading.upper() for heading in compress(headings, is_filled)]
+    widths = _fit_columns([titles, *table] if titles else table, terminal_width())
+    if widths is None:
+        _print_blocks(table, titles)
+        return
+    if titles:
+        _print_row(titles, widths, is_heading=True)
+    for row in table:
+        _print_row(row, widths)
+
+
+def _fit_columns(table: Sequence[Sequence[str]], limit: int) -> list[int] | None:
+    """Return the width of each column, or None if the table cannot be wrapped legibly to `limit` columns."""
+    columns = list(zip(*table, strict=True))
+    widths = [max(map(measure_width, column)) for column in columns]
+    excess = sum(widths) + len(_GAP) * (len(widths) - 1) - limit
+    if excess <= 0:
+        return widths
+    least = [
+        max(_MIN_WRAPPED_WIDTH, *(measure_width(part) for cell in column for part in _wrap_cell(cell, 1)))
+        for column in columns
+    ]
+    for _ in range(excess):
+        shrinkable = [index for index, width in enumerate(widths) if width > least[index]]
+        if not shrinkable:
+            return None
+        widths[max(shrinkable, key=widths.__getitem__)] -= 1
+    return widths
+
+
+def _wrap_cell(cell: str, width: int) -> list[str]:
+    margin = " " * (len(cell) - len(cell.lstrip(" ")))
+    return [cell] if measure_width(cell) <= width else wrap_text(cell, width, margin)
+
+
+def _print_row(row: Sequence[str], widths: Sequence[int], *, is_heading: bool = False) -> None:
+    for parts in zip_longest(*map(_wrap_cell, row, widths), fillvalue=""):
+        cells = map(pad_text, parts, widths)
+        line = _GAP.join(
+            style_text(cell, sys.stdout, fg="cyan") if _SHORT_ID.fullmatch(cell) else cell for cell in cells
+        )
+        click.echo(style_text(line.rstrip(), sys.stdout, bold=True) if is_heading else line.rstrip())
+
+
+def _print_blocks(table: Sequence[Sequence[str]], titles: Sequence[str]) -> None:
+    """Print the first cell of each row as a heading, and the other cells below it, each after its column's title."""
+    label_width = max((measure_width(title + _GAP) for title in titles[1:]), default=0)
+    for first, *cells in table:
+        print_wrapped(first, bold=True)
+        for title, cell in zip_longest(titles[1:], cells, fillvalue=""):
+            if cell:
+                line = f"  {pad_text(title.lower(), label_width)}{cell}"
+                fits_beside = max(map(measure_width, _wrap_cell(cell, 1))) + label_width + 2 <= terminal_width()
+                print_wrapped(line, hang=label_width if fits_beside else 2)
 
 
 def print_note_fields(fields: Mapping[str, str]) -> None:
@@ -131,7 +203,7 @@ def _strip_controls(text: str) -> str:
 def print_tree(
     items: Sequence[_T], describe: Callable[[_T], str], get_children: Callable[[_T], Sequence[_T]], prefix: str = ""
 ) -> None:
-    """Print a tree with box-drawing characters, one line for each item.
+    """Print a tree with box-drawing characters. Each item has one line, which is wrapped to fit a terminal.
 
     items: the items at the top level.
     describe: returns the text for an item.
@@ -140,8 +212,10 @@ def print_tree(
     """
     for position, item in enumerate(items, start=1):
         is_last = position == len(items)
-        print_lines(f"{prefix}{'└─ ' if is_last else '├─ '}{describe(item)}")
-        print_tree(get_children(item), describe, get_children, f"{prefix}{'   ' if is_last else '│  '}")
+        below = f"{prefix}{'   ' if is_last else '│  '}"
+        first, *rest = _wrap_cell(describe(item), terminal_width() - len(below))
+        print_lines([f"{prefix}{'└─ ' if is_last else '├─ '}{first}", *(below + line for line in rest)])
+        print_tree(get_children(item), describe, get_children, below)
 
 
 def separate_groups(items: Sequence[_T], key: Callable[[_T], object]) -> Iterator[list[_T]]:
@@ -162,7 +236,7 @@ def start_group(heading: str) -> str:
     """
     if not sys.stdout.isatty():
         return f"{heading}  "
-    print_lines(heading)
+    print_wrapped(heading, hang=4)
     return "  "
 
 
