@@ -1,4 +1,4 @@
-"""Exchange the offers of communes' computers to count the votes of a parent council.
+"""Exchange the offers of computers to count votes: a commune's for its parent, and a member's for their council.
 
 A computer offers itself only after its owner has confirmed that it stays on, because two sleeping tellers of four stop
 a federation. The offer travels in the commune's application, and alone once the commune has a seat. It changes nothing
@@ -99,6 +99,20 @@ def list_offers(
     return list(offers.values())
 
 
+def list_member_offers(service: CouncilSource, council: Council) -> list[TellerKeys]:
+    """Return the offers of the computers that a council's own members have listed."""
+    offers = ((node, service.seat_applications.offers.get((council.id, node))) for node in list_member_nodes(council))
+    return [offer for node, offer in offers if offer is not None and offer.node == node]
+
+
+def list_member_nodes(council: Council) -> list[bytes]:
+    """Return the nodes that voting members can offer. Groups and federations take their tellers from communes."""
+    first = council.charters[0]
+    if council.head.seats or first.chooses or first.template == "federation":
+        return []
+    return sorted({node for member in council.head.members.values() if member.has_vote for node in member.nodes})
+
+
 def _list_communes(service: CouncilSource, parent: Council) -> list[tuple[bytes | None, EpochLink]]:
     """Return the seat and the latest trusted epoch of each commune. A rescue counts only once it is believed."""
     communes: dict[bytes, tuple[bytes | None, EpochLink]] = {
@@ -137,7 +151,7 @@ def _find_doubtful_keys(tellers: list[TellerKeys]) -> set[bytes]:
 
 
 class TellerOfferExchange:
-    """Sends this node's offers to the parents in which its councils have seats, and keeps the offers of other nodes.
+    """Sends this node's offers to its councils and their parents, and keeps the offers of other nodes.
 
     send: (peer, parent council, data) -> whether the peer has received it, or its refusal.
     contact: starts connecting to a peer.
@@ -160,10 +174,12 @@ class TellerOfferExchange:
         return self._sign(parent) if self._sign is not None and get_stays_on(self._service) else None
 
     async def send_own(self, parent: Council, connected: set[bytes]) -> None:
-        """Send the owner's answer to a council's nodes, if this node is a teller of one of its seated communes."""
+        """Send the owner's answer to a council's nodes, if this node is a member's, or a seated commune's teller."""
+        if get_stays_on(self._service) is None:
+            return
         own = self._service.node
         nodes = {node for seat in parent.head.seats for _, node in find_followed_epoch(parent, seat).tellers}
-        if own not in nodes or get_stays_on(self._service) is None:
+        if own not in nodes and own not in list_member_nodes(parent):
             return
         data, now = pack_offer(parent.id, self.build_own(parent.id)), trio.current_time()
         self.receive(parent, data, own)
@@ -181,13 +197,15 @@ class TellerOfferExchange:
                     self._delivered[peer, parent.id] = data, now
 
     def receive(self, parent: Council, data: bytes, peer: bytes) -> Refusal | None:
-        """Save the offer that a commune's teller makes in `data`, or that it makes none. Refuse other nodes."""
+        """Save the offer in `data`, or that there is none. Refuse all but members' nodes and communes' tellers."""
         applications = self._service.seat_applications
         links = [link for _, link in _list_communes(self._service, parent)]
         links += [application.link for id, application in applications.list_all() if id == parent.id]
         nodes = {node for link in links for _, node in link.tellers}
+        if self._sign is not None:  # A hosted council sleeps, so it must not be advised to become one of four.
+            nodes.update(list_member_nodes(parent))
         if peer not in nodes:
-            return Refusal("offer-node", "Only the tellers of a council's member councils can offer to count for it.")
+            return Refusal("offer-node", "Only the computers of a council's members can offer to count for it.")
         if applications.note_offer(parent.id, peer, read_offer(data, parent.id)):
             for key in [(id, node) for id, node in applications.offers if id == parent.id and node not in nodes]:
                 del applications.offers[key]

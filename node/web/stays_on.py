@@ -1,4 +1,4 @@
-"""Ask this computer's owner whether it stays on, and so may count the votes of a federation (`stays_on.html`)."""
+"""Ask this computer's owner whether it stays on, and so may count votes (`stays_on.html`, `offer_computer.html`)."""
 
 from typing import NamedTuple
 
@@ -8,7 +8,7 @@ from litestar.params import JSONBody
 from node.api.queries.seats import is_common_council
 from node.api.schemas import Accepted
 from node.api.schemas.nodes import StaysOnAsked
-from node.federation.teller_offers import get_stays_on, list_counted_communes, set_stays_on
+from node.federation.teller_offers import get_stays_on, list_counted_communes, list_member_nodes, set_stays_on
 from node.web.auth.local_users import find_request_user, is_administrator
 from node.web.visits import AccessDenied, Visit, VisitDependency
 
@@ -37,6 +37,13 @@ def find_stays_on_question(visit: Visit, *, only_if_due: bool = False) -> StaysO
     # After a rescue no member has listed the computer, so a delegate has to tell its owner.
     is_delegate = any(person == visit.person for one in head.mandates.values() for person, *_ in one.delegates)
     return StaysOnQuestion(answer, is_owner, is_hosted) if is_owner or is_delegate or not only_if_due else None
+
+
+def can_offer_computer(visit: Visit) -> bool:
+    """Return whether the reader can offer this computer to count the votes of their own council."""
+    if any(visit.hall.local.network.is_resting(teller.node) for teller in visit.council.head.tellers):
+        return False  # A hosted council takes no offers.
+    return visit.service.node in list_member_nodes(visit.council) and _is_owner(visit)
 
 
 def _is_owner(visit: Visit) -> bool:

@@ -18,7 +18,7 @@ from node.api.queries.tellers import find_former_administrator
 from node.api.queries.unheard_seats import list_believable_epochs
 from node.api.schemas.teller_exchange import TellerExchangeAnswer
 from node.councils.lost_epochs import index_carried_epochs, walk_back
-from node.federation.teller_offers import CommuneOffer, list_offers
+from node.federation.teller_offers import CommuneOffer, list_member_offers, list_offers
 from node.i18n.languages import gettext_noop
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -55,16 +55,17 @@ def plan_teller_exchange(local: NodeContext, council: Council) -> TellerExchange
     """Return the advice for a council that has lost a teller, or could have four.
 
     None if there is none, or while working tellers ask the member councils about a change. A council with one teller
-    and no member councils has nothing to keep and no offers, so it gets none either.
+    and no member councils has nothing to keep, so it is only advised to add three that its members offer.
     """
     head = council.head
-    if (len(head.tellers) == 1 and not head.seats) or not council.entitled(local.service.node):
+    is_sole = len(head.tellers) == 1 and not head.seats
+    if (is_sole and not list_member_offers(local.service, council)) or not council.entitled(local.service.node):
         return None
     is_asking = any(isinstance(one.effect, TellersChange) for one in head.pending.values())
     if is_asking and find_silence_start(local, council) is None:
         return None
     leaving = _find_leaving(local, council)
-    if not leaving and len(head.tellers) >= TELLER_PROFILES["4"].n:
+    if (leaving and is_sole) or (not leaving and len(head.tellers) >= TELLER_PROFILES["4"].n):
         return None
     profiles = ["4"] if len(head.tellers) < TELLER_PROFILES["4"].n else []
     if leaving:
@@ -74,7 +75,7 @@ def plan_teller_exchange(local: NodeContext, council: Council) -> TellerExchange
             profiles += [name for name in _SMALLER_PROFILES if TELLER_PROFILES[name].n < len(head.tellers)]
     kept = _find_kept_keys(local, council, leaving)
     if kept is not None:
-        available = [*kept, *_list_spares(local, council, kept)]
+        available = [*kept, *_list_spares(local, council, kept), *_list_member_spares(local, council, kept)]
         for profile in profiles:
             if (size := TELLER_PROFILES[profile].n) <= len(available):
                 joining = [keys.node for keys in available[len(kept) : size]]
@@ -178,6 +179,7 @@ def _find_kept_keys(local: NodeContext, council: Council, leaving: Container[byt
     """Return the tellers that stay. None if one lacks a proof, since those of the founding cannot be used again."""
     appointed = find_reappointment(local, council)
     known = [_build_own_keys(local, council), *(offer.teller for offer in _list_offers(local, council))]
+    known += list_member_offers(local.service, council)
     proofs = {(keys.key, keys.node): keys for keys in (*known, *(appointed.tellers if appointed else ()))}
     kept = [(teller.key, teller.node) for teller in council.head.tellers if teller.node not in leaving]
     return [proofs[pair] for pair in kept] if all(pair in proofs for pair in kept) else None
@@ -197,6 +199,18 @@ def _list_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -
         keys = offer.teller
         if offer.council in communes and offer.shares_with is None and keys.node in reachable and keys.key not in taken:
             taken.add(keys.key)
+            spares.append(keys)
+    return spares
+
+
+def _list_member_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -> list[TellerKeys]:
+    """List the offers of members' reachable computers. No one gets a second teller: two of four can stop the count."""
+    head, spares = council.head, list[TellerKeys]()
+    reachable = {local.service.node, *local.network.list_connected_peers()} - {one.node for one in head.tellers}
+    for keys in list_member_offers(local.service, council):
+        siblings = {node for member in head.members.values() if keys.node in member.nodes for node in member.nodes}
+        is_independent = all(one.node not in siblings and one.key != keys.key for one in (*kept, *spares))
+        if keys.node in reachable and is_independent:
             spares.append(keys)
     return spares
 

@@ -19,6 +19,7 @@ from node.api.queries.teller_exchange import (
 )
 from node.api.queries.teller_replacements import find_reappointment
 from node.api.queries.teller_silence import find_silence_start
+from node.federation.teller_offers import get_stays_on, list_member_offers
 from node.web.components.teller_offers import list_shown_offers
 from node.web.components.tellers import (
     can_become_teller,
@@ -28,6 +29,7 @@ from node.web.components.tellers import (
     list_teller_status,
 )
 from node.web.rendering import get_reader, render_page
+from node.web.stays_on import can_offer_computer
 from node.web.visits import Visit, VisitDependency
 from protocol.council.council import Council
 from protocol.council.operations.kinds import TellersChange
@@ -70,6 +72,9 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         counts=tellers,
         ours=next((teller for teller in tellers if teller.here), None),
         may=is_eligible,
+        can_offer=is_eligible and can_offer_computer(visit),
+        is_offered=get_stays_on(local.service),
+        offered=_list_offered_computers(visit),
         own=_show_change(visit, plan_own_change(local, council)) if is_eligible else None,
         reasons=describe_exchange(exchange, visit.names) if exchange else [],
         prepared=_show_change(visit, exchange.change) if exchange and exchange.change else None,
@@ -94,6 +99,14 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         person=council.head.members[visit.me].seat is None,
         alone=len(council.head.members) == 1,
     )
+
+
+def _list_offered_computers(visit: Visit) -> list[tuple[str, bool]]:
+    """Return the name of each member's computer that offers to become a teller, and whether it is reached."""
+    reached = {visit.service.node, *visit.hall.local.network.list_connected_peers()}
+    counting = {teller.node for teller in visit.council.head.tellers}
+    nodes = [keys.node for keys in list_member_offers(visit.service, visit.council) if keys.node not in counting]
+    return [(visit.names.computer(node), node in reached) for node in nodes]
 
 
 def _count_needed_signatures(council: Council) -> int:
