@@ -31,10 +31,16 @@ def list_ballots(local: NodeDependency, council: FromPath[str], since: FromQuery
 
 
 @get(f"{_BASE}/ballots/{{ballot:str}}", sync_to_thread=False)
-def one_ballot(local: NodeDependency, council: FromPath[str], ballot: FromPath[str]) -> BallotAnswer:
-    """Return one ballot: its question and rules, the state of each vote, which tellers agreed to count, the result."""
+def one_ballot(
+    local: NodeDependency, council: FromPath[str], ballot: FromPath[str], voter: FromQuery[str | None] = None
+) -> BallotAnswer:
+    """Return one ballot: its question and rules, the state of each vote, which tellers agreed to count, the result.
+
+    voter: a membership id, to leave all other voters out of `votes`.
+    """
     target = local.get_council(council)
-    return ballots.build_ballot_answer(local.service, target, ballots.get_ballot(target, parse_operation_id(ballot)))
+    found = ballots.get_ballot(target, parse_operation_id(ballot))
+    return ballots.build_ballot_answer(local.service, target, found, voter=parse_operation_id(voter) if voter else None)
 
 
 @post(f"{_BASE}/ballots/draft", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)
