@@ -1,7 +1,6 @@
 """What differs between Linux, macOS and Windows.
 
-A node runs on Linux and macOS. On Windows only the commands that check files work, so every module that they load must
-be importable there: only this module imports `fcntl` and `termios`, and only where they are used.
+Only this package imports `fcntl` and `termios`, or calls Windows directly.
 
 What exists only on Linux has modules of its own, which report when it is missing: systemd, the kernel's keyring, the
 router's hardware address, and hosting.
@@ -9,17 +8,28 @@ router's hardware address, and hosting.
 
 import errno
 import os
+import signal
+import socket
 import sys
 import time
 from contextlib import suppress
 from ipaddress import ip_address
 from pathlib import Path
-from typing import BinaryIO, Final
+from typing import Any, BinaryIO, Final
 
 from node.errors import Refused
 
-WINDOWS_COMMANDS: Final = frozenset({"certificate", "count", "verify"})
-"""The top-level commands that can work without a node and its data folder."""
+if sys.platform == "win32":
+    from node.support.system import windows
+
+IS_WINDOWS: Final = sys.platform == "win32"
+DETACHED: Final[dict[str, Any]] = {"creationflags": 0x0800_0200} if IS_WINDOWS else {"start_new_session": True}
+"""The arguments of `Popen` for a process that outlives its terminal.
+
+On Windows they are CREATE_NO_WINDOW and CREATE_NEW_PROCESS_GROUP. With DETACHED_PROCESS, each child would open a window.
+"""
+_WINDOWS_USER: Final = 1
+_BUSY_FILE_PAUSES: Final = (0.01, 0.05, 0.1, 0.3, 0.5, 1.0) if IS_WINDOWS else ()  # s
 _PROCESSES: Final = Path("/proc")
 _IPV4_MAPPED_PREFIX: Final = "0000000000000000FFFF0000"
 """Linux's prefix for an IPv4 address, if a program uses it as an IPv6 address."""
@@ -33,14 +43,10 @@ def _is_linux() -> bool:
     return sys.platform == "linux"
 
 
-def check_node_support() -> None:
-    """Raise `Refused` if no node can run on this system, and say what works instead."""
-    if sys.platform == "win32":
-        raise Refused(
-            "system",
-            "This command needs Linux or macOS. On Windows, these commands work: 'moot certificate verify FILE', "
-            "'moot verify FILE' and 'moot count FILE'. To take part in a council, open its web pages in your browser.",
-        )
+def check_linux_command(name: str) -> None:
+    """Raise `Refused` on Windows, for the command `name`, which sets up a server."""
+    if IS_WINDOWS:
+        raise Refused("system", f"'moot {name}' needs Linux.")
 
 
 def check_hosting_support() -> None:
@@ -64,15 +70,19 @@ def read_steady_clock() -> int:
 
     Setting the clock does not change this.
     """
+    if sys.platform == "win32":
+        return windows.read_uptime()
     # On macOS, CLOCK_MONOTONIC includes sleep. On Linux it does not.
     return time.clock_gettime_ns(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)) // 1_000_000
 
 
 def lock_file(file: int | BinaryIO, *, shared: bool = False, wait: bool = False) -> None:
-    """Lock an open file or folder until it is closed.
+    """Lock an open file, or a folder from `open_folder`, until it is closed.
 
     Raise `BlockingIOError` if another lock is in the way, unless `wait` is set, and `OSError` if the disk has no locks.
     """
+    if sys.platform == "win32":
+        return windows.lock_file(file if isinstance(file, int) else file.fileno(), shared=shared, wait=wait)
     import fcntl
 
     fcntl.flock(file, (fcntl.LOCK_SH if shared else fcntl.LOCK_EX) | (0 if wait else fcntl.LOCK_NB))
@@ -92,6 +102,93 @@ def sync_file(descriptor: int) -> None:
     os.fsync(descriptor)
 
 
+def open_folder(folder: Path) -> int:
+    """Return a descriptor with which `lock_file` locks a folder. Raise `OSError` if that fails."""
+    if sys.platform == "win32":  # Only files can be locked. This one is deleted when the last process closes it.
+        return os.open(folder / ".folkmoot-lock", os.O_RDWR | os.O_CREAT | os.O_TEMPORARY)
+    return os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
+
+
+def sync_names(folder: Path) -> None:
+    """Wait until the names in a folder are on disk. Raise `OSError` if that fails. Windows does not promise this."""
+    if sys.platform == "win32":
+        with suppress(OSError):
+            windows.flush_folder(folder)
+        return
+    descriptor = open_folder(folder)
+    try:
+        sync_file(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def move_into_place(new: Path, path: Path) -> None:
+    """Rename `new` to `path`, which may exist. On Windows, wait up to two seconds for readers and virus scanners."""
+    for pause in _BUSY_FILE_PAUSES:
+        with suppress(PermissionError):
+            new.replace(path)
+            return
+        time.sleep(pause)
+    new.replace(path)
+
+
+def read_change_stamp(path: Path) -> int:
+    """Return a number that changes whenever a file does. On Windows, `st_ctime` is the time of its creation."""
+    if sys.platform == "win32":
+        return windows.read_change_time(path)
+    return path.stat().st_ctime_ns
+
+
+def read_mode(path: Path) -> int:
+    """Return the mode of a file or folder. Windows has none: there it is that of a private file."""
+    mode = path.stat().st_mode
+    return mode & ~0o077 if IS_WINDOWS else mode
+
+
+def get_user() -> int:
+    """Return the id of this program's user. On Windows it is a fixed number, and not root's."""
+    if sys.platform == "win32":
+        return _WINDOWS_USER
+    return os.geteuid()
+
+
+def reserve_address(listener: socket.socket) -> None:
+    """Let a socket bind a port that was just closed, but none in use. On Windows, SO_REUSEADDR would allow both."""
+    listener.setsockopt(socket.SOL_SOCKET, getattr(socket, "SO_EXCLUSIVEADDRUSE", socket.SO_REUSEADDR), 1)
+
+
+def list_stop_signals() -> list[signal.Signals]:
+    """Return the signals, apart from Ctrl+C, that ask a program to end. Under nohup, SIGHUP has to stay ignored."""
+    hangup = signal.Signals["SIGBREAK" if IS_WINDOWS else "SIGHUP"]
+    return [signal.SIGTERM, *([] if signal.getsignal(hangup) is signal.SIG_IGN else [hangup])]
+
+
+def accept_stop_requests(home: Path) -> None:
+    """Let `request_stop` reach this process, which runs the node of the data folder `home`, as SIGTERM."""
+    if sys.platform == "win32":
+        windows.forward_stop_requests(home)
+
+
+def request_stop(process: int, lock: Path) -> bool:
+    """Ask the node that holds a lock file to stop. Return False if it is not the process with this id here."""
+    if sys.platform == "win32":  # There, `os.kill` would end the process at once.
+        return windows.request_stop(process, lock.parent)
+    if not has_file_open(process, lock):
+        return False
+    with suppress(ProcessLookupError):  # The node may have just exited.
+        os.kill(process, signal.SIGTERM)
+    return True
+
+
+def has_terminal() -> bool:
+    """Return whether there is a terminal to ask for a passphrase, even if stdin is a file, such as an invitation."""
+    try:
+        os.close(os.open("CONIN$" if IS_WINDOWS else "/dev/tty", os.O_RDWR | getattr(os, "O_NOCTTY", 0)))
+    except OSError:
+        return False
+    return True
+
+
 def enlarge_pipe(descriptor: int, size: int) -> None:
     """Let a pipe hold `size` bytes, if the system allows that. Linux limits the total for each user."""
     if sys.platform == "linux":
@@ -103,6 +200,8 @@ def enlarge_pipe(descriptor: int, size: int) -> None:
 
 def count_typed_bytes() -> int:
     """Return how many bytes were typed at the terminal and not read yet, or 0 if there is no terminal."""
+    if sys.platform == "win32":
+        return 0  # There, early input is neither shown nor discarded.
     import fcntl
     import termios
 
@@ -117,6 +216,8 @@ def read_parent_command() -> list[str]:
 
     An interactive shell gives each typed command a job (a process group) of its own.
     """
+    if sys.platform == "win32":
+        return []
     parent = os.getppid()
     try:
         if os.getpgid(parent) != os.getpgrp():
@@ -154,10 +255,12 @@ def has_file_open(process: int, file: Path) -> bool:
 def find_connection_user(client: Endpoint, server: Endpoint) -> int | None:
     """Return the id of the local user whose program has connected from `client` to `server`, or None if there is none.
 
-    macOS shows a user only their own connections, so there the result is this program's user or None.
+    On macOS and Windows, the result is this program's user or None.
     """
+    if sys.platform == "win32":
+        return get_user() if windows.is_own_connection(client, server) else None
     if not _is_linux():
-        return os.geteuid() if _is_own_connection(client, server) else None
+        return get_user() if _is_own_connection(client, server) else None
     endpoints = [_format_endpoint(*client), _format_endpoint(*server)]
     mapped = [_IPV4_MAPPED_PREFIX + endpoint for endpoint in endpoints]
     for table in ("tcp", "tcp6"):
@@ -182,7 +285,7 @@ def _is_own_connection(client: Endpoint, server: Endpoint) -> bool:
 
     for process in psutil.process_iter():
         with suppress(psutil.Error):  # The process has ended, or is protected.
-            if process.uids().effective != os.geteuid():
+            if process.uids().effective != get_user():
                 continue
             for connection in process.net_connections("tcp"):
                 ends = [
