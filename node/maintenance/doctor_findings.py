@@ -40,6 +40,6 @@ def name_council_in(finding: Finding, council: str) -> Finding:
 
     return replace(
         finding,
-        message=add_council_option(finding.message, council, needs_council),
-        advice=finding.advice and add_council_option(finding.advice, council, needs_council),
+        message=add_council_option(finding.message, council[:15], needs_council),
+        advice=finding.advice and add_council_option(finding.advice, council[:15], needs_council),
     )

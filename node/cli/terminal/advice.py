@@ -12,7 +12,7 @@ _BETWEEN_COUNCILS: Final = ("seat", "mandate", "review", "endorse")
 
 
 def remember_council(council: str) -> None:
-    """Record the id of the first council that the running command chooses among several."""
+    """Record what follows `-c` for the first council that the running command chooses among several."""
     if (ctx := click.get_current_context(silent=True)) is not None:
         ctx.meta.setdefault(_CHOSEN, council)
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from fractions import Fraction
 
 from node.features.count.counting import CountedElection
-from node.support.text_width import measure_width, pad_text
+from node.support.text_width import cut_text, measure_width, pad_text
 from protocol.counting.approval import SumRound
 from protocol.counting.elections import BudgetElection
 from protocol.counting.majority_judgement import JudgementRound
@@ -41,14 +41,6 @@ def _draw_bar(value: float, maximum: float, width: int) -> str:
     return "█" * (eighths // 8) + (_EIGHTHS[eighths % 8] if eighths % 8 else "")
 
 
-def _shorten_name(name: str, width: int) -> str:
-    if measure_width(name) <= width:
-        return name
-    while measure_width(name) >= width:
-        name = name[:-1]
-    return name + "…"
-
-
 def _measure_names(counted: CountedElection, numbers: Sequence[int], width: int) -> int:
     """Return the width of the column of names: that of the longest one, but at most a third of the whole width.
 
@@ -74,13 +66,13 @@ def _draw_stages(counted: CountedElection, width: int) -> str:
         quota = ""
         if number == 1 and stage.quota is not None:
             quota = f" (quota {stage.quota:.0f} of {sum(stage.votes):.12g} valid votes)"
-        lines.append(f"{number}. {_shorten_name(stage.title, width - 5)}{quota}")
+        lines.append(f"{number}. {cut_text(stage.title, width - 5)}{quota}")
         for candidate in order:
             if stage.votes[candidate] <= 0 and candidate != stage.source:
                 continue
             gain = dict(stage.moves).get(candidate, 0.0)
             suffix = "  elected" if candidate in stage.elected else f"  +{_format_votes(gain)}" if gain > 0 else ""
-            name = pad_text(_shorten_name(counted.get_label(candidate), name_width), name_width)
+            name = pad_text(cut_text(counted.get_label(candidate), name_width), name_width)
             bar = _draw_bar(stage.votes[candidate], maximum, bar_width)
             lines.append(f"  {name} {bar}{' ' if bar else ''}{_format_votes(stage.votes[candidate])}{suffix}")
         if stage.gone > 0:
@@ -102,7 +94,7 @@ def _draw_matrix(counted: CountedElection, round: SchulzeRound, width: int) -> s
     name_width = _measure_names(counted, order, width)
     lines = [" " * (name_width + 5) + "".join(f"{number:>{cell - 1}} " for number in range(1, len(order) + 1))]
     for row, a in enumerate(order):
-        text = f"{row + 1:>3}. {pad_text(_shorten_name(counted.get_label(a), name_width), name_width)}"
+        text = f"{row + 1:>3}. {pad_text(cut_text(counted.get_label(a), name_width), name_width)}"
         for column, b in enumerate(order):
             won = round.pairwise[a][b] > round.pairwise[b][a]
             text += f"{'· ' if a == b else cells[row][column] + ('*' if won else ' '):>{cell}}"
@@ -116,13 +108,13 @@ def _draw_budget(counted: CountedElection, width: int) -> str:
     max_cost = float(max((line.cost for line in projects), default=Fraction(1)))
     lines: list[str] = []
     for line in projects:
-        lines.append(_shorten_name(f"{'✓' if line.bought else ' '} {counted.get_label(line.project)}", width))
+        lines.append(cut_text(f"{'✓' if line.bought else ' '} {counted.get_label(line.project)}", width))
         cost = format_money(line.cost)
         bar_width = max(width - len(cost) - 6, 8)
         full = round(float(line.cost) / max_cost * bar_width) if max_cost else 0
         covered = full if line.bought else round(float(line.covered) / max_cost * bar_width) if max_cost else 0
         lines.append(f"    {'█' * covered}{'░' * (full - covered)} {cost}")
-        lines.append(_shorten_name(f"    {line.said}", width))
+        lines.append(cut_text(f"    {line.said}", width))
     return "\n".join(lines)
 
 
@@ -132,7 +124,7 @@ def _draw_sums(counted: CountedElection, round: SumRound, width: int) -> str:
     maximum = float(max(round.sums))
     bar_width = max(width - name_width - 14, 8)
     return "\n".join(
-        f"{'✓' if c in counted.result.elected else ' '} {pad_text(_shorten_name(counted.get_label(c), name_width), name_width)} "
+        f"{'✓' if c in counted.result.elected else ' '} {pad_text(cut_text(counted.get_label(c), name_width), name_width)} "
         f"{_draw_bar(float(round.sums[c]), maximum, bar_width)} {float(round.sums[c]):.6g}"
         for c in order
     )
@@ -159,6 +151,6 @@ def _draw_grades(counted: CountedElection, round: JudgementRound, width: int) ->
             bar += symbols[grade % len(symbols)] * (int(filled + 0.5) - len(bar))
         mark = "✓" if c in counted.result.elected else " "
         lines.append(
-            f"{mark} {pad_text(_shorten_name(counted.get_label(c), name_width), name_width)} {bar} {round.medians[c]}"
+            f"{mark} {pad_text(cut_text(counted.get_label(c), name_width), name_width)} {bar} {round.medians[c]}"
         )
     return "\n".join(lines)
