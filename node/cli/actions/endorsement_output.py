@@ -11,6 +11,7 @@ from node.cli.terminal.formatting import (
     pluralize,
     print_lines,
     print_tree,
+    print_wrapped,
     short_id,
 )
 
@@ -23,18 +24,20 @@ def show_endorsements(endorsements: EndorsementsAnswer) -> None:
     Each is followed by the command to run next.
     """
     if not endorsements.waits and not endorsements.asked:
-        print_lines("Nothing is waiting for endorsement.")
+        print_wrapped("Nothing is waiting for endorsement.")
     for question in endorsements.asked:
         _show_question(question)
     # Texts about which a parent council asks have been printed already.
     printed = {(row.endorsement.council, row.endorsement.subject) for row in endorsements.asked}
     for text in endorsements.waits:
         if (text.council, text.subject) not in printed:
-            print_lines(f"{clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}.")
+            print_wrapped(f"{clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}.")
             _show_review(text)
-            print_lines(f"  {_suggest_next_step(text)}")
+            print_wrapped(f"  {_suggest_next_step(text)}")
     for text in endorsements.ended[:_MAX_ENDED]:
-        print_lines(f"Earlier, in {clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}.")
+        print_wrapped(
+            f"Earlier, in {clean_text(text.council_name)}: {clean_text(text.title)} {clean_text(text.words)}."
+        )
 
 
 def select_actionable(endorsements: EndorsementsAnswer) -> EndorsementsAnswer:

@@ -12,7 +12,7 @@ from node.cli.actions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
-from node.cli.terminal.formatting import indent, one_line, print_json, print_lines, short_id
+from node.cli.terminal.formatting import indent, one_line, print_json, print_wrapped, short_id
 from node.cli.terminal.selection import council_option, pick_council, pick_member, pick_request, wait_options
 from node.client import Client
 from node.errors import Refused
@@ -93,7 +93,7 @@ def command(
             withdraw_duplicate_assents(signer, answer)
             motions.append(answer)
             if not caller.as_json:
-                print_lines(describe_motion_status(answer, explain_missing_say(signer)))
+                print_wrapped(describe_motion_status(answer, explain_missing_say(signer)))
     if caller.as_json:
         print_json({"motions": motions})
     return None

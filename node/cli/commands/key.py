@@ -8,6 +8,7 @@ import click
 
 from node.cli.terminal import passphrase
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option, print_json
+from node.cli.terminal.formatting import print_columns
 from node.errors import Refused
 from node.home.keystore import FIRST_KEY_ADVICE, Person
 from node.support.text_width import measure_width, pad_text
@@ -77,9 +78,7 @@ def list_(caller: CommandContext) -> None:
     elif not keystore.names():
         click.echo(f"No one has a key here yet. {FIRST_KEY_ADVICE}")
     else:
-        width = max((len(person.name) for person in people), default=0)
-        for person in people:
-            click.echo(f"{person.name:<{width}}  {person.person}")
+        print_columns([[person.name, person.person] for person in people])
 
 
 @command.command("show")

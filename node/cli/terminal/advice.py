@@ -4,7 +4,7 @@ from typing import Final
 
 import click
 
-from node.cli.terminal.formatting import print_lines
+from node.cli.terminal.formatting import print_wrapped
 from node.support.advised_commands import add_council_option
 
 _CHOSEN: Final = "folkmoot.chosen"
@@ -39,4 +39,4 @@ def name_council(text: str, *, is_refusal: bool = False) -> str:
 
 def print_advice(line: str) -> None:
     """Print a line with commands for the chosen council. Longer texts by members do not belong in it."""
-    print_lines(name_council(line))
+    print_wrapped(name_council(line))
