@@ -1,5 +1,6 @@
 """Look up a group order (a joint purchase) or one of its articles by the name typed in a command, and print orders."""
 
+import shlex
 from collections.abc import Sequence
 
 from node.api.schemas import MemberAnswer
@@ -56,7 +57,7 @@ def pick_own_order(
     if sent and not order.sent:
         raise Refused(
             "order-open",
-            f"You have not placed this order yet. Once you have: moot order sent {one_line(order.title or query)}",
+            f"You have not placed this order yet. Once you have: moot order sent {shlex.quote(clean_text(order.title or query))}",
         )
     return signer, order
 
