@@ -8,6 +8,7 @@ import click
 
 from node.cli.actions.dry_run_signing import DryRunClient
 from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.node_offer import note_node_needed
 from node.client import Client
 
 _READS: Final = re.compile(
@@ -31,6 +32,7 @@ class StoredLogClient(Client):
         self, connection: http.client.HTTPConnection, method: str, path: str, *args: Any, **more: Any
     ) -> http.client.HTTPResponse:
         if not self._can_answer(f"{method} {path.partition('?')[0]}"):
+            note_node_needed()
             raise self._build_no_node_error()
         if not self.port:
             self._load()

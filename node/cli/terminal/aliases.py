@@ -1,5 +1,6 @@
-"""The unlisted aliases of subcommands: the verbs that users of other programs type, such as `create` and `view`."""
+"""The unlisted aliases of commands: the verbs that users of other programs type, such as `create` and `view`."""
 
+from itertools import takewhile
 from typing import Final
 
 import click
@@ -61,6 +62,29 @@ full, because one name can mean different things: `order back` cancels, but `til
 
 _MISLEADING: Final = ("app show", "device show", "month list")
 """The commands that `*` leaves out: they show an app's entries, a member's devices and a single month."""
+
+
+def expand_top_alias(root: click.Context, moot: click.Group, args: list[str]) -> list[str]:
+    """Return the words that `vote ...` or `help ...` stand for. `help` alone prints the help, and exits.
+
+    Words that seem to mean something else, such as `vote list`, are returned unchanged, so that they get a hint.
+    """
+    from node.cli.terminal.hint_words import COMMON_VERBS, HINTS
+
+    alias, *rest = args
+    # Help leaves out the options: one of them could take `--help` as its value, and the command would run.
+    words = list(takewhile(lambda word: not word.startswith("-"), rest))
+    if alias == "vote" and isinstance(ballot := moot.get_command(root, "ballot"), click.Group):
+        verbs = {*COMMON_VERBS, *" ".join(HINTS["ballot"]).split()}
+        is_verb = words and (words[0] in verbs or find_subcommand(ballot, "ballot", words[0]))
+        return args if is_verb else ["ballot", "cast", *rest]
+    if alias != "help" or root.resilient_parsing:
+        return args
+    if not words:
+        click.echo(root.get_help())
+        root.exit()
+    topic = expand_top_alias(root, moot, words)
+    return [*topic, "--help"] if topic[0] in ("status", *moot.list_commands(root)) else args
 
 
 def find_subcommand(group: click.Group, path: str, word: str) -> list[str] | None:

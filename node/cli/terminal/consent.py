@@ -19,6 +19,12 @@ def is_deciding(kind: str) -> bool:
     return kind.rpartition(".")[0] in _DECIDING_GROUPS or kind in _DECIDING_KINDS
 
 
+def is_in_script() -> bool:
+    """Return whether a script chose the running command, instead of passing on what a person typed."""
+    names = click.get_current_context().command_path.split()
+    return is_run_by_script([*names, "vote"] if "cast" in names else names)  # `moot vote` has none of the real names.
+
+
 @dataclass(slots=True)
 class Consent:
     """What the running command has shown and asked.
@@ -50,8 +56,7 @@ class Consent:
         A script is spared the usual question, but not one from `set_question`, which may stand in for a check.
         """
         if self.question is not None:
-            command_names = click.get_current_context().command_path.split()
-            if self.question != _QUESTION or not is_run_by_script(command_names):
+            if self.question != _QUESTION or not is_in_script():
                 confirm([], self.question, refusal="This was not signed." if self.answered else "Nothing was done.")
             self.answered.add(self.question)
             self.question = None

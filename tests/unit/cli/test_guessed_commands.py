@@ -50,6 +50,10 @@ def test_a_guess_leads_to_the_command_that_it_means(moot, guess):
         assert "Did you mean" not in err
 
 
+def test_help_alone_prints_the_main_page(moot):
+    assert moot("help") == moot("--help") == moot("help help")
+
+
 def test_every_alias_reaches_its_command_and_hides_no_other(commands):
     for words, paths in ALIASES.items():
         for group, _, name in (path.rpartition(" ") for path in paths.split(", ") if path[0] != "*"):

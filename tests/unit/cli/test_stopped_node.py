@@ -1,13 +1,18 @@
 """Commands while the node is stopped, or while its settings are wrong."""
 
+import os
+import pty
 import shutil
+import signal
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
 from node.cli.actions.offline_node import open_offline_node
 from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.xdist_group("stopped-node")
 
@@ -45,6 +50,7 @@ def test_reading_gives_the_same_answers_and_changes_nothing(stopped):
         assert done.json == answer
         assert done.err.count("may be out of date") == 1
     assert "A bench" in home.moot().out
+    assert home.moot("status", "--as", "ben") == home.moot("--as", "ben")
     assert "  ana " in home.moot("bundle", "show", str(home.path.parent / "bench.slip")).out
     assert "Would sign ballot.cast" in home.moot(*CAST, "--offline", str(home.path / "vote.slip"), "--dry-run").out
     assert list_files(home) == before
@@ -61,6 +67,47 @@ def test_whatever_needs_a_node_is_refused(stopped, words):
     done = stopped[0].moot(*words)
     assert (done.code, done.out) == (1, "")
     assert "moot: Folkmoot is not running here" in done.err
+
+
+@pytest.mark.long
+def test_only_a_typed_command_offers_to_start_the_node(stopped, tmp_path):
+    home = Home(shutil.copytree(stopped[0].path, tmp_path / "home"))
+    vote = "vote Ferry yes --as ben"
+    (tmp_path / "script").write_text(f"moot {vote}\nexit\n")
+    (tmp_path / "launcher").write_text('moot "$@"\nexit\n')
+    terminal = Terminal(home.path, {"ben": PASSPHRASE}, tmp_path)
+    try:
+        for command in ("sh script", f"moot {vote} --yes"):
+            assert "Start it?" not in terminal.run(Step(command), 1)
+        assert "Start it?" in terminal.run(Step(f"moot {vote}", ["Start it? [y/N]: n"]), 1)
+        assert not home.config.run_path.exists()
+        shown = terminal.run(Step(f"sh launcher {vote}", ["Start it? [y/N]: y", "Sign this? [y/N]: y"]))
+        assert shown.count("Sign this?") == shown.count("You voted") == 1
+    finally:
+        terminal.close()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("command", "key", "code"),
+    [("watch", b"\x03", -signal.SIGINT), ("key new dora", b"\x03", -signal.SIGINT), ("watch", b"\x04", 7)],
+)
+def test_only_ctrl_c_ends_a_loop_of_the_shell(stopped, command, key, code):
+    loop = f'for round in 1; do "$0" {command}; done; exit 7'
+    argv = ["setsid", "--ctty", "bash", "-c", loop, Path(sys.executable).with_name("moot")]
+    environment = {**os.environ, "MOOT_HOME": str(stopped[0].path)}
+    ours, theirs = pty.openpty()
+    with (
+        subprocess.Popen(argv, stdin=theirs, stdout=theirs, stderr=theirs, env=environment) as shell,
+        os.fdopen(ours, "r+b", buffering=0) as terminal,
+    ):
+        os.close(theirs)
+        shown = b""
+        while not shown.endswith(b": "):
+            shown += terminal.read(4096)
+        terminal.write(key + b"\n")  # A signal that comes just before the read is noticed only when the read ends.
+        assert shell.wait(float(PATIENCE)) == code
+        assert b"Traceback" not in terminal.read(4096)
 
 
 def test_the_node_starts_while_a_command_reads(stopped):

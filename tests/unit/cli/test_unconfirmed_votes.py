@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.homes import PATIENCE, Home, MemberPair, found_together, run_in_thread
+from tests.homes import Home, MemberPair, found_together, run_in_thread
+from tests.two_computers import WAIT, start_two_computers, wait_until
 
-WAIT = ("--wait", "--seconds", PATIENCE)
 WARNING = "Not confirmed: ben's changed vote on “A bridge?” in Mill.\n  It is signed, but no counting computer"
 
 
@@ -16,7 +16,7 @@ def test_a_vote_that_never_left_the_laptop_is_named_before_it_goes_off(tmp_path)
     try:
         with run_in_thread(tmp_path / "hall") as hall:
             hall.home.person("ana")
-            found_together(MemberPair(hall.home, laptop))
+            found_together(MemberPair(hall.home, laptop), "--min", "2")
             laptop.sign("ballot", "open", "A bridge?", "--in", "30d", *WAIT)
             laptop.sign("ballot", "cast", "A bridge?", "yes", *WAIT)
             confirmed = laptop.moot()
@@ -31,3 +31,21 @@ def test_a_vote_that_never_left_the_laptop_is_named_before_it_goes_off(tmp_path)
     for done in (stopped, laptop.moot()):
         assert WARNING in done.err
         assert "an earlier vote may count instead.\n  This computer sends nothing until" in done.err
+
+
+@pytest.mark.long
+def test_a_delegate_is_warned_until_the_teller_above_confirms(tmp_path):
+    with start_two_computers(tmp_path) as valley:
+        valley.mandate("ben")
+        valley.asks("A ferry?", runs="1h")
+        peer = valley.above.moot("node", "status", "--json").json["peer"]
+        valley.look("node", "peers", "away", peer)
+        valley.sign("ben", "vote", "A ferry?", "no")
+        for words in (("mandate", "check", "-c", "mill"), ("mandate", "check", "--json"), ("--as", "ben")):
+            done = valley.mill.moot(*words)
+            assert done.err.startswith("Not confirmed: ben's vote on “A ferry?” in The valley.")
+            assert "Not confirmed" not in done.out
+        assert valley.mill.moot("--as", "ana").err == ""
+        valley.look("node", "peers", "near", peer)
+        with valley.clock.hurrying():
+            wait_until(valley.mill, lambda: not valley.mill.moot("mandate", "check").err)
