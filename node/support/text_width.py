@@ -8,7 +8,7 @@ from typing import Final
 _ZERO_WIDTH_CATEGORIES: Final = ("Mn", "Me", "Cf")
 _SOFT_HYPHEN: Final = "\u00ad"
 # A sentence does not show where a command within it ends, so the rest of the line counts as part of the command.
-_WORD: Final = re.compile(r"( *)(?:((?:sudo |[A-Z_]+=\S+ )*['`(]?moot .*)|([^ ]+))")
+_WORD: Final = re.compile(r"( *)(?:(['`(]?(?:moot |sudo |MOOT_[A-Z_]+=).*)|([^ ]+))")
 
 
 def measure_width(text: str) -> int:

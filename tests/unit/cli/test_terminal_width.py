@@ -1,0 +1,111 @@
+"""Tests that lists fit a terminal, and that the commands in them can be pasted."""
+
+import io
+import re
+import shlex
+from collections.abc import Iterator
+from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from pathlib import Path
+
+import pytest
+
+from node.api.schemas import CouncilLine
+from node.cli.terminal.formatting import print_columns, print_tree, print_wrapped, short_id
+from node.cli.terminal.selection import format_council_argument
+from node.support.text_width import cut_text, measure_width, wrap_text
+from protocol.ids import format_operation_id
+from tests.homes import PATIENCE, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
+
+HEADINGS = ("id", "question", "deadline", "state")
+ROWS = [
+    ["bafyreiaaaaaaaa", "Shall we buy a trailer for the orchard?", "2030-01-27 15:58 UTC", "2 of 3 voted."],
+    ["bafyreibbbbbbbb", "我们应该在河上建一座新的桥还是修渡船" * 2, "2030-02-01 09:00 UTC", "Approved, 7 to 2."],
+]
+
+
+class Screen(io.StringIO):
+    def isatty(self) -> bool:
+        return True
+
+
+@contextmanager
+def open_screen(columns: int) -> Iterator[Screen]:
+    """Collect all output as a terminal of this width would, whose user wants no colour."""
+    with pytest.MonkeyPatch.context() as patch, redirect_stdout(Screen()) as screen, redirect_stderr(screen):
+        patch.setenv("COLUMNS", str(columns))
+        patch.setenv("TERM", "xterm")
+        patch.setenv("NO_COLOR", "1")
+        yield screen
+
+
+@pytest.mark.parametrize(("text", "width"), [("桥a", 3), ("e\u0301", 1), ("กิน", 2), ("a\u200cb", 2), ("🌲", 2)])
+def test_width_counts_columns(text: str, width: int) -> None:
+    assert measure_width(text) == width
+
+
+def test_a_cut_leaves_room_for_the_ellipsis() -> None:
+    assert [cut_text("新的桥", width) for width in (4, 5, 6)] == ["新…", "新的…", "新的桥"]
+
+
+@pytest.mark.parametrize("columns", [30, 60, 80, 120])
+def test_a_table_fits_and_loses_nothing(columns: int) -> None:
+    with open_screen(columns) as screen:
+        print_columns(ROWS, HEADINGS)
+    shown = screen.getvalue()
+    assert max(map(measure_width, shown.splitlines())) <= columns
+    assert {word for row in ROWS for cell in row if cell.isascii() for word in cell.split()} <= set(shown.split())
+    assert re.sub(r"[ -~\n]", "", shown) == ROWS[1][1]
+
+
+def test_a_pipe_has_no_width(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "20")
+    print_columns([[*ROWS[0], "", "last"]])
+    print_wrapped(ROWS[0][1], bold=True)
+    assert capsys.readouterr().out.splitlines() == ["  ".join([*ROWS[0], "", "last"]), ROWS[0][1]]
+
+
+@pytest.mark.parametrize(
+    "command", ["moot show 'Yes.  Or 新的桥?' -c \"The valley\"", "sudo -u hall MOOT_HOME=/srv/hall moot node start"]
+)
+def test_a_command_is_never_cut_or_broken(command: str) -> None:
+    for columns in range(1, 80):
+        with open_screen(columns) as screen:
+            print_wrapped(f"  To go on: {command}")
+            print_columns([["Mill", f"To go on: {command}"]], ("council", "note"))
+            print_tree([command], str, lambda _: [])
+        assert screen.getvalue().count(f"{command}\n") == 3
+
+
+def test_wrapped_lines_stay_below_their_item() -> None:
+    assert wrap_text("  one two three", 9, "    ") == ["  one two", "    three"]
+    with open_screen(12) as screen:
+        print_tree(["Mill says yes", "Barn"], str, lambda _: [])
+    assert screen.getvalue() == "├─ Mill says\n│  yes\n└─ Barn\n"
+
+
+def test_a_hint_uses_only_names_that_are_unique_and_safe() -> None:
+    safe = ["Valley", "Valley Two", "Mühle", "山谷"]
+    unsafe = ["Mill", "mill", "$(id)", "Ana's", "a;b", "-x", "a\n", "%TEMP%", "bafyreiabc", "a\u202eb", "x" * 33]
+    councils = [
+        CouncilLine(format_operation_id(bytes([number]) * 32), name, "", 0, 1, False, 1, True)
+        for number, name in enumerate(safe + unsafe)
+    ]
+    with open_screen(80):
+        arguments = shlex.split(" ".join(format_council_argument(councils, line.council) for line in councils))
+    assert arguments == safe + [short_id(line.council) for line in councils[len(safe) :]]
+
+
+@pytest.mark.slow
+def test_only_a_terminal_gets_short_states_and_names(tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "home") as node:
+        home, terminal = node.home, Terminal(node.home.path, {})
+        home.person("ana")
+        for name in ("Mill", "Barn"):
+            home.sign("council", "found", "--name", name, "--min", "1", "--reason", "few")
+        home.sign("ballot", "open", "Ferry", "--in", "30d", "-c", "Mill", "--wait", "--seconds", PATIENCE)
+        assert terminal.run(Step("moot ballot list -c Mill")).endswith("  0 of 1 voted.\n")
+        assert "  Until " in home.moot("ballot", "list", "-c", "Mill").out
+        assert "--all -c Mill" in terminal.run(Step("moot ballot show Soup -c Mill"), 1)
+        assert "--all -c bafy" in terminal.run(Step("moot ballot show Soup -c Mill --json"), 1)
+        assert "--all -c bafy" in home.moot("ballot", "show", "Soup", "-c", "Mill").err
