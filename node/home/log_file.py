@@ -11,6 +11,7 @@ from typing import Final
 
 from node.errors import Refused
 from node.home.config import Config
+from node.support.system import is_held_open
 
 _MAX_LOG_BYTES: Final = 5_000_000
 _BACKUPS: Final = 2
@@ -76,7 +77,11 @@ class _ReportsOnce:
 
 
 class _LogFileHandler(_ReportsOnce, logging.handlers.RotatingFileHandler):
-    pass
+    def doRollover(self) -> None:  # noqa: N802  # `logging` sets this name.
+        """Rotate the files, unless Windows prevents it because a reader has one open. The next message tries again."""
+        self.close()  # Writing opens the file again.
+        if not any(map(is_held_open, (self.baseFilename, *(f"{self.baseFilename}.{n + 1}" for n in range(_BACKUPS))))):
+            super().doRollover()
 
 
 class _CrashLogHandler(_LogFileHandler):

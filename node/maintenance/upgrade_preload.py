@@ -5,6 +5,7 @@ uses the stored result. A package runs this as the node's user: `python -m node.
 """
 
 import os
+import sys
 from contextlib import closing
 
 from node.councils.council_reader import CouncilReader
@@ -24,5 +25,6 @@ def preload_logs(config: Config) -> int:
 
 
 if __name__ == "__main__":
-    os.nice(10)
+    if sys.platform != "win32":
+        os.nice(10)
     preload_logs(load_config())

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from node.errors import Refused
 from node.support import private_files
 from node.support.home_network import HomeNetwork, find_home_network
+from node.support.system import IS_WINDOWS
 from node.transport import Host
 from node.transport.public_dial import OUTSIDE_PORTS
 from node.transport.upnp_router import LEASE_SECONDS, PortLease, UpnpRouter, has_upnp_library
@@ -225,6 +226,8 @@ def _find_obstacle() -> str | None:
     """Return why this process contacts no router at all, or None."""
     if os.environ.get(NO_ROUTER):
         return f"The node was started with {NO_ROUTER}, so it does not contact a router."
+    if IS_WINDOWS:
+        return "On Windows, Folkmoot cannot ask the router, so forward a port by hand, or use a gate."
     if not has_upnp_library():
         return "Folkmoot cannot ask the router here, because the library miniupnpc is missing. Forward a port by hand, or use a gate."
     return None

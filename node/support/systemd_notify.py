@@ -6,6 +6,7 @@ Only Python's own library is used here, since the page for a program that cannot
 import logging
 import os
 import socket
+import sys
 from typing import Final
 
 HALL_PORT: Final = 4749
@@ -42,7 +43,7 @@ def is_system_service() -> bool:
 def notify_systemd(state: bytes) -> None:
     """Send a state such as `READY=1` to systemd, if it started this program, as sd_notify(3) does."""
     address = os.environ.get("NOTIFY_SOCKET")
-    if address:
+    if sys.platform != "win32" and address:
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sock:
             try:
                 sock.sendto(state, f"\0{address[1:]}" if address.startswith("@") else address)

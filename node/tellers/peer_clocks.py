@@ -5,6 +5,7 @@ from collections.abc import Iterable
 
 from node.parsing.durations import format_duration
 from node.support.clock_limits import MAX_OFFSET_MS, RECENT_MS
+from node.support.system.shell import SET_CLOCK
 from node.tellers.clock import Clock
 
 
@@ -50,7 +51,7 @@ class PeerClocks:
         direction = "behind" if offset > 0 else "ahead of"
         return (
             f"this computer's clock is {format_duration(abs(offset) / 1000)} {direction} those of most nodes that it is connected to, so "
-            "votes end earlier or later than it shows; correct it with 'timedatectl set-ntp true'"
+            f"votes end earlier or later than it shows; correct it with '{SET_CLOCK}'"
         )
 
     def describe_peer_offset(self, node: bytes) -> str | None:

@@ -1,4 +1,4 @@
-"""Imitate macOS and Windows in the processes that a test starts, by taking away what only Linux has."""
+"""Imitate macOS in the processes that a test starts, by taking away what only Linux has."""
 
 import os
 import subprocess
@@ -8,10 +8,10 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2]
 
 
-def imitate(system: str, home: Path) -> dict[str, str]:
-    """Return the environment in which Python, and every Python that it starts, behaves as on `darwin` or `win32`."""
+def imitate_macos(home: Path) -> dict[str, str]:
+    """Return the environment in which Python, and every Python that it starts, behaves as on macOS."""
     path = os.pathsep.join(map(str, (Path(__file__).parent, ROOT)))
-    return {**os.environ, "IMITATED_SYSTEM": system, "PYTHONPATH": path, "MOOT_HOME": str(home)}
+    return {**os.environ, "PYTHONPATH": path, "MOOT_HOME": str(home)}
 
 
 def run_moot(env: dict[str, str], *args: str | Path, stdin: str = "") -> subprocess.CompletedProcess[str]:

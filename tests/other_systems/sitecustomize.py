@@ -1,16 +1,14 @@
-"""Python runs this when it starts, if this folder is in `PYTHONPATH`. `IMITATED_SYSTEM` names the system to imitate.
+"""Python runs this when it starts, if this folder is in `PYTHONPATH`. It imitates macOS.
 
 Only Folkmoot's own modules see another `sys.platform`: libraries would look for compiled parts that are not here.
 """
 
 import os
-import signal
 import socket
 import sys
 import time
 from types import SimpleNamespace
 
-SYSTEM = os.environ["IMITATED_SYSTEM"]
 FULL_SYNC = 51
 
 
@@ -52,20 +50,10 @@ remove(time, "CLOCK_BOOTTIME CLOCK_TAI")
 remove(os, "sched_getaffinity O_TMPFILE O_PATH fdatasync posix_fallocate posix_fadvise getrandom pipe2 memfd_create")
 remove(socket, "TCP_KEEPIDLE TCP_USER_TIMEOUT TCP_INFO TCP_QUICKACK TCP_CORK SO_PEERCRED SO_BINDTODEVICE")
 sys.addaudithook(hide_linux_folders)
-if SYSTEM == "darwin":
-    imitate_full_sync()
-else:
-    sys.modules.update(dict.fromkeys(["fcntl", "termios", "tty", "pty", "pwd", "grp", "resource", "syslog"]))
-    remove(os, "geteuid getuid getegid getgid chown fchown fork setsid nice statvfs")
-    remove(os, "O_DIRECTORY O_NOFOLLOW O_NONBLOCK O_CLOEXEC O_NOCTTY")
-    remove(signal, "SIGHUP SIGKILL SIGPIPE SIGALRM SIGUSR1 SIGCHLD")
-    remove(time, "clock_gettime clock_gettime_ns CLOCK_MONOTONIC tzset")
-    remove(socket, "AF_UNIX")
+imitate_full_sync()
 
-from node.support import system  # noqa: E402  # It must load without all that.
+from node.home import kernel_keyring  # noqa: E402  # It must load without all that.
+from node.support import system  # noqa: E402  # So must this.
 
-system.sys = SimpleNamespace(platform=SYSTEM, byteorder=sys.byteorder)
-if SYSTEM == "darwin":
-    from node.home import kernel_keyring
-
-    kernel_keyring.sys = SimpleNamespace(platform=SYSTEM, maxsize=sys.maxsize)
+system.sys = SimpleNamespace(platform="darwin", byteorder=sys.byteorder)
+kernel_keyring.sys = SimpleNamespace(platform="darwin", maxsize=sys.maxsize)

@@ -3,7 +3,6 @@
 An assent is a member's signature under a proposal.
 """
 
-import shlex
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
@@ -15,6 +14,7 @@ from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
 from node.client.signer import cast_vote
 from node.errors import Refused
+from node.support.system.shell import quote_argument
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ def _build_revoked_vote(signer: Signer, answer: BallotAnswer) -> RevokedVote:
     description = (
         f"a {'secret' if answer.secret else 'hidden'} vote" if hidden else f"your vote '{one_line(cast.words or '')}'"
     )
-    choice = answer.question.how if hidden else shlex.quote(cast.words or "")
+    choice = answer.question.how if hidden else quote_argument(cast.words or "")
     command = f"moot ballot cast {short_id(answer.ballot)}{'' if answer.secret else f' {choice}'}"
 
     def repeat() -> None:

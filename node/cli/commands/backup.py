@@ -4,6 +4,7 @@ import click
 
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
 from node.cli.terminal.formatting import clean_text, now_ms, print_json, print_lines
+from node.support.system.shell import quote_argument
 
 
 @click.command("backup", short_help="Save all your data, including your secret keys, in a backup file.")
@@ -41,7 +42,6 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
         earlier: The new path of an old backup that was kept, or null.
         encrypted: True if the file is encrypted.
     """
-    import shlex
     from pathlib import Path
 
     from node.cli.terminal.passphrase import choose_passphrase
@@ -79,7 +79,7 @@ def command(caller: CommandContext, file: str, encrypt: bool) -> None:
     print_lines(f"Backed up to {file}: {clean_text(backup.describe())} ({backup.bytes / 1_000_000:.1f} MB).")
     if backup.earlier is not None:
         print_lines(
-            f"The earlier backup is from before the database was repaired, so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {shlex.quote(str(backup.earlier))}"
+            f"The earlier backup is from before the database was repaired, so it is kept as {backup.earlier}. To restore what was lost, type 'moot node stop', then: moot restore {quote_argument(str(backup.earlier))}"
         )
     if not is_on_other_disk:
         print_lines(

@@ -11,6 +11,7 @@ from node.cli.terminal.context import CommandContext, json_option, pass_command_
 from node.cli.terminal.formatting import print_columns
 from node.errors import Refused
 from node.home.keystore import FIRST_KEY_ADVICE, Person
+from node.support.system import refuse_on_windows
 from node.support.text_width import measure_width, pad_text
 
 _DAY_SECONDS = 86_400
@@ -151,6 +152,7 @@ def unlock(caller: CommandContext, name: str | None, span: str) -> None:
     """
     from node.parsing.durations import format_duration, parse_duration
 
+    refuse_on_windows("keep a key unlocked", "type your passphrase each time")
     seconds = parse_duration(span)
     if not 0 < seconds <= _DAY_SECONDS:
         raise Refused("unlock-span", "A key can stay unlocked for at most one day. Choose a time such as --for 2h.")

@@ -1,6 +1,5 @@
 """Look up a group order (a joint purchase) or one of its articles by the name typed in a command, and print orders."""
 
-import shlex
 from collections.abc import Sequence
 
 from node.api.schemas import MemberAnswer
@@ -13,6 +12,7 @@ from node.client import Client
 from node.errors import Refused
 from node.features.order import messages
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
+from node.support.system.shell import quote_argument
 
 
 def pick_order(client: Client, path: str, query: str) -> OrderAnswer:
@@ -57,7 +57,7 @@ def pick_own_order(
     if sent and not order.sent:
         raise Refused(
             "order-open",
-            f"You have not placed this order yet. Once you have: moot order sent {shlex.quote(clean_text(order.title or query))}",
+            f"You have not placed this order yet. Once you have: moot order sent {quote_argument(clean_text(order.title or query))}",
         )
     return signer, order
 

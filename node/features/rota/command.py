@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Sequence
 from itertools import groupby
-from shlex import quote
 from typing import Final
 
 import click
@@ -19,6 +18,7 @@ from node.features.rota.lists_command import propose_list
 from node.features.rota.messages import describe_fault, describe_next_turn, describe_schedule, format_span
 from node.features.rota.schemas import NextShiftsAnswer, RotaAnswer, ShiftAnswer
 from node.parsing.dates import parse_future_day, today
+from node.support.system.shell import quote_argument
 
 _DAYS: Final = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
 _QUARTERS: Final = {"whole": 4, "three-quarters": 3, "half": 2, "quarter": 1, "none": 0}
@@ -89,7 +89,9 @@ def _print_shifts(shifts: Sequence[ShiftAnswer]) -> None:
     for shift, name in zip(shifts, names, strict=True):
         if shift.offer or shift.who is None:
             needed = f"{name} needs a replacement" if shift.who else "Someone is needed"
-            print_wrapped(f"  {clean_text(needed)}. To take over: moot rota take {day} {quote(clean_text(task))}")
+            print_wrapped(
+                f"  {clean_text(needed)}. To take over: moot rota take {day} {quote_argument(clean_text(task))}"
+            )
         if shift.late:
             print_wrapped(f"  You wanted to take over, but {clean_text(name)} was faster.")
         if shift.instead:
@@ -275,7 +277,7 @@ def away_(caller: CommandContext, first: str, last: str) -> None:
         if days[0] <= shift.day <= days[1] and shift.offer is None:
             task = clean_text(one_line(shift.task, 60))
             print_lines(
-                f"You have a shift during that period. To find a replacement: moot rota swap {shift.day} {quote(task)}"
+                f"You have a shift during that period. To find a replacement: moot rota swap {shift.day} {quote_argument(task)}"
             )
 
 

@@ -20,7 +20,7 @@ from typing import Any, BinaryIO, Final
 from node.errors import Refused
 
 if sys.platform == "win32":
-    from node.support.system import windows
+    from node.support.system import windows, windows_permissions
 
 IS_WINDOWS: Final = sys.platform == "win32"
 DETACHED: Final[dict[str, Any]] = {"creationflags": 0x0800_0200} if IS_WINDOWS else {"start_new_session": True}
@@ -43,10 +43,10 @@ def _is_linux() -> bool:
     return sys.platform == "linux"
 
 
-def check_linux_command(name: str) -> None:
-    """Raise `Refused` on Windows, for the command `name`, which sets up a server."""
+def refuse_on_windows(action: str, advice: str) -> None:
+    """On Windows, raise `Refused` to say that Folkmoot cannot do `action` there, and what to do instead."""
     if IS_WINDOWS:
-        raise Refused("system", f"'moot {name}' needs Linux.")
+        raise Refused("system", f"On Windows, Folkmoot cannot {action}, so {advice}.")
 
 
 def check_hosting_support() -> None:
@@ -132,6 +132,13 @@ def move_into_place(new: Path, path: Path) -> None:
     new.replace(path)
 
 
+def is_held_open(file: str) -> bool:
+    """Return whether a file cannot be renamed because a program has it open, which happens only on Windows."""
+    if sys.platform == "win32":
+        return windows.is_held_open(Path(file))
+    return False
+
+
 def read_change_stamp(path: Path) -> int:
     """Return a number that changes whenever a file does. On Windows, `st_ctime` is the time of its creation."""
     if sys.platform == "win32":
@@ -140,9 +147,23 @@ def read_change_stamp(path: Path) -> int:
 
 
 def read_mode(path: Path) -> int:
-    """Return the mode of a file or folder. Windows has none: there it is that of a private file."""
+    """Return the mode of a file or folder. On Windows it is always private: use `check_access_list` too."""
     mode = path.stat().st_mode
     return mode & ~0o077 if IS_WINDOWS else mode
+
+
+def check_access_list(path: Path) -> None:
+    """On Windows, raise `Refused` if other users have access to a path, and `OSError` if that cannot be found out."""
+    if sys.platform == "win32":
+        windows_permissions.check_private(path)
+
+
+def create_private_folder(path: Path) -> None:
+    """Create a folder that only this user can open, unless it exists. Raise `OSError` if that fails."""
+    if sys.platform == "win32":
+        with suppress(FileExistsError):  # The call below tells a folder from a file.
+            windows_permissions.create_folder(path)
+    path.mkdir(mode=0o700, exist_ok=True)
 
 
 def get_user() -> int:
@@ -214,7 +235,8 @@ def count_typed_bytes() -> int:
 def read_parent_command() -> list[str]:
     """Return the command line of the parent process, or an empty list if it is unreadable or belongs to another job.
 
-    An interactive shell gives each typed command a job (a process group) of its own.
+    An interactive shell gives each typed command a job (a process group) of its own. Windows has no such sign, so
+    the list is always empty there.
     """
     if sys.platform == "win32":
         return []

@@ -19,16 +19,17 @@ from typing import Any, Final
 
 assert sys.platform == "win32"
 
-_kernel: Final = ctypes.WinDLL("kernel32", use_last_error=True)
-for _function in (_kernel.CreateFileW, _kernel.CreateEventW, _kernel.OpenEventW, _kernel.OpenProcess):
+kernel: Final = ctypes.WinDLL("kernel32", use_last_error=True)
+security: Final = ctypes.WinDLL("advapi32", use_last_error=True)
+for _function in (kernel.CreateFileW, kernel.CreateEventW, kernel.OpenEventW, kernel.OpenProcess):
     _function.restype = HANDLE
-_kernel.GetTickCount64.restype = ctypes.c_uint64
+kernel.GetTickCount64.restype = ctypes.c_uint64
 
 _LOCKED_BYTE: Final = 1 << 30
 """Windows lets no one else read locked bytes, so the lock is on one far beyond the end of the file."""
 _LOCKFILE_FAIL_IMMEDIATELY, _LOCKFILE_EXCLUSIVE_LOCK = 1, 2
-_ERROR_LOCK_VIOLATION, _ERROR_INSUFFICIENT_BUFFER = 33, 122
-_GENERIC_WRITE, _FILE_READ_ATTRIBUTES = 0x4000_0000, 0x80
+_ERROR_SHARING_VIOLATION, _ERROR_LOCK_VIOLATION, _ERROR_INSUFFICIENT_BUFFER = 32, 33, 122
+_DELETE, _GENERIC_WRITE, _FILE_READ_ATTRIBUTES = 0x1_0000, 0x4000_0000, 0x80
 _FILE_SHARE_ALL, _OPEN_EXISTING, _FILE_FLAG_BACKUP_SEMANTICS = 7, 3, 0x0200_0000
 _EVENT_MODIFY_STATE, _INFINITE = 2, 0xFFFF_FFFF
 _PROCESS_QUERY_LIMITED_INFORMATION, _TOKEN_QUERY, _TOKEN_USER = 0x1000, 8, 1
@@ -36,7 +37,8 @@ _TCP_TABLE_OWNER_PID_CONNECTIONS, _TCP_ESTABLISHED = 4, 5
 _WM_ENDSESSION, _GWLP_WNDPROC = 0x16, -4
 
 
-def _check(succeeded: object) -> None:
+def check_call(succeeded: object) -> None:
+    """Raise the `OSError` of the last call to `kernel` or `security`, unless it succeeded."""
     if not succeeded:
         raise ctypes.WinError(ctypes.get_last_error())
 
@@ -44,44 +46,53 @@ def _check(succeeded: object) -> None:
 @contextmanager
 def _own_handle(value: int | None) -> Iterator[HANDLE]:
     """Yield the handle that a call has just returned, and close it afterwards. Raise `OSError` if the call failed."""
-    _check(value not in (None, HANDLE(-1).value))
+    check_call(value not in (None, HANDLE(-1).value))
     try:
         yield HANDLE(value)
     finally:
-        _kernel.CloseHandle(HANDLE(value))
+        kernel.CloseHandle(HANDLE(value))
 
 
 def _open_path(path: Path, access: int) -> int:
     flags = _FILE_FLAG_BACKUP_SEMANTICS  # Folders open only with this.
-    return int(_kernel.CreateFileW(str(path), access, _FILE_SHARE_ALL, None, _OPEN_EXISTING, flags, None))
+    return int(kernel.CreateFileW(str(path), access, _FILE_SHARE_ALL, None, _OPEN_EXISTING, flags, None))
 
 
 def read_uptime() -> int:
     """Return how long this computer has been running, in ms, including sleep and hibernation."""
-    return int(_kernel.GetTickCount64())
+    return int(kernel.GetTickCount64())
 
 
 def lock_file(descriptor: int, *, shared: bool, wait: bool) -> None:
     """Lock an open file until it is closed. Raise `BlockingIOError` if another lock is in the way."""
     flags = (0 if shared else _LOCKFILE_EXCLUSIVE_LOCK) | (0 if wait else _LOCKFILE_FAIL_IMMEDIATELY)
     overlapped = ctypes.create_string_buffer(struct.pack("PPIIP", 0, 0, _LOCKED_BYTE, 0, 0))
-    locked = _kernel.LockFileEx(HANDLE(msvcrt.get_osfhandle(descriptor)), flags, 0, 1, 0, overlapped)
+    locked = kernel.LockFileEx(HANDLE(msvcrt.get_osfhandle(descriptor)), flags, 0, 1, 0, overlapped)
     if not locked and ctypes.get_last_error() == _ERROR_LOCK_VIOLATION:
         raise BlockingIOError(errno.EAGAIN, "The file is locked")
-    _check(locked)
+    check_call(locked)
 
 
 def flush_folder(folder: Path) -> None:
     """Ask that the names in a folder be written to disk. Raise `OSError` if the disk or its permissions prevent it."""
     with _own_handle(_open_path(folder, _GENERIC_WRITE)) as handle:
-        _check(_kernel.FlushFileBuffers(handle))
+        check_call(kernel.FlushFileBuffers(handle))
+
+
+def is_held_open(file: Path) -> bool:
+    """Return whether a program has opened a file without allowing others to rename or delete it."""
+    try:
+        with _own_handle(_open_path(file, _DELETE)):
+            return False
+    except OSError as error:
+        return error.winerror == _ERROR_SHARING_VIOLATION
 
 
 def read_change_time(path: Path) -> int:
     """Return when a file or its attributes last changed, in units of 100 ns. FAT only knows the last write."""
     info = (ctypes.c_int64 * 5)()  # FILE_BASIC_INFO: created, read, written, changed, attributes
     with _own_handle(_open_path(path, _FILE_READ_ATTRIBUTES)) as handle:
-        _check(_kernel.GetFileInformationByHandleEx(handle, 0, info, ctypes.sizeof(info)))
+        check_call(kernel.GetFileInformationByHandleEx(handle, 0, info, ctypes.sizeof(info)))
     return int(info[3] or info[2])
 
 
@@ -92,19 +103,19 @@ def _name_stop_event(process: int, home: Path) -> str:
 def request_stop(process: int, home: Path) -> bool:
     """Ask the node of a data folder to stop. Return False if no such process of this user runs on this computer."""
     try:
-        with _own_handle(_kernel.OpenEventW(_EVENT_MODIFY_STATE, False, _name_stop_event(process, home))) as event:
-            return bool(_kernel.SetEvent(event))
+        with _own_handle(kernel.OpenEventW(_EVENT_MODIFY_STATE, False, _name_stop_event(process, home))) as event:
+            return bool(kernel.SetEvent(event))
     except OSError:
         return False
 
 
 def forward_stop_requests(home: Path) -> None:
     """Raise SIGTERM in this process on `request_stop`, and when the user signs out or shuts the computer down."""
-    event = HANDLE(_kernel.CreateEventW(None, False, False, _name_stop_event(os.getpid(), home)))
-    _check(event)
+    event = HANDLE(kernel.CreateEventW(None, False, False, _name_stop_event(os.getpid(), home)))
+    check_call(event)
 
     def wait_for_requests() -> None:
-        while _kernel.WaitForSingleObject(event, DWORD(_INFINITE)) == 0:
+        while kernel.WaitForSingleObject(event, DWORD(_INFINITE)) == 0:
             signal.raise_signal(signal.SIGTERM)
 
     for task in (wait_for_requests, _wait_for_end_of_session):
@@ -137,7 +148,7 @@ def is_own_connection(client: tuple[str, int], server: tuple[str, int]) -> bool:
     wanted = [(ip_address(host).packed, socket.htons(port)) for host, port in (client, server)]
     try:
         process = next((process for ends, process in _list_connections() if ends == wanted), None)
-        return process is not None and _read_user(process) == _read_user(os.getpid())
+        return process is not None and read_account(process) == read_account(os.getpid())
     except OSError:  # The process has ended, or is another user's.
         return False
 
@@ -163,13 +174,22 @@ def _read_tcp_table(family: int, row: str) -> Iterator[tuple[Any, ...]]:
             raise ctypes.WinError(result)
 
 
-def _read_user(process: int) -> bytes:
+def read_account(process: int) -> str:
     """Return the security identifier of the user who runs a process. Raise `OSError` if it may not be inspected."""
-    security, token = ctypes.WinDLL("advapi32", use_last_error=True), HANDLE()
-    with _own_handle(_kernel.OpenProcess(_PROCESS_QUERY_LIMITED_INFORMATION, False, process)) as handle:
-        _check(security.OpenProcessToken(handle, _TOKEN_QUERY, byref(token)))
+    token = HANDLE()
+    with _own_handle(kernel.OpenProcess(_PROCESS_QUERY_LIMITED_INFORMATION, False, process)) as handle:
+        check_call(security.OpenProcessToken(handle, _TOKEN_QUERY, byref(token)))
     info = ctypes.create_string_buffer(256)
     with _own_handle(token.value):
-        _check(security.GetTokenInformation(token, _TOKEN_USER, info, len(info), byref(DWORD())))
-    identifier = ctypes.c_void_p.from_buffer(info)
-    return ctypes.string_at(identifier, security.GetLengthSid(identifier))
+        check_call(security.GetTokenInformation(token, _TOKEN_USER, info, len(info), byref(DWORD())))
+    return format_account(struct.unpack_from("P", info)[0])
+
+
+def format_account(address: int) -> str:
+    """Return the security identifier at a memory address as text, such as `S-1-5-18`."""
+    text = ctypes.c_wchar_p()
+    check_call(security.ConvertSidToStringSidW(ctypes.c_void_p(address), byref(text)))
+    try:
+        return str(text.value)
+    finally:
+        kernel.LocalFree(text)

@@ -3,9 +3,8 @@
 If the member's key was created at the terminal, no browser has these words.
 """
 
-import shlex
-
 from node.home.keystore import Keystore
+from node.support.system.shell import quote_argument
 from node.web.visits import Visit
 from protocol.ids import format_did_key
 
@@ -17,4 +16,4 @@ def find_export_command(visit: Visit) -> str | None:
     """
     person = format_did_key(visit.person)
     people = Keystore(visit.hall.local.config.keys_dir).people()
-    return next((f"moot key export {shlex.quote(entry.name)}" for entry in people if entry.person == person), None)
+    return next((f"moot key export {quote_argument(entry.name)}" for entry in people if entry.person == person), None)
