@@ -29,12 +29,12 @@ _YEAR_MS: Final = 365 * 86_400_000
 class _Signatures:
     """What the first `rows` operations of a log show about each membership, in ms by its own clock.
 
-    latest: when it last signed anything.
+    last_signed: when it last signed anything.
     returns: when it last ended a silence of six months.
     """
 
     rows: int = 0
-    latest: dict[bytes, int] = field(default_factory=dict)
+    last_signed: dict[bytes, int] = field(default_factory=dict)
     returns: dict[bytes, int] = field(default_factory=dict)
 
 
@@ -47,10 +47,10 @@ def _read_new_rows(council: Council) -> _Signatures:
     for number, time in zip(dag.standing[found.rows :], dag.time[found.rows :], strict=True):
         standing = standings[number]
         if standing.role == "device" and (member := standing.membership) is not None:
-            before = found.latest.get(member) or council.time_of(member)
+            before = found.last_signed.get(member) or council.time_of(member)
             if time - before >= QUIET_MS:
                 found.returns[member] = time
-            found.latest[member] = max(before, time)
+            found.last_signed[member] = max(before, time)
     found.rows = len(dag.ids)
     return found
 
@@ -66,7 +66,9 @@ def map_last_signatures(council: Council) -> dict[bytes, int]:
 def find_last_signature(council: Council, member: Member) -> int:
     """Return when a person or a seat's delegate last signed anything, in ms. Admission counts as a signature."""
     admitted = council.time_of(council.branch.links[member.since].operation)
-    return max(_load_signatures(council).latest.get(member.membership) or council.time_of(member.membership), admitted)
+    return max(
+        _load_signatures(council).last_signed.get(member.membership) or council.time_of(member.membership), admitted
+    )
 
 
 def list_quiet_members(council: Council, now: int) -> dict[bytes, int]:
@@ -122,7 +124,7 @@ def find_return(council: Council, motion: Motion, now: int) -> int | None:
         return None
     found, member = _load_signatures(council), motion.effect.membership
     time = found.returns.get(member, 0)
-    return time if time > council.time_of(motion.id) and now - found.latest[member] < QUIET_MS else None
+    return time if time > council.time_of(motion.id) and now - found.last_signed[member] < QUIET_MS else None
 
 
 def list_outdated_signers(council: Council, motion: Motion, now: int) -> frozenset[bytes]:
