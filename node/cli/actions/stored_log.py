@@ -7,15 +7,27 @@ from typing import Any, Final
 import click
 
 from node.cli.actions.dry_run_signing import DryRunClient
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.consent import is_in_script
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import print_notes
-from node.cli.terminal.node_offer import note_node_needed
 from node.client import Client
 
+MAY_OFFER_NODE: Final = "folkmoot.may-offer-node"
+"""The key in click's context for whether a person can be asked to start the node that the command needs."""
 _READS: Final = re.compile(
     r"GET /v1/(councils|federation|joining|resolve|traces)(/.*)?"
     r"|POST /v1/(trace|councils/\w+/(book/bank|consequences|effect-words|replacements))"
 )
 """The requests that the log alone can answer. Drafts are not among them, so nothing is signed in vain."""
+
+
+def _note_node_needed() -> None:
+    """Record that the stored log cannot answer the running command, which therefore has submitted nothing."""
+    ctx = click.get_current_context()
+    caller = ctx.ensure_object(CommandContext)
+    ctx.meta[MAY_OFFER_NODE] = is_at_terminal(caller, yes=caller.yes) and not is_dry_run() and not is_in_script()
 
 
 class StoredLogClient(Client):
@@ -32,7 +44,7 @@ class StoredLogClient(Client):
         self, connection: http.client.HTTPConnection, method: str, path: str, *args: Any, **more: Any
     ) -> http.client.HTTPResponse:
         if not self._can_answer(f"{method} {path.partition('?')[0]}"):
-            note_node_needed()
+            _note_node_needed()
             raise self._build_no_node_error()
         if not self.port:
             self._load()

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.actions.offline_node import open_offline_node
+from node.maintenance.systemd import UNIT_NAME, Unit
 from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -79,6 +80,10 @@ def test_only_a_typed_command_offers_to_start_the_node(stopped, tmp_path):
     try:
         for command in ("sh script", f"moot {vote} --yes"):
             assert "Start it?" not in terminal.run(Step(command), 1)
+        unit = tmp_path / "systemd" / "user" / UNIT_NAME
+        unit.parent.mkdir(parents=True)
+        unit.write_text(Unit(home.path, ("moot", "node", "run"), None).text())
+        assert "Start it?" not in terminal.run(Step(f"env XDG_CONFIG_HOME={tmp_path} moot {vote}"), 1)
         assert "Start it?" in terminal.run(Step(f"moot {vote}", ["Start it? [y/N]: n"]), 1)
         assert not home.config.run_path.exists()
         shown = terminal.run(Step(f"sh launcher {vote}", ["Start it? [y/N]: y", "Sign this? [y/N]: y"]))

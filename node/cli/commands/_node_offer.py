@@ -1,0 +1,26 @@
+"""Offer to start the node when a command that a person typed cannot do without it."""
+
+import click
+
+from node.cli.actions.stored_log import MAY_OFFER_NODE
+from node.cli.terminal.context import CommandContext
+from node.client import start
+
+
+def offer_node(root: click.Context) -> bool:
+    """Ask whether to start the node for a refused command. Return True if it was started, to repeat the command.
+
+    Only ask if the command used the stored log: if a node stops halfway, repeating the command could sign twice.
+    """
+    if not root.meta.get(MAY_OFFER_NODE):
+        return False
+    from node.maintenance.systemd import find_unit
+
+    config = root.ensure_object(CommandContext).config()
+    if find_unit(config.home) is not None:
+        return False  # A node that is started here would lock the service out of its data folder.
+    if not click.confirm("This needs Folkmoot to run here. Start it?", err=True):
+        return False
+    start(config)
+    click.echo("Folkmoot is running, and may need a moment to catch up. To stop it: moot node stop", err=True)
+    return True
