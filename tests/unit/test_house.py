@@ -419,7 +419,7 @@ def test_declared_dependencies_match_the_imports() -> None:
     }
     for_types_alone, for_the_pages = {"trio-typing", "mypy"}, {"nh3"}
     assert imported - for_types_alone <= declared
-    assert declared - for_the_pages <= imported
+    assert declared - for_the_pages - {"tzdata"} <= imported  # `zoneinfo` loads that one, on Windows.
 
 
 def test_nothing_imports_the_cli_module() -> None:

@@ -1,5 +1,6 @@
 """Tests of identifying the Unix user behind a local request, which the kernel reports at each `localhost` address."""
 
+import grp
 import os
 import pwd
 import socket
@@ -99,7 +100,7 @@ def test_the_first_user_and_those_who_may_become_root_are_administrators(
     monkeypatch.setattr(os, "geteuid", lambda: 4711)
     monkeypatch.setattr(pwd, "getpwuid", make_account)
     monkeypatch.setattr(os, "getgrouplist", lambda _, group: groups[group])
-    monkeypatch.setattr(local_users.grp, "getgrgid", lambda group: type("Group", (), {"gr_name": names[group]}))
+    monkeypatch.setattr(grp, "getgrgid", lambda group: type("Group", (), {"gr_name": names[group]}))
     assert [user for user in (0, 2000, 2001, 2002, 4711) if is_administrator(user, tmp_path)] == [2001, 4711]
     save_administrator(tmp_path, 2000)
     assert is_administrator(2000, tmp_path)
