@@ -9,6 +9,7 @@ import click
 from node.cli.terminal import passphrase
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option, print_json
 from node.cli.terminal.formatting import print_columns
+from node.cli.terminal.recovery_input import read_person_seed, words_language_option, words_option
 from node.errors import Refused
 from node.home.keystore import FIRST_KEY_ADVICE, Person
 from node.support.system import refuse_on_windows
@@ -234,16 +235,8 @@ def export(caller: CommandContext, name: str | None, language: str, numbers: boo
 
 @command.command("import", short_help="Restore a key from its 24 recovery words.")
 @click.argument("name")
-@click.option(
-    "--words-fd",
-    type=click.IntRange(min=0),
-    metavar="N",
-    help="For scripts: read the words from file descriptor N, instead of asking for them. The words can be on one line or on several.",
-)
-@click.option(
-    "--language",
-    help="The language of the words, such as french. You need this option only if the command asks for it.",
-)
+@words_option
+@words_language_option
 @passphrase_option
 @json_option
 @pass_command_context
@@ -263,53 +256,11 @@ def import_(caller: CommandContext, name: str, words_fd: int | None, language: s
         person: The person's public key. It begins with "did:key:".
         device: The public key that this computer uses when it acts for that person.
     """
-    from node.home import recovery_words
-
     keystore = caller.keystore()
     keystore.check_new(name)
-    if words_fd is None and passphrase.is_passphrase_piped(caller.passphrase_fd):
-        words_fd = caller.passphrase_fd
-    phrase = _ask_words() if words_fd is None else _read_words(words_fd)
-    seed = recovery_words.words_to_seed(phrase, language)
+    seed = read_person_seed(words_fd, caller.passphrase_fd, language)
     keystore.create(name, passphrase.choose_passphrase(f"Choose a passphrase for {name}: ", caller.passphrase_fd), seed)
     _print_person(keystore.person(name), caller.as_json)
-
-
-def _read_words(descriptor: int) -> str:
-    """Read the 24 recovery words from one line, or from the rows that `moot key export` prints.
-
-    No further line is read, since the next one may be a passphrase.
-    """
-    from node.home import recovery_words
-
-    phrase = _read_text_line(descriptor)
-    rows, rest = divmod(recovery_words.WORD_COUNT, len(recovery_words.split_words(phrase)) or 1)
-    if rest == 0:
-        phrase = "\n".join([phrase, *(_read_text_line(descriptor) for _ in range(1, rows))])
-    return phrase
-
-
-def _read_text_line(descriptor: int) -> str:
-    data = passphrase.read_line(descriptor)
-    try:
-        return data.decode()
-    except UnicodeDecodeError:
-        return data.decode("cp1252", "replace")  # older programs save accents in this encoding
-
-
-def _ask_words() -> str:
-    """Prompt for the 24 recovery words, and keep prompting until all of them have been entered.
-
-    People may paste them in several lines, as they are on paper. Lines left unread would be run by the shell.
-    """
-    from node.home import recovery_words
-
-    phrase: str = click.prompt("Your 24 recovery words", err=True)
-    while (count := len(recovery_words.split_words(phrase))) < recovery_words.WORD_COUNT:
-        phrase += (
-            f" {click.prompt(f'{count} of {recovery_words.WORD_COUNT} words so far. Type the next ones', err=True)}"
-        )
-    return phrase
 
 
 def _print_person(person: Person, as_json: bool) -> None:

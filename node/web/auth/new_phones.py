@@ -30,6 +30,7 @@ class NewPhone(msgspec.Struct, frozen=True):
     possession: the phone's signature, which proves that it holds its key.
     lost: the phones that it replaces.
     doubters: the members who have said that they do not know about it.
+    is_computer: whether it says that it is a computer, which will keep a copy of the council.
     """
 
     membership: bytes
@@ -38,6 +39,7 @@ class NewPhone(msgspec.Struct, frozen=True):
     possession: bytes
     lost: tuple[LostPhone, ...] = ()
     doubters: tuple[bytes, ...] = ()
+    is_computer: bool = False
 
     def has_valid_proofs(self, council: bytes, person: bytes) -> bool:
         """Return whether all signatures of the new phone are valid.

@@ -17,6 +17,7 @@ from node.api.queries.signed_operations import build_signed_operations
 from node.api.schemas import Accepted
 from node.api.schemas.joining import NameAnswer
 from node.serialization.invitation_ticket import parse_ticket
+from node.web.auth.device_passes import is_expected, list_passes
 from node.web.auth.invitation_codes import VALID_DAYS, parse_digits
 from node.web.auth.key_renewals import KeyRenewal
 from node.web.auth.new_phones import LostPhone, NewPhone
@@ -91,6 +92,8 @@ class OwnMembership(msgspec.Struct, frozen=True):
     """A council to which a person belongs, with their membership id and the devices that sign for them there.
 
     It is sent to a new phone on which the person has typed their recovery words.
+
+    free_nodes: how many more computers with a copy of the council the charter allows them.
     """
 
     council: str
@@ -98,6 +101,7 @@ class OwnMembership(msgspec.Struct, frozen=True):
     name: str
     devices: list[SigningDevice]
     is_group: bool = False
+    free_nodes: int = 0
 
 
 class RevocationProof(msgspec.Struct, frozen=True):
@@ -115,6 +119,7 @@ class PhoneProofs(msgspec.Struct, frozen=True):
     grant: the member's signature that the phone may sign for her.
     possession: the phone's own signature, which proves that it holds its key.
     lost: her lost phones, which are to be revoked.
+    is_computer: as in `NewPhone`.
     """
 
     membership: str
@@ -122,6 +127,7 @@ class PhoneProofs(msgspec.Struct, frozen=True):
     grant: str
     possession: str
     lost: Annotated[list[RevocationProof], msgspec.Meta(max_length=50)] = []
+    is_computer: bool = False
 
 
 class KeyRenewalProofs(msgspec.Struct, frozen=True):
@@ -315,8 +321,14 @@ def _build_membership(hall: Hall, council: Council, membership: Membership) -> O
         if entry.until is None
     ]
     name = PeopleNames(hall.service, council).person(membership).name
+    free_nodes = max(0, council.charter.limits.nodes - len(council.head.members[membership].nodes))
     return OwnMembership(
-        format_operation_id(council.id), format_operation_id(membership), name, devices, council.charter.chooses
+        format_operation_id(council.id),
+        format_operation_id(membership),
+        name,
+        devices,
+        council.charter.chooses,
+        free_nodes,
     )
 
 
@@ -332,6 +344,7 @@ async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> Ad
         _parse_hex(data.grant),
         _parse_hex(data.possession),
         tuple(LostPhone(parse_did_key(lost.device), _parse_hex(lost.grant)) for lost in data.lost),
+        is_computer=data.is_computer,
     )
     for council in hall.service.councils.values():
         member = next((member for id, member in council.head.members.items() if id == phone.membership), None)
@@ -343,6 +356,20 @@ async def add_new_phone(hall: HallDependency, data: JSONBody[PhoneProofs]) -> Ad
             hall.service.signal_change()  # Open pages then show the new phone at once.
             return AdmissionStatus()
     raise AccessDenied
+
+
+@post("/passes", status_code=200)
+async def hand_out_passes(hall: HallDependency, data: JSONBody[SignedChallenge]) -> list[str]:
+    """Give a confirmed device the passes with which its computer copies its owner's councils.
+
+    The list is empty while the device waits to be confirmed. Removed and unknown devices are refused.
+    """
+    device = parse_did_key(data.key)
+    await hall.check_proof(lambda: hall.sessions.is_valid_answer(device, data.challenge, data.signature))
+    passes = list_passes(hall, device)
+    if not passes and not is_expected(hall, device):
+        raise AccessDenied
+    return [one.text() for one in passes]
 
 
 @post("/c/{council:str}/phones/doubt", status_code=200, sync_to_thread=False)
@@ -446,4 +473,5 @@ ROUTES = [
     doubt_new_phone,
     sign_in,
     list_own_memberships,
+    hand_out_passes,
 ]

@@ -1,0 +1,72 @@
+"""Send requests to a council's pages (its hall) on another computer, as a browser would."""
+
+import http.client
+import json
+import ssl
+from contextlib import closing
+from http import HTTPStatus
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+from node.errors import Refused
+
+_TIMEOUT_SECONDS: Final = 60.0
+_MAX_REPLY_BYTES: Final = 1 << 20
+_DEFAULT_PORTS: Final = {"http": 80, "https": 443}
+_LOCAL_HOSTS: Final = ("localhost", "127.0.0.1")
+
+
+def parse_hall_origin(address: str) -> str:
+    """Return the origin of the web address of a group's pages (its hall), such as `https://hall.example`.
+
+    Raise `Refused` if it is not such an address.
+    """
+    typed = address.strip()
+    try:
+        parts = urlsplit(typed if "://" in typed else f"https://{typed}")
+    except ValueError:
+        parts = None
+    if parts is None or parts.scheme not in _DEFAULT_PORTS or not parts.hostname or "@" in parts.netloc:
+        raise Refused(
+            "hall-address",
+            f"{address!r} is not the address of a hall. Type it as the phone shows it, starting with https://.",
+        )
+    if parts.scheme == "http" and parts.hostname not in _LOCAL_HOSTS:
+        raise Refused(
+            "hall-address",
+            "Type the address with https://. Without it, someone on the network could replace your phone with theirs.",
+        )
+    return f"{parts.scheme}://{parts.netloc.lower()}".removesuffix(f":{_DEFAULT_PORTS[parts.scheme]}")
+
+
+def post_to_hall(origin: str, path: str, body: dict[str, Any]) -> Any:
+    """Send a hall the request that one of its pages would send, and return the answer.
+
+    Raise `Refused` if the hall refuses it or cannot be reached.
+
+    origin: the hall's address, such as `https://hall.example`.
+    path, body: those of the request.
+    """
+    parts = urlsplit(origin)
+    connect = http.client.HTTPConnection if parts.scheme == "http" else _open_https_connection
+    try:
+        with closing(connect(parts.netloc, timeout=_TIMEOUT_SECONDS)) as connection:
+            headers = {"origin": origin, "content-type": "application/json"}
+            connection.request("POST", path, json.dumps(body), headers)
+            response = connection.getresponse()
+            reply = json.loads(response.read(_MAX_REPLY_BYTES))
+    except (OSError, http.client.HTTPException, ValueError, RecursionError) as fault:
+        raise Refused(
+            "hall-away",
+            f"{origin} does not respond like a hall ({fault}). Check whether it opens in a browser on this computer.",
+        ) from fault
+    if response.status != HTTPStatus.OK:
+        refusal = reply if isinstance(reply, dict) else {}
+        is_away = response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+        rule = "hall-away" if is_away else str(refusal.get("rule", "hall"))
+        raise Refused(rule, str(refusal.get("message", "The hall refused the request.")))
+    return reply
+
+
+def _open_https_connection(host: str, timeout: float) -> http.client.HTTPSConnection:
+    return http.client.HTTPSConnection(host, timeout=timeout, context=ssl.create_default_context())
