@@ -28,9 +28,7 @@ def describe_prices(charter: Charter, members: int, language: Language) -> Choic
     )
     new = parse_charter(let_voters_decide(charter.data()))
     chosen = [_describe_low_quorum(new, members, language), language.gettext("Votes stay open for at least four days.")]
-    if new.mandates is not None and new.mandates.notice < new.durations.notice:
-        chosen.append(language.gettext("A vote to recall our delegate can be shorter."))
-    return ChoicePrices(kept, " ".join(chosen))
+    return ChoicePrices(kept, " ".join([*chosen, *_warn_of_short_recalls(new, language)]))
 
 
 def list_charter_warnings(
@@ -52,8 +50,14 @@ def list_charter_warnings(
             )
         )
     if has_low_quorum(new) and _is_lower(new.ballots.quorum, old.ballots.quorum) and is_choice_suitable(new):
-        warnings.append(_describe_low_quorum(new, members, language))
+        warnings += [_describe_low_quorum(new, members, language), *_warn_of_short_recalls(new, language)]
     return warnings
+
+
+def _warn_of_short_recalls(charter: Charter, language: Language) -> list[str]:
+    if charter.mandates is None or charter.mandates.notice >= charter.durations.notice:
+        return []
+    return [language.gettext("A vote to recall our delegate can be shorter than other votes.")]
 
 
 def _is_lower(new: Threshold, old: Threshold) -> bool:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 voters_decide_option = click.option(
     "--voters-decide",
     is_flag=True,
-    help="Let those who vote decide. This is meant for 12 or more members, of whom few take part. A vote then counts if a fifth of the members take part, and stays open for at least four days. More than half can remove a member or change the charter. Other options override these values.",
+    help="Let those who vote decide. This is meant for 12 or more members, of whom few take part. A vote then counts if a fifth of the members take part, and stays open for at least four days. A vote to recall a delegate can be shorter. More than half can remove a member or change the charter. Other options override these values.",
 )
 
 

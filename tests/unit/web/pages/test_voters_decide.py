@@ -32,7 +32,9 @@ def test_prices_are_in_the_councils_numbers():
     assert re.search("15 of 30 take part.* 16 of us must agree", kept)
     assert re.search("only 6 of 30 vote.* 16 of us can expel.*four days.$", chosen)
     limited = small_charter(mandates=DEFAULT_PARTS["mandates"])
-    assert describe_prices(limited, 30, TERMINAL_LANGUAGE).chosen.endswith("recall our delegate can be shorter.")
+    _, recall = list_charter_warnings(limited.data(), let_voters_decide(limited.data()), 30, TERMINAL_LANGUAGE)
+    assert "recall our delegate can be shorter" in recall
+    assert describe_prices(limited, 30, TERMINAL_LANGUAGE).chosen.endswith(recall)
 
 
 @pytest.mark.parametrize(
