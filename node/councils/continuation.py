@@ -5,6 +5,7 @@ from node.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
 from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
+from protocol.errors import Malformed
 from protocol.light_client.epoch_link import read_resumed_epochs
 
 
@@ -25,6 +26,16 @@ def copy_charter(old: Charter, name: str, minimum: int, reason: str, template: s
     size = {"min": minimum, "max": maximum, "reason": old.size.reason.strip() or reason}
     rules = [NEWEST_RULES, *(rule for rule in old.rules if rule not in RULES_BY_VERSION)]
     return parse_charter(data | {"name": name, "template": template, "size": size, "tellers": "1", "rules": rules})
+
+
+def is_charter_copied(old: Charter, new: Charter) -> bool:
+    """Return whether `new` has the voting rules that `copy_charter` would give it. A founder can sign any charter."""
+    try:
+        copy, actual = copy_charter(old, old.name, old.size.min, old.name, old.template).data(), new.data()
+    except Malformed:  # The newest rules do not allow the old terms.
+        return False
+    compared = (copy.keys() | actual.keys()) - {"name", "purpose", "template", "size", "tellers"}
+    return all(copy.get(part) == actual.get(part) for part in compared)
 
 
 def format_predecessor_fact(council: bytes) -> str:

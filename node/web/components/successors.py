@@ -6,7 +6,7 @@ from typing import NamedTuple
 from node.api.messages.attachments import attachment_text, proposal_title
 from node.api.messages.people import PeopleNames
 from node.api.queries.alternatives import carries_data
-from node.councils.continuation import find_predecessor
+from node.councils.continuation import find_predecessor, is_charter_copied
 from node.hooks import FormDefaults
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.visits import AccessDenied, Visit
@@ -18,6 +18,7 @@ class Successor(NamedTuple):
     """A council on this node that continues an older one.
 
     joined: how many of the old members it has, by their keys.
+    has_other_rules: whether its voting rules are known to differ from a copy of the old ones.
     has_asked: whether the reader's request to join it is open.
     code: its first invitation, which is for all old members. None once that cannot be used.
     """
@@ -26,6 +27,7 @@ class Successor(NamedTuple):
     id: str
     founder: str
     joined: int
+    has_other_rules: bool
     is_member: bool
     has_asked: bool
     code: InvitationCode | None
@@ -47,6 +49,7 @@ def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
             format_operation_id(council.id),
             PeopleNames(visit.service, council).person(council.id).name,
             0 if before is None else len(people.intersection(before.head.persons())),
+            before is not None and not is_charter_copied(before.charter, council.coming().charter),
             hall.find_membership(council, visit.device) is not None,
             any(request.person == visit.person for _, _, request in pending.requests.values()),
             next((one for one in codes if one and one.invitation == first and not hall.check_uses_left(one)), None),
@@ -57,7 +60,7 @@ def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
     """Yield `(sentence, address, link text)` for each successor that is open to the reader, or lacks the old texts."""
     gettext = visit.names.language.gettext
     for one in list_successors(visit, visit.council.id):
-        if one.code or one.is_member:
+        if one.is_member or (one.code and one.joined):  # Someone who was expelled cannot advertise here.
             words = gettext(
                 "%(name)s invites us to continue in %(council)s.", name=one.founder, council=one.council.charter.name
             )

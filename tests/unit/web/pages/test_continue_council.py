@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.councils.continuation import copy_charter, find_predecessor
+from node.councils.continuation import copy_charter, find_predecessor, format_predecessor_fact
 from node.councils.founding_rules import create_founding_charter, is_founding_charter
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.hosting.counting_duty import CountingDuty
@@ -11,11 +11,13 @@ from protocol.council.charter import NEWEST_RULES
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft
+from tests.attacks.councils import leave
 from tests.federations import decide, found_test_commune
 from tests.page_client import open_pages
+from tests.pages.halls import admit_member
 from tests.real_charters import build_adoption
 from tests.restored_councils import replace_teller
-from tests.small_councils import Person, World, attachment, wire
+from tests.small_councils import Person, World, attachment, small_charter, wire
 
 pytestmark = pytest.mark.slow
 
@@ -82,6 +84,33 @@ async def test_only_an_own_founding_that_claims_no_computer_is_stored(tmp_path):
             assert (await hall.post(ada, "/continue/found", wire(refused.said[0])))[0] == 403
         assert list(hall.node.service.councils) == [world.council.id]
         assert find_predecessor(hall.node.service, world.council) is None
+
+
+@pytest.mark.trio
+async def test_invitation_discloses_other_rules_and_strangers_and_ends_with_the_membership(tmp_path):
+    world, (ada, ben, *_) = found_test_commune("Hill")
+    warnings = ("Its voting rules differ", "cannot recognise from Mill Lane: 1")
+    async with open_pages(tmp_path, world) as hall:
+        new, service = await sign_founding(hall, ben), hall.node.service
+        await hall.post(ben, "/continue/found", wire(new.said[0]))
+        invitation = new.invite(ben)
+        await service.submit([wire(one) for one in new.said])
+        hall.hall.invitation_codes.add_invitation(new.council.id, invitation.id, invitation.seed)
+        page = await hall.page(ada, "/continue")
+        assert not any(words in page for words in warnings)
+
+        rigged = World(ben, small_charter("Hill 3", ballots={"quorum": ["at_least", 1, 50]}))
+        admit_member(rigged, Person("Invented"), [ben])
+        await service.submit([wire(one) for one in rigged.said])
+        service.save_fact(format_predecessor_fact(rigged.council.id), world.council.id)
+        page = await hall.page(ada, "/continue")
+        assert all(words in page for words in warnings)
+
+        assert "invites us to continue" in await hall.page(ada)
+        leave(world, ben)
+        world.epoch()
+        await service.submit([wire(one) for one in world.said])
+        assert "invites us to continue" not in await hall.page(ada)
 
 
 def test_rules_of_a_first_day_are_not_copied():
