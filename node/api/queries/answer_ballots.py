@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from node.api.messages.answer_title import find_answered_question, has_standard_words
-from node.api.queries.ballots import takes_votes
+from node.api.queries.ballots import awaits_count, takes_votes
 from node.api.queries.endorsements import find_idle_endorsement_reason
 from node.api.queries.instructions import ProposedInstruction, own_instruction
 from node.api.queries.votes import list_revoked_devices, map_own_votes
@@ -28,6 +28,12 @@ def list_answer_ballots(service: CouncilSource, council: Council, above: Ballot)
     running = council.box.running.values() if has_low_quorum(council.charter) else ()
     found = [one for one in running if find_answered_question(service, one) is above]
     return sorted((one for one in found if takes_votes(service, council, one)), key=lambda one: one.id)
+
+
+def find_uncounted_ballot(service: CouncilSource, council: Council, above: Ballot) -> Ballot | None:
+    """Return a ballot on the answer to `above` that has ended, and is waiting for its tellers' count."""
+    ended = (one for one in council.box.running.values() if awaits_count(service, council, one))
+    return next((one for one in ended if find_answered_question(service, one) is above), None)
 
 
 def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot, running: Sequence[Ballot]) -> bool:

@@ -133,6 +133,12 @@ def takes_votes(service: CouncilSource, council: Council, ballot: Ballot) -> boo
     return state in ("waiting", "open") and _find_void_reason(service, council, ballot) is None
 
 
+def awaits_count(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot has ended, and can still get a result."""
+    state = _get_state(ballot, service.earliest_clock())
+    return state == "closed" and _find_void_reason(service, council, ballot) is None
+
+
 def is_open(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
     """Return whether a ballot accepts votes now, and has not become void.
 

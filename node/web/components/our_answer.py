@@ -67,6 +67,7 @@ class QuickAnswer(NamedTuple):
     can_vote: whether the charter lets an answer be a vote too.
     opens: whether the reader's yes or no would open the ballot.
     lacks_vote: whether the reader has answered, but not voted accordingly.
+    uncounted: the id of the commune's ballot, between its end and its count.
     """
 
     ballot: str
@@ -80,6 +81,7 @@ class QuickAnswer(NamedTuple):
     opens: bool
     lacks_vote: bool
     vote: _OwnVote | None
+    uncounted: str | None
 
 
 class _InstructionRow(NamedTuple):
@@ -136,6 +138,7 @@ def build_quick_answer(visit: Visit, ballot: Ballot, endorsement: EndorsementAns
     standard = [one for one in running if answer_ballots.is_part_of_question(visit.service, home, one)]
     lacks_vote = visit.me in answer_ballots.list_missing_voters(home, standard, proposed)
     is_first = answer_ballots.needs_answer_ballot(visit.service, home, ballot, running)
+    uncounted = None if decided or vote else answer_ballots.find_uncounted_ballot(visit.service, home, ballot)
     return QuickAnswer(
         format_operation_id(ballot.id),
         len({member for one in proposed for member in one.yes | one.apart}),
@@ -148,6 +151,7 @@ def build_quick_answer(visit: Visit, ballot: Ballot, endorsement: EndorsementAns
         opens=is_first and visit.me in list_allowed_openers(home),
         lacks_vote=lacks_vote,
         vote=vote,
+        uncounted=None if uncounted is None else format_operation_id(uncounted.id),
     )
 
 

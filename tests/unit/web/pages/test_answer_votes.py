@@ -123,6 +123,17 @@ async def test_one_member_cannot_block_the_ballot_or_hide_another(tmp_path):
         assert all(title in cards for title in ("Hidden?", "Refuse?", "Sell the house?", ANSWER_TITLE))
 
 
+async def test_question_names_a_vote_that_its_sleeping_teller_has_not_counted(tmp_path):
+    asked = AskedCommunes(6)
+    asked.open()
+    asked.run_until(1)
+    async with open_hall(tmp_path, asked.home, asked.valley) as hall:
+        for offset, is_waiting in ((-HOUR, False), (HOUR, True)):
+            hall.world.clock = asked.deadline + offset
+            page = await hall.page(asked.home.people[0], f"/question/{asked.id}")
+            assert ("Our vote on this has ended" in page) == is_waiting
+
+
 async def test_one_card_asks_until_the_answer_is_also_a_vote(tmp_path):
     asked = AskedCommunes(12)
     people = asked.home.people
