@@ -10,7 +10,8 @@ from node.api.schemas.ballots import BallotAnswer, CastAnswer
 from node.cli.actions.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
-from node.cli.terminal.formatting import format_deadline, one_line, print_notes, short_id
+from node.cli.terminal.formatting import format_deadline, one_line, print_notes
+from node.cli.terminal.selection import command_argument
 from node.client import Client
 from node.errors import Refused
 from node.home.config import Config
@@ -52,6 +53,7 @@ def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> 
         for ballot, name, cast in _find_unconfirmed(client, line.council, local_members):
             title = one_line(ballot.title or "(no title)")
             vote = "changed vote" if cast.revision else "vote"
+            argument = command_argument(client, line.council, ballot.ballot, ballot.title, "ballot")
             yield [
                 f"Not confirmed: {name}'s {vote} on “{title}” in {one_line(line.name)}.",
                 f"  It is signed, but {_describe_receipts(ballot, cast)}.",
@@ -61,7 +63,7 @@ def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> 
                 *(["  Otherwise, an earlier vote may count instead."] if cast.revision else []),
                 "  This computer sends nothing until you type: moot node start"
                 if is_stopped
-                else f"  Stay connected, and check: moot ballot show {short_id(ballot.ballot)}{council_option}",
+                else f"  Stay connected, and check: moot ballot show {argument}{council_option}",
             ]
 
 

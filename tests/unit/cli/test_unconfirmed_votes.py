@@ -1,5 +1,8 @@
 """A vote that is signed, but has not reached the tellers, stays in view until they confirm it."""
 
+import json
+import socket
+
 import pytest
 
 from tests.homes import Home, MemberPair, found_together, run_in_thread
@@ -49,3 +52,16 @@ def test_a_delegate_is_warned_until_the_teller_above_confirms(tmp_path):
         valley.look("node", "peers", "near", peer)
         with valley.clock.hurrying():
             wait_until(valley.mill, lambda: not valley.mill.moot("mandate", "check").err)
+
+
+@pytest.mark.long
+def test_a_silent_node_is_stopped_with_a_note(tmp_path, monkeypatch):
+    monkeypatch.setattr("node.cli.actions.unconfirmed_votes._SECONDS_BEFORE_STOP", 0.01)
+    laptop = Home(tmp_path / "laptop")
+    laptop.person("ben")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        assert laptop.moot("node", "start").code == 0
+        laptop.config.run_path.write_text(json.dumps({"port": silent.getsockname()[1]}))
+        stopped = laptop.moot("node", "stop")
+    assert stopped.code == 0
+    assert stopped.err.startswith("Could not check whether the counting computers have your votes.")
