@@ -4,9 +4,11 @@ from litestar import get
 from litestar.params import FromPath, FromQuery
 
 from node.api.queries.asked import fetch_asked, fetch_asked_lines
+from node.api.queries.federation_state import find_progress
 from node.api.queries.foreign_debates import list_received_arguments
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments
+from node.api.schemas.federation_state import QuestionProgress
 from node.errors import Refused
 from node.support.name_matching import find_by_title
 from protocol.ids import parse_operation_id
@@ -35,10 +37,18 @@ async def item_above(local: NodeDependency, council: FromPath[str], operation: F
     return answer
 
 
+@get(f"{_BASE}/asked/{{operation:str}}/progress", sync_to_thread=False)
+def progress_above(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> QuestionProgress:
+    """Return the stage of a parent council's question, with the answers of the member councils."""
+    if (answer := find_progress(local.service, local.get_council(council), parse_operation_id(operation))) is None:
+        raise Refused("unknown-operation", f"This computer knows no question {operation} that this council may read.")
+    return answer
+
+
 @get(f"{_BASE}/comments/{{operation:str}}/arguments", sync_to_thread=False)
 def arguments_on(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> list[CommuneArguments]:
     """List the arguments that members of communes passed on about a ballot or proposal of this council."""
     return list_received_arguments(local.service, local.get_council(council), parse_operation_id(operation))
 
 
-ROUTES = [arguments_on, item_above, items_above]
+ROUTES = [arguments_on, item_above, items_above, progress_above]

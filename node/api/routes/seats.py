@@ -6,12 +6,14 @@ from litestar import Request, Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.queries import seats
+from node.api.queries.federation_state import build_activity, list_instructions
 from node.api.queries.federation_warnings import build_federation_margins
 from node.api.queries.node_key_proofs import build_application_file
 from node.api.queries.seat_repair import build_repair
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.schemas.federation_margin import FederationMarginAnswer
+from node.api.schemas.federation_state import FederationActivity, InstructionAnswer
 from node.api.schemas.seats import ApplicationReceipt, BranchLine, RepairAnswer, SeatsAnswer
 from node.errors import Refused
 from node.federation.seat_applications import keep_application, verify_application
@@ -31,6 +33,23 @@ def list_seats(local: NodeDependency, council: FromPath[str]) -> SeatsAnswer:
 def list_federation_margins(local: NodeDependency, council: FromPath[str]) -> list[FederationMarginAnswer]:
     """Say whether this council, if it has member councils, and each of its parent councils can still decide."""
     return build_federation_margins(local, local.get_council(council))
+
+
+@get(f"{_BASE}/seats/activity", sync_to_thread=False)
+def seat_activity(local: NodeDependency, council: FromPath[str]) -> FederationActivity:
+    """Say which member councils have a delegate, when they last answered, and which tellers this node reaches."""
+    return build_activity(local, local.get_council(council))
+
+
+@get(f"{_BASE}/seats/instructions", sync_to_thread=False)
+def seat_instructions(
+    local: NodeDependency, council: FromPath[str], ballot: FromQuery[str | None] = None
+) -> list[InstructionAnswer]:
+    """List the council's instructions to its delegates in running ballots, with the reasons.
+
+    ballot: the only ballot to include, even if it is over.
+    """
+    return list_instructions(local.service, local.get_council(council), parse_operation_id(ballot) if ballot else None)
 
 
 @get(f"{_BASE}/seats/repair", sync_to_thread=False)
@@ -90,4 +109,14 @@ def federation(local: NodeDependency) -> list[BranchLine]:
     return seats.list_council_tree(local.service)
 
 
-ROUTES = [application, arrived, bring_application, federation, list_federation_margins, list_seats, seat_repair]
+ROUTES = [
+    application,
+    arrived,
+    bring_application,
+    federation,
+    list_federation_margins,
+    list_seats,
+    seat_activity,
+    seat_instructions,
+    seat_repair,
+]

@@ -1,9 +1,12 @@
 """`moot federation`: start a federation, and show all councils that this node knows, each below its parent council."""
 
+import sys
+
 import click
 
 from node.api.schemas.seats import BranchLine
-from node.cli.actions.signing import connect_to_node
+from node.cli.actions.federation_output import fetch_activity, show_federation
+from node.cli.actions.signing import connect_to_node, is_node_stopped
 from node.cli.commands._federation_start import start
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_tree
@@ -26,16 +29,25 @@ def show(caller: CommandContext) -> None:
     Each member council appears below its common council. If this computer does not have a council's data, you see what
     that council last reported about itself.
 
+    A terminal also shows each delegate's term, the day on which the last question that a council answered was asked,
+    and how many councils and counting computers the common council can spare.
+
     JSON:
         councils: A list of BranchLine objects.
     """
 
-    roots = connect_to_node(caller).get("/v1/federation", list[BranchLine])
+    client = connect_to_node(caller)
+    roots = client.get("/v1/federation", list[BranchLine])
     if caller.as_json:
         return print_json({"councils": roots})
     if not roots:
         print_lines("There are no councils here yet.")
     for root in roots:
+        if sys.stdout.isatty():
+            print_lines([] if root is roots[0] else [""])
+            if root.here and root.seats and (activity := fetch_activity(client, root.council)):
+                show_federation(client, root, activity, is_online=not is_node_stopped())
+                continue
         print_lines(_describe_council(root))
         print_tree(root.seats, _describe_council, lambda line: line.seats)
     return None

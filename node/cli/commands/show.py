@@ -1,5 +1,7 @@
 """`moot show`: print a proposal, a motion, a ballot, a request or any other operation."""
 
+import sys
+
 import click
 
 from node.api.messages import status
@@ -14,6 +16,7 @@ from node.api.schemas import (
     Resolved,
 )
 from node.api.schemas.decisions import SuggestionAnswer
+from node.api.schemas.federation_state import QuestionProgress
 from node.api.schemas.talks import TalkAnswer, TalkLine
 from node.cli.actions.asked import find_asked, show_arguments, show_asked
 from node.cli.actions.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments, wait_for_ballot
@@ -28,6 +31,7 @@ from node.cli.actions.proposal_output import (
     show_proposal,
 )
 from node.cli.actions.proposals import pick_change
+from node.cli.actions.question_progress import fetch_progress, show_stages
 from node.cli.actions.seen_versions import record_seen_versions
 from node.cli.actions.signing import connect_to_node
 from node.cli.actions.version_output import fetch_changes
@@ -44,6 +48,7 @@ from node.cli.terminal.formatting import (
     print_columns,
     print_json,
     print_lines,
+    print_wrapped,
     short_id,
 )
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
@@ -150,6 +155,15 @@ def command(
     path = f"/v1/councils/{line.council}"
     if save is not None:
         return _save_attachment(client, f"{path}/operations/{picked.id}/contents/{save[0]}", save[1], caller.as_json)
+    is_question = is_plain and not caller.as_json and picked.kind in (*PROPOSAL_KINDS, *BALLOT_KINDS)
+    home, progress = _find_progress(client, line, picked.id) if is_question else ("", None)
+    # Once the communes are asked, their members' view is the one in which the reader can act.
+    if caller.council is None and progress and progress.stage == "communes" and progress.endorsement:
+        asking = progress.endorsement
+        if picked.id in (asking.proposal, asking.ballot) and (
+            item := find_asked(client, home, asking.ballot or picked.id)
+        ):
+            return show_asked(client, item, home)
     if diff is not None:
         _show_diff(caller, client, path, picked, diff)
     elif picked.kind in PROPOSAL_KINDS and not raw:
@@ -207,9 +221,19 @@ def command(
         return None
     if diff is None and not caller.as_json:
         show_comment_files(client.get(f"{path}/comments/{picked.id}/files", dict[str, list[FileAnswer]]))
+        if progress and not (progress.endorsement and progress.endorsement.above):
+            show_stages(progress)
         if line.reads and picked.kind in (*PROPOSAL_KINDS, *BALLOT_KINDS):
-            print_lines(["", "To see your own council's discussion of this, name your council with -c NAME."])
+            print_wrapped(["", "To see your own council's discussion of this, name your council with -c NAME."])
     return None
+
+
+def _find_progress(client: Client, parent: CouncilLine, id: str) -> tuple[str, QuestionProgress | None]:
+    """Return the id of the only council here that can read a question of `parent`, and where the question stands."""
+    councils = client.get("/v1/councils", list[CouncilLine]) if sys.stdout.isatty() else []
+    homes = [one.council for one in councils if one.current and not one.reads and one.council != parent.council]
+    found = [(home, progress) for home in homes if (progress := fetch_progress(client, home, id))]
+    return found[0] if len(found) == 1 else ("", None)
 
 
 def _show_item_above(caller: CommandContext, client: Client, query: str) -> bool:
@@ -227,7 +251,7 @@ def _show_item_above(caller: CommandContext, client: Client, query: str) -> bool
     if found and caller.as_json:
         print_json(found[0][0])
     elif found:
-        show_asked(*found[0])
+        show_asked(client, *found[0])
     return bool(found)
 
 

@@ -4,9 +4,10 @@ Nothing here reads what happens inside a commune, so a shared host shows what a 
 """
 
 from collections.abc import Iterator
-from typing import Literal, NamedTuple
+from typing import NamedTuple
 
 from node.api.messages.people import PeopleNames
+from node.api.queries.federation_state import map_seat_tellers
 from node.api.queries.quiet_seats import list_quiet_seats
 from node.api.queries.seats import find_seat
 from node.web.components.federation_picture import PictureCommune, UpperTier
@@ -55,17 +56,13 @@ def list_seat_rows(visit: Visit, parent: Council) -> list[SeatRow]:
     """List a federation's member councils by name. Ours is the reader's council, or the one that she represents."""
     names, quiet = PeopleNames(visit.service, parent), list_quiet_seats(parent, visit.service.clock())
     ours = visit.me if parent is visit.council else find_seat(parent, visit.council.id)
-    statuses = list_teller_status(visit.hall.local, parent, names)
-    reached = {teller.node: status.reached for teller, status in zip(parent.head.tellers, statuses, strict=True)}
-    rows = []
+    tellers, rows = map_seat_tellers(visit.hall.local, parent), []
     for seat, link in parent.head.seats.items():
-        own = [reached[node] for node in (*link.nodes, *(node for _, node in link.tellers)) if node in reached]
-        teller: Literal["on", "off"] | None = None if not own else "on" if all(own) else "off"
         commune = _describe_seat(visit, parent, names, seat)
         status, check = parent.head.members[Membership(seat)].seat, parent.charter.check
         rows.append(
             SeatRow(
-                commune._replace(is_ours=seat == ours, is_quiet=seat in quiet, teller=teller),
+                commune._replace(is_ours=seat == ours, is_quiet=seat in quiet, teller=tellers.get(seat)),
                 is_suspended=status is not None and status.suspended,
                 reviews=check is not None and check.id == link.council,
             )

@@ -1,0 +1,72 @@
+"""Print a federation for a terminal: its communes in a table, and whether it can decide and count."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.api.schemas.federation_state import FederationActivity
+from node.api.schemas.seats import BranchLine
+from node.cli.terminal.formatting import one_line, pluralize, print_columns, print_wrapped
+from node.client.connection import Client, UnknownPath
+from node.client.federation_margins import fetch_federation_margins
+from node.parsing.durations import format_local_time
+
+_DAY: Final = "%Y-%m-%d"
+_TELLERS: Final = {"on": "✓ on", "off": "✗ no reply", None: ""}
+
+
+def fetch_activity(client: Client, council: str) -> FederationActivity | None:
+    """Return the state of a federation's seats and tellers. None if the node is of an earlier release."""
+    try:
+        return client.get(f"/v1/councils/{council}/seats/activity", FederationActivity)
+    except UnknownPath:
+        return None
+
+
+def show_federation(client: Client, root: BranchLine, activity: FederationActivity, *, is_online: bool) -> None:
+    """Print a federation whose log is here. Without a running node (`is_online`), tellers are not checked."""
+    people = "" if root.people is None else f" · {pluralize(root.people, 'person', 'people')}, by their own count"
+    print_wrapped(f"{one_line(root.name)} · {pluralize(len(root.seats), 'council')}{people}", bold=True)
+    print_wrapped("")
+    rows = [[*cells, teller if is_online else ""] for *cells, teller in _list_rows(client, root, activity, "")]
+    print_columns(rows, ("council", "people", "delegate", "answered", "teller"))
+    print_wrapped("")
+    margin = next((one for one in fetch_federation_margins(client, root.council) if one.council == root.council), None)
+    if margin is not None:
+        _show_margin("Deciding", f"{margin.answering} of {margin.voting} answer", margin.needed, margin.spare)
+    if is_online:
+        reached = f"{activity.reached} of {activity.tellers} reached"
+        _show_margin("Counting", reached, activity.needed, activity.reached - activity.needed)
+    for warning in margin.warnings if margin else ():
+        print_wrapped(["", one_line(f"! {warning.message} {warning.advice}", 1000)])
+    if is_online and activity.reached < activity.tellers:
+        print_wrapped(["", "This computer cannot reach every teller. Details: moot doctor"])
+
+
+def _show_margin(label: str, count: str, needed: int, spare: int) -> None:
+    mark, rest = ("✗", "not enough") if spare < 0 else ("✓" if spare else "!", f"{spare or 'none'} to spare")
+    print_wrapped(f"{mark} {label}  {count}, {needed} needed: {rest}", hang=12)
+
+
+def _list_rows(
+    client: Client, parent: BranchLine, activity: FederationActivity | None, prefix: str
+) -> Iterator[list[str]]:
+    seats = {seat.council: seat for seat in activity.seats} if activity else {}
+    for line in parent.seats:
+        is_last, seat = line is parent.seats[-1], seats.get(line.council)
+        if line.reviews or line.suspended:
+            delegate = "only reviews" if line.reviews else "suspended"
+        elif seat is None or seat.until is None:
+            delegate = "none" if seat else ""
+        else:
+            # Only a council's own log has its delegate's name.
+            name = f"{one_line(line.delegates[0])}, " if line.here and line.delegates else ""
+            delegate = f"{name}until {format_local_time(seat.until, _DAY)}"
+        yield [
+            f"{prefix}{'└─' if is_last else '├─'} {one_line(line.name)}",
+            "" if line.people is None else str(line.people),
+            delegate,
+            format_local_time(seat.answered, _DAY) if seat and seat.answered else "",
+            _TELLERS[seat.teller if seat else None],
+        ]
+        below = fetch_activity(client, line.council) if line.here and line.seats else None
+        yield from _list_rows(client, line, below, prefix + ("   " if is_last else "│  "))

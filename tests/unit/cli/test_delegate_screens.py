@@ -1,0 +1,74 @@
+"""What a terminal shows a delegate about her mandate, her federation and its questions. Pipes get none of it."""
+
+import pytest
+
+import cli
+from node.api.schemas.federation_state import QuestionProgress
+from node.cli.actions.question_progress import format_stages
+from tests.homes import Home
+from tests.two_computers import WAIT, start_two_computers, wait_until
+from tests.unit.cli.test_terminal_width import open_screen
+
+REASON = "Reason: “The cattle cross there.”"
+
+
+def read_screen(home: Home, *words: str) -> str:
+    """Run a command as Ben at a narrow terminal, check that all but commands fit, and return the text on one line."""
+    with pytest.MonkeyPatch.context() as patch, open_screen(60) as screen:
+        patch.setenv("MOOT_HOME", str(home.path))
+        with pytest.raises(SystemExit) as end:
+            cli.main(["--as", "ben", *words])
+    text = screen.getvalue()
+    assert not end.value.code, text
+    assert [line for line in text.splitlines() if len(line) > 60 and "moot " not in line] == []
+    return " ".join(text.split())
+
+
+@pytest.mark.long
+def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
+    with start_two_computers(tmp_path, "--endorsement", "more_than:1/2", "--endorsement-notice", "0") as valley:
+        mill = valley.mill
+        valley.mandate("ben", "cleo")
+        for title in ("Close the ford?", "Buy a trailer?"):
+            valley.asks(title, runs="1h")
+        for choice, reason in (("yes", "It is too deep."), ("no", "The cattle\ncross there.")):
+            valley.decide("mandate", "instruct", "Close the ford?", choice, "--reason", reason)
+        wait_until(mill, lambda: valley.stands("Close the ford?")[0].startswith("instructed to vote no"))
+        valley.sign("vera", "propose", "Water rules", "--text", "Pump for three hours a day.", "-c", "valley")
+        valley.sign("vera", "assent", "Water rules", "-c", "valley", *WAIT)
+        valley.sign("vera", "endorse", "ask", "Water rules", "--in", "1h", "-c", "valley", *WAIT)
+        wait_until(mill, lambda: len(valley.checked()) == 3)
+
+        overview = read_screen(mill)
+        assert "ben, Mill's delegate in The valley until " in overview
+        assert "substitute: cleo" in overview
+        assert "Waiting for you in The valley ● “Buy a trailer?”" in overview
+        assert "Instructed by Mill · “Close the ford?”" in overview
+        for words in ((), ("mandate", "check"), ("ballot", "show", "Close the ford?", "-c", "valley")):
+            assert REASON in read_screen(mill, *words)
+            assert "cattle" not in mill.moot("--as", "ben", *words).out
+
+        question = read_screen(mill, "show", "Water rules")
+        assert "✓ Delegates ─ ● Communes ─ ○ In force" in question
+        assert "0 communes say yes, with 0 people. It takes 1, with 2. ○ not yet Mill" in question
+        assert "●" not in valley.look("show", "Water rules", "-c", "mill")
+        valley.decide(*question.rpartition("moot ")[2].split())
+        wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))
+
+        assert "! Counting 1 of 1 reached" in read_screen(mill, "federation", "show")
+        valley.look("node", "peers", "away", valley.above.moot("node", "status", "--json").json["peer"])
+        assert "✗ Counting 0 of 1 reached" in read_screen(mill, "federation", "show")
+        assert "reaches 0 of 1 teller of The valley" in read_screen(mill)
+
+
+@pytest.mark.parametrize(
+    ("stage", "needs_communes", "rest"),
+    [
+        ("voting", False, "● Delegates ─ ○ Decided"),
+        ("delegates", True, "● Delegates ─ ○ Communes ─ ○ In force"),
+        ("decided", False, "✓ Delegates ─ ✓ Decided"),
+        ("refused", True, "✗ Not accepted"),
+    ],
+)
+def test_only_stages_that_were_passed_get_a_tick(stage, needs_communes, rest):
+    assert format_stages(QuestionProgress(stage, needs_communes, [], 2, None, None)) == f"✓ Proposed ─ {rest}"
