@@ -20,7 +20,7 @@ from tests.vectors import FOLDER
 
 @pytest.mark.slow
 def test_secret_ballot_vectors_match() -> None:
-    vectors = loads((FOLDER / "secret.json").read_text())
+    vectors = loads((FOLDER / "secret.json").read_text("utf-8"))
     keys = [
         verify_ballot_key(bytes.fromhex(key["published"]), bytes.fromhex(key["context"])) for key in vectors["keys"]
     ]

@@ -1,0 +1,36 @@
+"""A program for Windows that writes comments as Ana until her node ends. Its argument is the data folder.
+
+It prints the id of each comment that the node has acknowledged. Once its input is closed, it prints one more line, with
+the ids of all operations on the disk.
+"""
+
+import itertools
+import sys
+from pathlib import Path
+
+from node.client.signer import AttachmentList
+from node.errors import Refused
+from protocol.council.operations.kinds import Comment
+from protocol.ids import parse_operation_id
+from tests.homes import Home
+from tests.network.killed_nodes import read_stored_ids, signer_of
+
+
+def main() -> None:
+    home = Home(Path(sys.argv[1]))
+    signer = signer_of(home, "ana")
+    council = signer.council.council
+    try:
+        for number in itertools.count():
+            attached = AttachmentList.empty()
+            body = Comment(parse_operation_id(council), attached.add(f"Comment {number}"))
+            print(signer.sign_body("comment.write", body, attached, [council]), flush=True)  # noqa: T201  # a command
+    except Refused as refused:
+        if refused.rule not in ("node-stopped", "no-node"):
+            raise
+    sys.stdin.read()
+    print(*read_stored_ids(home))  # noqa: T201  # a command
+
+
+if __name__ == "__main__":
+    main()

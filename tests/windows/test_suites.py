@@ -1,0 +1,28 @@
+"""Run the vectors, and the tests of what differs on Windows, with Python for Windows."""
+
+from pathlib import Path
+
+import pytest
+
+from .wine import run_python, to_windows_path
+
+SUITES = {
+    "vectors": ["tests/unit/test_vectors.py", "tests/unit/secret_ballots/test_vectors.py", "-k", "not written_vectors"],
+    "system": ["tests/windows/inside", "tests/unit/home/test_replace_home.py"],
+}
+
+
+@pytest.mark.parametrize("suite", SUITES)
+def test_suite_passes_on_windows(suite: str, tmp_path: Path) -> None:
+    options = [
+        "--quiet",
+        "--noconftest",
+        "--disable-plugin-autoload",
+        "-p",
+        "no:cacheprovider",
+        "-p",
+        "pytest_trio.plugin",
+    ]
+    done = run_python("-m", "pytest", *options, "--basetemp", to_windows_path(tmp_path / "tests"), *SUITES[suite])
+    assert done.code == 0, done.out + done.err
+    assert "skipped" not in done.out.splitlines()[-1], done.out
