@@ -6,7 +6,8 @@ from typing import Final
 
 from node.api.messages.ballot_status import is_received
 from node.api.schemas import CouncilLine
-from node.api.schemas.ballots import BallotAnswer, CastAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.votes import CastAnswer
 from node.cli.actions.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
