@@ -10,9 +10,11 @@ class UnlistedKeys(NamedTuple):
     device: the device's key.
     person: the member's new personal key, if they have lost the old one too; otherwise empty.
     doubters: the members who have said that they do not know about this device.
+    is_computer: whether the device says that it is a computer.
     """
 
     membership: bytes
     device: bytes
     person: bytes = b""
     doubters: tuple[bytes, ...] = ()
+    is_computer: bool = False

@@ -9,6 +9,9 @@ from protocol.council.operations.kinds import Rekey
 from protocol.ids import format_operation_id
 
 _OWN_NEW_PHONE: Final = gettext_noop("There is a new phone in your name. Is it yours?")
+_NEW_PHONE: Final = gettext_noop("%(name)s has a new phone.")
+_OWN_NEW_COMPUTER: Final = gettext_noop("There is a new computer in your name. Is it yours?")
+_NEW_COMPUTER: Final = gettext_noop("%(name)s has a new computer.")
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -21,9 +24,10 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         owner = snapshot.members & {key.membership}
         others, id = snapshot.members - owner, format_operation_id(key.device)
         if not key.person:
+            own, other = (_OWN_NEW_COMPUTER, _NEW_COMPUTER) if key.is_computer else (_OWN_NEW_PHONE, _NEW_PHONE)
             requests = (
-                ActionRequest("phone", owner.difference(key.doubters), by=key.membership, says=_OWN_NEW_PHONE),
-                ActionRequest("phone", others.difference(key.doubters), by=key.membership),
+                ActionRequest("phone", owner.difference(key.doubters), by=key.membership, says=own),
+                ActionRequest("phone", others.difference(key.doubters), by=key.membership, says=other),
             )
             yield PendingItem(id, requests, can={"device.enrol": snapshot.members})
         elif key.person not in proposed_keys:  # Otherwise the motion itself is the pending item.
@@ -34,7 +38,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "phone": ItemKind(1, gettext_noop("%(name)s has a new phone."), ("look",), "#today", "moot hall"),
+        "phone": ItemKind(1, _NEW_PHONE, ("look",), "#today", "moot hall"),
         "renewed": ItemKind(1, gettext_noop("%(name)s has lost their phone and recovery words, and has new ones."), ("look",), "#today", "moot hall"),
     },
 )  # fmt: skip

@@ -84,6 +84,7 @@ def show_account(visit: VisitDependency) -> Response[str]:
         ],
         alone=len(visit.council.head.members) == 1,
         leaves=visit.council.head.members[visit.me].seat is None,
+        can_renew_here=_can_renew_here(visit),
         export=find_export_command(visit),
         counts=bool(list_owned_tellers(visit.council.head, visit.me)),
     )
@@ -98,6 +99,13 @@ def _reveal_calendar(visit: Visit) -> str | None:
         return None
     links.set_devices(secret, {*(owner.devices or visit.council.head.members[visit.me].devices), visit.device})
     return secret
+
+
+def _can_renew_here(visit: Visit) -> bool:
+    """Return whether the reader has added this computer, and enough other members exist to accept a new key."""
+    head, node = visit.council.head, visit.service.node
+    is_added = node in head.members[visit.me].nodes and all(teller.node != node for teller in head.tellers)
+    return is_added and len(head.members.keys() - {visit.me}) > 1 and not visit.council.charter.chooses
 
 
 def _render_delegate_account(visit: Visit) -> Response[str]:

@@ -25,6 +25,7 @@ from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Rekey
 from protocol.ids import format_operation_id
+from protocol.log.operation import decode_envelope
 
 _COUNCIL_PATH: Final = re.compile(r"(\w+)(?:/\w+)*", re.ASCII)
 """The id of a council, and optionally a page in it."""
@@ -51,7 +52,8 @@ def open_start_page(hall: HallDependency, request: BrowserRequest) -> Response[s
             return render_public_page(hall, request, "new_group.html")
         minimum_sizes = [compute_minimum_size(people) for people in range(MIN_MEMBERS, MAX_MEMBERS + 1)]
         if has_join_request(hall):
-            return render_public_page(hall, request, "join_pending.html")
+            sent = [decode_envelope(join.raw).operation.kind for join in hall.service.list_pending_joins() if join.raw]
+            return render_public_page(hall, request, "join_pending.html", is_member="node.enrol" in sent)
         prices = describe_founding_prices(hall.get_language(request))
         return render_public_page(
             hall, request, "new_council.html", fewest=MIN_MEMBERS, most=MAX_MEMBERS, least=minimum_sizes, prices=prices

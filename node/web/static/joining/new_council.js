@@ -1,6 +1,7 @@
 // Someone founds a council on this computer, or asks to join one from it. The keys are created here, and never leave
 // this browser.
 import { decode } from "../base/codec.js";
+import { addComputer } from "./existing_member.js";
 import { foundCouncil } from "./founding.js";
 import { keyOf } from "../base/key.js";
 import { hex, parseOperation, unhex } from "../base/ids.js";
@@ -41,6 +42,10 @@ for (const [form, work] of [[foundForm, submitFounding], [joinForm, requestToJoi
   });
   form.querySelector("button").disabled = false;
 }
+
+const memberForm = document.getElementById("member");
+onSubmit(memberForm, (statusLine) => addComputer(memberForm, statusLine));
+memberForm.querySelector("button").disabled = false;
 
 // Show how many members are needed for a decision. `data-least` has that number for each possible size of the council.
 function showQuorum() {

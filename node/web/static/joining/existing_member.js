@@ -1,0 +1,84 @@
+// A member adds this computer to a council that they use on a phone. The recovery words stay in this browser: the nodes
+// get only public keys and signatures.
+import { decode, encode } from "../base/codec.js";
+import { ownDevice } from "../base/browser_storage.js";
+import { sign } from "../base/key.js";
+import { hex, parseOperation, personText, unhex } from "../base/ids.js";
+import { envelope } from "../base/operation.js";
+import { lasting } from "../keys/new_member_keys.js";
+import { person as personOf, prepareEnd } from "../keys/person_key.js";
+import { proofs } from "../keys/proofs.js";
+import { Away, call } from "../sending/submit_operation.js";
+import { pause } from "./admission_pending.js";
+
+// The rule of a refusal -> the form's sentence about it.
+const SENTENCES = new Map([["hall-address", "address"], ["hall-away", "silent"]]);
+
+function parseOrigin(typed) {
+  try {
+    const { protocol, host } = new URL(typed.includes("://") ? typed : `https://${typed}`);
+    return `${protocol}//${host}`;
+  } catch {
+    throw new Error("address");
+  }
+}
+
+async function relay(origin, path, body) {
+  const { reply, rule } = await call("/begin/relay", { origin, path, body });
+  if (rule) throw new Error(SENTENCES.get(rule) ?? "refused");
+  return reply;
+}
+
+// The signature covers the typed origin, so that server cannot use it anywhere else.
+async function askAs(key, origin, path) {
+  const { challenge } = await relay(origin, "/challenge", {});
+  const signature = hex(await sign(key, "session", encode([origin, unhex(challenge)])));
+  return relay(origin, path, { key: personText(key.publicKey), challenge, signature });
+}
+
+// Ask to become a device of the membership, and return this browser's key.
+async function offerDevice(origin, person, { council, membership }) {
+  for (const isRevoked of [false, true]) {
+    const device = await ownDevice(isRevoked);
+    const { grant, possession } = await proofs(person, device, parseOperation(membership));
+    const reply = await relay(origin, "/phones", { membership, device: personText(device.publicKey), grant: hex(grant), possession: hex(possession), is_computer: true });
+    if (reply.ended) continue;
+    await prepareEnd(person, device, parseOperation(council), parseOperation(membership));
+    return device;
+  }
+  throw new Error("refused");
+}
+
+// Wait for the confirmation, also while the connection is down. report: shows one of the form's sentences.
+async function waitForPass(origin, device, report) {
+  for (let delayMs = 1000; ; delayMs = Math.min(1.2 * delayMs, 10000)) {
+    try {
+      const passes = await askAs(device, origin, "/passes");
+      if (passes.length) return passes[0];
+      report("asked");
+    } catch (error) {
+      if (!(error instanceof Away || error.message === "silent")) throw error;
+      report("silent");
+    }
+    await pause(delayMs);
+  }
+}
+
+export async function addComputer(form, statusLine) {
+  await lasting();
+  const { address, words } = form.elements;
+  const [origin, person] = [parseOrigin(address.value.trim()), await personOf(words.value)];
+  const membership = (await askAs(person, origin, "/who")).find((one) => !one.is_group);
+  if (!membership) throw new Error("nobody");
+  if (!membership.free_nodes) throw new Error(membership.free_nodes === 0 ? "full" : "old");
+  const device = await offerDevice(origin, person, membership);
+  words.value = "";
+  const text = await waitForPass(origin, device, (name) => (statusLine.textContent = form.dataset[name]));
+  const draft = await call("/begin/pass", { text });
+  const { bytes } = await envelope({
+    council: parseOperation(draft.council), author: device, depth: draft.depth, deps: [parseOperation(draft.follows)],
+    kind: "node.enrol", body: decode(unhex(draft.body)), time: draft.now,
+  });
+  await call("/begin/enrol", { text, envelope: hex(bytes) });
+  location.replace("/");
+}
