@@ -8,7 +8,9 @@ from pathlib import Path
 
 import pytest
 
+from node.api.schemas.hall import HallAnswer
 from node.home.keystore import Keystore
+from node.home.recovery_words import seed_to_words
 from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, RunningNode, clone_home, run_in_thread, wait_until_in_sync
 
 # These tests start from copies of one council, which is founded once, so they run on the same worker.
@@ -150,3 +152,33 @@ def check_new_computer_syncs(new: Home, old: Home) -> None:
     proposal = new.sign("propose", "A bench", "--text", "Of larch.", "--json").json["proposal"]
     old.moot("show", proposal, "--wait", "here", "--seconds", PATIENCE)
     wait_until_in_sync(new, old)  # waits, since the new node's enrolment may still be syncing
+
+
+@pytest.mark.slow
+def test_joining_by_address_goes_on_when_it_is_typed_again(mill: RunningNode, tmp_path: Path) -> None:
+    address = mill.home.client().get("/v1/hall", HallAnswer).url
+    words = seed_to_words(Keystore(mill.home.config.keys_dir).unlock("ben", PASSPHRASE.encode()).person_seed)
+    with run_in_thread(tmp_path / "new") as new:
+        home = new.home
+        assert "No member at" in home.moot("join", address, stdin=f"{seed_to_words(bytes(32))}\n").err
+        assert Keystore(home.config.keys_dir).names() == []
+        early = home.moot("join", address, "--seconds", "0.01", stdin=f"{words}\n", passphrase=PASSPHRASE)
+        assert (early.code, "Stopped waiting." in early.err) == (1, True), early.err
+        offer = home.sign("device", "offer", get_bens_membership(mill), "--json").json["offer"]
+        device = mill.home.sign("--as", "ana", "device", "enrol", offer, "--json", *WAIT).json["device"]
+        for _ in range(2):
+            assert home.sign("join", address, "--json", *WAIT).json["state"] == "admitted"
+        mill.home.sign("--as", "ben", "device", "revoke", device, *WAIT)
+        assert "key was removed" in home.moot("join", address, *WAIT, passphrase=PASSPHRASE).err
+
+
+@pytest.mark.parametrize(
+    ("address", "message"),
+    [
+        ("http://127.0.0.2:1", "Type the address with https://."),
+        ("https://[", "is not the address of a hall"),
+        ("https://ben@localhost:1", "is not the address of a hall"),
+    ],
+)
+def test_unsafe_web_addresses_are_refused(tmp_path: Path, address: str, message: str) -> None:
+    assert message in Home(tmp_path).moot("join", address, "--dry-run").err
