@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Final
 
 from node.errors import Refused
+from node.support.system import windows
 from node.support.system.shell import quote_argument
-from node.support.system.windows import check_call, format_account, kernel, read_account, security
 
 assert sys.platform == "win32"
 
@@ -29,7 +29,7 @@ _SE_FILE_OBJECT, _OWNER_AND_DACL, _SDDL_REVISION = 1, 5, 1
 @cache
 def get_own_account() -> str:
     """Return the security identifier of this program's user."""
-    return read_account(os.getpid())
+    return windows.read_account(os.getpid())
 
 
 def create_folder(path: Path) -> None:
@@ -37,13 +37,15 @@ def create_folder(path: Path) -> None:
     # `os.mkdir` ignores the mode before Python 3.11.10 and 3.12.4. Later it names only the owner, which in an
     # administrator's terminal is not the user.
     rules = "D:P" + "".join(f"(A;OICI;FA;;;{account})" for account in (get_own_account(), "SY", "BA"))
-    descriptor, parse = c_void_p(), security.ConvertStringSecurityDescriptorToSecurityDescriptorW
-    check_call(parse(rules, _SDDL_REVISION, byref(descriptor), None))
+    descriptor, parse = c_void_p(), windows.security.ConvertStringSecurityDescriptorToSecurityDescriptorW
+    windows.check_call(parse(rules, _SDDL_REVISION, byref(descriptor), None))
     try:
         layout = struct.Struct("IPi0P")  # SECURITY_ATTRIBUTES
-        check_call(kernel.CreateDirectoryW(str(path), layout.pack(layout.size, descriptor.value, False)))
+        windows.check_call(
+            windows.kernel.CreateDirectoryW(str(path), layout.pack(layout.size, descriptor.value, False))
+        )
     finally:
-        kernel.LocalFree(descriptor)
+        windows.kernel.LocalFree(descriptor)
 
 
 def check_private(path: Path) -> None:
@@ -65,16 +67,16 @@ def list_other_accounts(path: Path) -> list[str]:
     Raise `OSError` if its permissions cannot be read.
     """
     owner, rules, descriptor = c_void_p(), c_void_p(), c_void_p()
-    if error := security.GetNamedSecurityInfoW(
+    if error := windows.security.GetNamedSecurityInfoW(
         str(path), _SE_FILE_OBJECT, _OWNER_AND_DACL, byref(owner), None, byref(rules), None, byref(descriptor)
     ):
         raise ctypes.WinError(error)
     try:
         if not owner.value or not rules.value:  # The disk has no permissions, like most USB sticks.
             return [_EVERYONE]
-        accounts = {format_account(owner.value), *_list_allowed_accounts(rules.value)}
+        accounts = {windows.format_account(owner.value), *_list_allowed_accounts(rules.value)}
     finally:
-        kernel.LocalFree(descriptor)
+        windows.kernel.LocalFree(descriptor)
     return sorted(one for one in accounts - _TRUSTED - {get_own_account()} if not one.startswith(_APP_PREFIX))
 
 
@@ -85,5 +87,5 @@ def _list_allowed_accounts(address: int) -> Iterator[str]:
     for _ in range(count):
         kind, size, rights = struct.unpack("BxHI", ctypes.string_at(address, 8))
         if kind in _ALLOWING_TYPES and rights & ~_HARMLESS_RIGHTS:
-            yield format_account(address + 8)
+            yield windows.format_account(address + 8)
         address += size

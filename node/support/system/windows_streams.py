@@ -8,7 +8,7 @@ from ctypes import byref
 from ctypes.wintypes import DWORD, HANDLE
 from typing import Any, Final
 
-from node.support.system.windows import kernel
+from node.support.system import windows
 
 assert sys.platform == "win32"
 
@@ -37,7 +37,7 @@ def prepare_streams() -> None:
         if stream is not getattr(sys, f"__{name}__"):  # The calling program has replaced it.
             continue
         handle, mode = HANDLE(msvcrt.get_osfhandle(descriptor)), DWORD()
-        if not kernel.GetConsoleMode(handle, byref(mode)):
+        if not windows.kernel.GetConsoleMode(handle, byref(mode)):
             file = _RedirectedFile(descriptor, "w" if is_output else "r", closefd=False)
             file.name = stream.name
             replacement = io.TextIOWrapper(
@@ -49,4 +49,4 @@ def prepare_streams() -> None:
             )
             setattr(sys, name, replacement)
         elif is_output:
-            kernel.SetConsoleMode(handle, mode.value | _ENABLE_VIRTUAL_TERMINAL_PROCESSING)
+            windows.kernel.SetConsoleMode(handle, mode.value | _ENABLE_VIRTUAL_TERMINAL_PROCESSING)
