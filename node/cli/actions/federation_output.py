@@ -32,7 +32,9 @@ def show_federation(client: Client, root: BranchLine, activity: FederationActivi
     print_wrapped("")
     margin = next((one for one in fetch_federation_margins(client, root.council) if one.council == root.council), None)
     if margin is not None:
-        _show_margin("Deciding", f"{margin.answering} of {margin.voting} answer", margin.needed, margin.spare)
+        _show_margin("Deciding", f"{margin.answering} of {margin.voting} active", margin.needed, margin.spare)
+        if margin.spare < margin.answering - margin.needed:
+            print_wrapped(f"{'':12}Their numbers of people count too.", hang=0, dim=True)
     if is_online:
         reached = f"{activity.reached} of {activity.tellers} reached"
         _show_margin("Counting", reached, activity.needed, activity.reached - activity.needed)

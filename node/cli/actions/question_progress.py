@@ -80,4 +80,4 @@ def show_answers(answer: EndorsementAnswer, home: str) -> None:
         print_wrapped((f"  {label:<13}{line}" for line in (names, *reasons) if line), hang=13)
     for one in answer.councils:
         if one.council == home and one.state == "deciding":
-            print_wrapped(["", f"{one_line(one.name)} {one_line(one.words, 600)}"])
+            print_wrapped(["", f"{one_line(one.name)} {one_line(one.words, 600).removesuffix('.')}."])

@@ -51,6 +51,7 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         question = read_screen(mill, "show", "Water rules")
         assert "✓ Delegates ─ ● Communes ─ ○ In force" in question
         assert "0 communes say yes, with 0 people. It takes 1, with 2. ○ not yet Mill" in question
+        assert read_screen(mill, "show", overview.partition("moot show ")[2].split()[0]) == question
         assert "●" not in valley.look("show", "Water rules", "-c", "mill")
         valley.decide(*question.rpartition("moot ")[2].split())
         wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))
