@@ -79,6 +79,8 @@ def run_authority(folder: Path, phones: int = 1, seconds: int = 90 * 86_400) -> 
         while True:
             try:
                 direct.open(url).close()
+                with direct.open(f"https://127.0.0.1:{manage}/roots/0") as root:  # signs the issued certificates
+                    (folder / "root.pem").write_bytes(root.read())
                 break
             except OSError:
                 assert time.monotonic() < deadline, (folder / "pebble.log").read_text()

@@ -1,0 +1,142 @@
+"""Tests of `moot join WEB-ADDRESS`: a member who has only used a phone adds a laptop."""
+
+import re
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import pytest
+import trio
+from playwright.sync_api import Browser, Page, expect
+
+from node.api.schemas import CouncilLine
+from node.client import Client
+from node.home.config import Config
+from node.home.recovery_words import words_to_seed
+from node.testing import LOOPBACK
+from protocol.council.charter import NEWEST_RULES
+from tests.hosts import HostHome, host_council
+from tests.local_browser import run_empty_node
+from tests.pages.gateways import run_gateway_and_hall, start_warm_moot
+from tests.pages.halls import BEN, Phones
+from tests.pages.laptops import open_laptop
+from tests.pages.valleys import (
+    LEA,
+    PEOPLE,
+    Commune,
+    follow_links,
+    found_commune,
+    found_valley,
+    press_button,
+    run_commune,
+)
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = pytest.mark.long
+WAIT = ("--wait", "--seconds", "60")
+
+
+class PhoneOwner(NamedTuple):
+    """A member whose key was created by the pages."""
+
+    phone: Page
+    seed: bytes
+
+
+class BrowserCommune(Commune):
+    """A commune whose members are `PhoneOwner`s."""
+
+    def keeps(self, count: int) -> None:
+        client = Client(Config(self.hall.home, LOOPBACK))
+        client.wait(None, lambda: len(client.get("/v1/councils", list[CouncilLine])) >= count or None, 100)
+
+    def of(self, who: Any, council: str = "") -> Page:
+        who.phone.goto(self.phones.url)
+        return who.phone
+
+
+def write_down_words(phone: Page) -> PhoneOwner:
+    expect(phone.locator("#words li")).to_have_count(24)
+    words = phone.locator("#words li").all_inner_texts()
+    (number,) = re.findall(r"what is word (\d+)\?", phone.locator("#paper").inner_text())
+    phone.get_by_label("what is word").fill(words[int(number) - 1])
+    phone.get_by_role("button", name="Yes, I have").click()
+    return PhoneOwner(phone, words_to_seed(" ".join(words)))
+
+
+def found_in_browser(phones: Phones) -> list[PhoneOwner]:
+    lea = phones.new()
+    lea.goto(phones.url)
+    lea.get_by_label("Your group’s name").fill("Hill")
+    lea.get_by_label("How many people have agreed to take part?").fill("3")
+    lea.locator("#begin").get_by_label("Your own name").fill("Lea")
+    press_button(lea, "Start")
+    members = [write_down_words(lea)]
+    follow_links(lea, "Create an invitation")
+    press_button(lea, "Create an invitation")
+    digits = re.sub(r"\D", "", lea.locator("#digits").inner_text())
+    for name in ("Max", "Uma"):
+        phone = phones.new()
+        phone.goto(f"{phones.url}/open#{digits}")
+        phone.get_by_label("Your name").fill(name)
+        press_button(phone, "Ask to join")
+        members.append(write_down_words(phone))
+    follow_links(lea, "Us")
+    press_button(lea, "Let them all in")
+    expect(lea.locator(".people li")).to_have_count(3)
+    return members
+
+
+def test_a_delegate_joins_in_four_steps_and_votes_above(
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with ExitStack() as stack:
+        node, here = stack.enter_context(run_empty_node(tmp_path / "hill"))
+        hill = BrowserCommune("Hill", node, stack.enter_context(Phones(browser, f"http://localhost:{here.port}")))
+        lea, *_ = members = found_in_browser(hill.phones)
+        monkeypatch.setitem(PEOPLE, "Hill", members)
+        dock = stack.enter_context(
+            run_commune(tmp_path, warm_moot, browser, "Dock", *PEOPLE["Dock"], rules=[NEWEST_RULES])
+        )
+        found_valley([dock, hill], offers=False)
+
+        laptop = stack.enter_context(open_laptop(tmp_path / "laptop", warm_moot))
+        home, address = laptop.home, hill.of(lea).url
+        assert "can now sign for you in Hill" in laptop.join(address, lea.seed, lea.phone)
+        client = home.client()
+        client.wait(None, lambda: "Hill" in home.moot("council", "roll", "-c", "Valley").out or None, 60)
+        home.sign("ballot", "open", "A ferry?", "-c", "Valley", "--in", "30d", *WAIT)
+        home.sign("ballot", "cast", "A ferry?", "yes", *WAIT)
+        votes = home.moot("ballot", "show", "A ferry?", "--json").json["votes"]
+        confirmed = {one["voter"]["name"]: one["cast"]["seen"] for one in votes if one["cast"]}
+        assert confirmed == {"Hill": 1}
+
+
+def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    host, label = HostHome(tmp_path / "host"), "hjkhjkhjkh"
+    trio.run(host_council, host, label, found_commune("Hill", *PEOPLE["Hill"]), 3)
+    address = f"{label}.{host.domain}:{host.port}"
+    monkeypatch.setenv("SSL_CERT_FILE", str(host.path / "gate" / "wildcard" / "certificate.pem"))
+    with (
+        start_warm_moot(tmp_path, monkeypatch) as moot,
+        host.running(moot),
+        Phones(browser, f"https://{address}") as phones,
+        open_laptop(tmp_path / "laptop", moot) as laptop,
+    ):
+        lea = phones.of(LEA, council="Hill")
+        assert "can now sign for you in Hill" in laptop.join(address, LEA.seed, lea)
+        laptop.home.sign("propose", "A ferry", "--text", "One boat.")
+        follow_links(lea, "Topics")
+        expect(lea.get_by_text("A ferry").first).to_be_visible()
+
+
+def test_a_member_joins_through_a_gate(browser: Browser, tmp_path: Path) -> None:
+    with (
+        run_gateway_and_hall(tmp_path) as (gate, hall),
+        Phones(browser, hall.url) as phones,
+        open_laptop(tmp_path / "laptop", gate.warm) as laptop,
+        pytest.MonkeyPatch.context() as patch,
+    ):
+        assert "certificate verify failed" in laptop.start("join", hall.url).communicate()[1]
+        patch.setenv("SSL_CERT_FILE", str(tmp_path / "authority" / "root.pem"))
+        assert "can now sign for you in Mill Lane" in laptop.join(hall.url, BEN.seed, phones.of(BEN))
