@@ -41,14 +41,20 @@ def fetch_voted_rules(client: Client, council: str, ballot: BallotAnswer) -> lis
     return [] if item is None else [indent(line) for line in item.changes]
 
 
-def show_asked(client: Client, answer: AskedItem, council: str) -> None:
-    """Print an item from above for a member of the council with the id `council`."""
-    name, label = one_line(answer.council_name, 80), f"{short_id(answer.id)} -c {council_argument(client, council)}"
+def show_asked(answer: AskedItem, council: str, client: Client | None = None) -> None:
+    """Print an item from above for a member of the council with the id `council`.
+
+    client: the node to ask for what only a terminal shows, such as the stages.
+    """
+    name, label = (
+        one_line(answer.council_name, 80),
+        f"{short_id(answer.id)} -c {council_argument(client, council) if client else short_id(council)}",
+    )
     print_wrapped(one_line(answer.title or "(title missing)", 200), bold=True)
     print_wrapped(f"  From {name}", dim=True)
     if answer.reported_by:
         print_wrapped(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
-    progress = fetch_progress(client, council, answer.id)
+    progress = fetch_progress(client, council, answer.id) if client else None
     # The stages of a question that is only passed on would be those of the wrong council.
     endorsement = progress.endorsement if progress else None
     if progress and not (endorsement and endorsement.above):
@@ -73,6 +79,7 @@ def show_asked(client: Client, answer: AskedItem, council: str) -> None:
             print_wrapped(f"    (passed on to {one_line(reader, 80)})")
     if answer.asks:
         print_wrapped(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
+    if client and answer.instruction:
         show_instruction_reason(client, council, answer.id)
     print_wrapped(["", f"To comment: moot comment {label} --text TEXT"])
     print_wrapped([f"Add --pass to tell {name} too."] if answer.can_pass else [])

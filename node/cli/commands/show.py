@@ -163,7 +163,7 @@ def command(
         if picked.id in (asking.proposal, asking.ballot) and (
             item := find_asked(client, home, asking.ballot or picked.id)
         ):
-            return show_asked(client, item, home)
+            return show_asked(item, home, client)
     if diff is not None:
         _show_diff(caller, client, path, picked, diff)
     elif picked.kind in PROPOSAL_KINDS and not raw:
@@ -251,7 +251,7 @@ def _show_item_above(caller: CommandContext, client: Client, query: str) -> bool
     if found and caller.as_json:
         print_json(found[0][0])
     elif found:
-        show_asked(client, *found[0])
+        show_asked(*found[0], client)
     return bool(found)
 
 
