@@ -25,7 +25,7 @@ import trio
 
 from bench._asked import MeasuredRequest, find_revised_proposal, list_requests, send_get
 from bench._years import DAY, HALL, Commune, device_seed, store_commune
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.councils.council_service import CouncilService
 from node.councils.submission_result import Accepted
 from node.features.accounts.common_fund import make_entry_lines

@@ -4,8 +4,8 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from node.api.messages.answer_title import ANSWER_TITLE
-from node.api.queries.answer_ballots import compute_answer_deadline
+from node.api.messages.federation.answer_title import ANSWER_TITLE
+from node.api.queries.federation.answer_ballots import compute_answer_deadline
 from node.councils.voters_decide import build_voters_terms
 from protocol.ids import format_operation_id
 from tests.endorsing_federations import TieredWorld, found_federation

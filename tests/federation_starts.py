@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from node.api.queries.federation_start import plan_start
+from node.api.queries.federation.federation_start import plan_start
 from node.api.routes.federation_start import submit_start
 from node.federation.seat_applications import verify_application
 from node.home.keystore import NodeKeys

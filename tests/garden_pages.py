@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries.proposals import build_proposal_answer
+from node.api.queries.discussion.proposals import build_proposal_answer
 from node.pending.inbox import list_inbox_items
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 from typing import Final
 
-from node.api.messages.attachments import proposal_title
-from node.api.queries.assignments import get_assignment, list_assigned_decisions, list_contributors_since
-from node.api.queries.ballots import find_ballot_title
-from node.api.queries.hidden_comments import list_appeals
-from node.api.queries.rules_and_tasks import find_subject, is_rule
+from node.api.messages.discussion.attachments import proposal_title
+from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.discussion.hidden_comments import list_appeals
+from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions, list_contributors_since
+from node.api.queries.motions.rules_and_tasks import find_subject, is_rule
 from node.i18n.languages import gettext_noop
 from node.parsing.dates import day_start
 from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility

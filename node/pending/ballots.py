@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import signed_at
-from node.api.messages.ballot_status import LASTING_DECLINES
-from node.api.messages.shown_question import build_shown_question
-from node.api.queries.answer_ballots import is_part_of_question
-from node.api.queries.ballot_warnings import describe_reversal
-from node.api.queries.ballots import find_ballot_title, is_open
-from node.api.queries.proxies import is_barred, list_represented_voters
-from node.api.queries.seat_votes import build_seat_vote
-from node.api.queries.strongly_affected import map_unseen_annotations
-from node.api.queries.votes import list_revoked_devices, map_own_votes
+from node.api.messages.ballots.ballot_status import LASTING_DECLINES
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.discussion.attachments import signed_at
+from node.api.queries.ballots.ballot_warnings import describe_reversal
+from node.api.queries.ballots.ballots import find_ballot_title, is_open
+from node.api.queries.ballots.proxies import is_barred, list_represented_voters
+from node.api.queries.ballots.strongly_affected import map_unseen_annotations
+from node.api.queries.ballots.votes import list_revoked_devices, map_own_votes
+from node.api.queries.federation.answer_ballots import is_part_of_question
+from node.api.queries.federation.seat_votes import build_seat_vote
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
 from node.parsing.ballot_question import describe_answer_format

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.queries.founder_decisions import describe_lone_decisions, list_lone_decisions
-from node.api.queries.seats import find_seat
+from node.api.queries.federation.founder_decisions import describe_lone_decisions, list_lone_decisions
+from node.api.queries.federation.seats import find_seat
 from node.i18n.languages import gettext_noop
 from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.council.council import Council

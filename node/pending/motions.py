@@ -8,15 +8,15 @@ from typing import Final, NamedTuple
 from urllib.parse import quote
 
 from node import hooks
-from node.api.messages.motions import describe_motion
-from node.api.messages.objections import list_objections
+from node.api.messages.motions.motions import describe_motion
+from node.api.messages.motions.objections import list_objections
 from node.api.messages.phrases import format_task
-from node.api.queries.already_voted import PriorVotes
-from node.api.queries.margin import find_return, list_outdated_signers
-from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.parent_membership import find_prior_join_motion, get_shared_page
-from node.api.queries.seat_repair import find_repair
-from node.api.queries.twins import group_twins, list_own_assents
+from node.api.queries.ballots.already_voted import PriorVotes
+from node.api.queries.federation.parent_membership import find_prior_join_motion, get_shared_page
+from node.api.queries.federation.seat_repair import find_repair
+from node.api.queries.members.margin import find_return, list_outdated_signers
+from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.twins import group_twins, list_own_assents
 from node.i18n.languages import gettext_noop
 from node.pending.feature import (
     NO_MEMBERS,

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.queries.ballots import find_ballot_title
-from node.api.queries.old_assemblies import find_alarm_end, map_outdated_results
+from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.ballots.old_assemblies import find_alarm_end, map_outdated_results
 from node.i18n.languages import gettext_noop
 from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id

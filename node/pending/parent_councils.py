@@ -6,20 +6,25 @@ Examples are choosing a delegate, deciding how to vote in a parent's ballot, and
 from collections.abc import Iterator
 from typing import Final
 
-from node.api.messages.attachments import signed_at
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.discussion.attachments import signed_at
 from node.api.messages.people import PeopleNames
-from node.api.messages.shown_question import build_shown_question
-from node.api.queries import answer_ballots
-from node.api.queries.ballots import find_ballot_title, is_open
-from node.api.queries.endorsements import build_endorsements
-from node.api.queries.instructions import list_proposed_instructions, own_instruction
-from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegate_seats, list_mandates
-from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.redundant_actions import list_absent_members
-from node.api.queries.reviews import list_reviews
-from node.api.queries.seat_votes import build_seat_vote
-from node.api.queries.seats import find_seat
-from node.api.queries.twins import group_twins
+from node.api.queries.ballots.ballots import find_ballot_title, is_open
+from node.api.queries.federation import answer_ballots
+from node.api.queries.federation.endorsements import build_endorsements
+from node.api.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.api.queries.federation.mandates import (
+    MANDATE_WARNING_MS,
+    is_delegate_key_lost,
+    list_delegate_seats,
+    list_mandates,
+)
+from node.api.queries.federation.reviews import list_reviews
+from node.api.queries.federation.seat_votes import build_seat_vote
+from node.api.queries.federation.seats import find_seat
+from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.redundant_actions import list_absent_members
+from node.api.queries.motions.twins import group_twins
 from node.api.schemas import PersonAnswer
 from node.api.schemas.ballots import SeatVote
 from node.api.schemas.mandates import MandateAnswer

@@ -8,15 +8,15 @@ from functools import cache
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import proposal_title
-from node.api.messages.comment_texts import comment_text
-from node.api.messages.objections import list_objected_proposals, list_objections, parse_objection
-from node.api.queries.alternatives import Wording, list_bases
-from node.api.queries.amendments import Carried
-from node.api.queries.drafts import is_draft
-from node.api.queries.proposal_status import ProposalStatuses, get_adoption, is_reserved
-from node.api.queries.suggestions import list_unanswered_suggestions
-from node.api.queries.text_votes import MAX_VOTE_WAIT_MS, find_deciding_vote, list_open_votes
+from node.api.messages.discussion.attachments import proposal_title
+from node.api.messages.discussion.comment_texts import comment_text
+from node.api.messages.motions.objections import list_objected_proposals, list_objections, parse_objection
+from node.api.queries.ballots.text_votes import MAX_VOTE_WAIT_MS, find_deciding_vote, list_open_votes
+from node.api.queries.discussion.alternatives import Wording, list_bases
+from node.api.queries.discussion.amendments import Carried
+from node.api.queries.discussion.drafts import is_draft
+from node.api.queries.discussion.proposal_status import ProposalStatuses, get_adoption, is_reserved
+from node.api.queries.discussion.suggestions import list_unanswered_suggestions
 from node.i18n.languages import gettext_noop
 from node.pending.ballots import list_allowed_openers
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, MemberSet, PendingItem

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.federation_margin import FederationMargin
-from node.api.queries.federation_warnings import describe_shortage, list_federations
-from node.api.queries.mandates import list_delegate_seats
-from node.api.queries.seat_repair import describe_split, find_repair, list_effects_to_sign
-from node.api.queries.unheard_seats import (
+from node.api.queries.federation.federation_margin import FederationMargin
+from node.api.queries.federation.federation_warnings import describe_shortage, list_federations
+from node.api.queries.federation.mandates import list_delegate_seats
+from node.api.queries.federation.seat_repair import describe_split, find_repair, list_effects_to_sign
+from node.api.queries.federation.unheard_seats import (
     is_belief_proposed,
     is_split,
     list_believable_epochs,

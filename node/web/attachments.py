@@ -11,7 +11,7 @@ from litestar import get, put
 from litestar.params import FromPath
 from litestar.response import Stream
 
-from node.api.messages.attachments import list_operation_files
+from node.api.messages.discussion.attachments import list_operation_files
 from node.api.schemas import Accepted
 from node.api.streaming import stream_attachment
 from node.errors import Refused

@@ -5,7 +5,7 @@ She can switch between these councils on the pages.
 
 from collections.abc import Iterator
 
-from node.api.queries.mandates import list_delegate_seats
+from node.api.queries.federation.mandates import list_delegate_seats
 from node.api.schemas.pending import TurnAnswer
 from node.pending.inbox import list_inbox_items
 from node.web.visits import Visit

@@ -12,7 +12,7 @@ from weakref import WeakKeyDictionary
 
 import msgspec
 
-from node.api.queries.seats import is_common_council
+from node.api.queries.federation.seats import is_common_council
 from node.councils.council_reader import CouncilReader
 from protocol.codec import encode
 from protocol.council.council import Council

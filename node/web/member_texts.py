@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import attachment_text
-from node.api.messages.current_text import find_current_text, is_version_erased
-from node.api.messages.frozen_labels import find_file_naming
-from node.api.queries.ballot_results import find_counted_votes
-from node.api.queries.comments import get_comment_subject, is_withdrawn_question
-from node.api.queries.hidden_comments import find_hide_requests
-from node.api.queries.suggestions import is_base_erased
+from node.api.messages.discussion.attachments import attachment_text
+from node.api.messages.discussion.current_text import find_current_text, is_version_erased
+from node.api.messages.motions.frozen_labels import find_file_naming
+from node.api.queries.ballots.ballot_results import find_counted_votes
+from node.api.queries.discussion.comments import get_comment_subject, is_withdrawn_question
+from node.api.queries.discussion.hidden_comments import find_hide_requests
+from node.api.queries.discussion.suggestions import is_base_erased
 from node.councils.visitor_view import CouncilSource
 from node.hooks import ImportedTexts, MemberTexts
 from node.texts.paragraphs import list_paragraphs, list_sentence_spans

@@ -13,7 +13,7 @@ from itertools import accumulate
 from typing import Final, NamedTuple
 
 from node import hooks
-from node.api.messages.current_text import find_current_text
+from node.api.messages.discussion.current_text import find_current_text
 from node.councils.visitor_view import CouncilSource
 from node.web.member_texts import (
     TextKey,

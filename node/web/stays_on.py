@@ -5,7 +5,7 @@ from typing import NamedTuple
 from litestar import post
 from litestar.params import JSONBody
 
-from node.api.queries.seats import is_common_council
+from node.api.queries.federation.seats import is_common_council
 from node.api.schemas import Accepted
 from node.api.schemas.nodes import StaysOnAsked
 from node.federation.teller_offers import get_stays_on, list_counted_communes, list_member_nodes, set_stays_on

@@ -1,7 +1,7 @@
 """Say where a text from `member_texts` comes from: its page, that page's title, its author and its date."""
 
-from node.api.messages.attachments import load_title
-from node.api.messages.current_text import find_current_text
+from node.api.messages.discussion.attachments import load_title
+from node.api.messages.discussion.current_text import find_current_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.operations import find_title
 from node.hooks import TextSource

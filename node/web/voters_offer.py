@@ -2,8 +2,8 @@
 
 from typing import NamedTuple
 
-from node.api.messages.charter_prices import ChoicePrices, describe_prices
-from node.api.queries.margin import find_margin
+from node.api.messages.motions.charter_prices import ChoicePrices, describe_prices
+from node.api.queries.members.margin import find_margin
 from node.councils.founding_rules import is_founding_charter
 from node.councils.voters_decide import let_voters_decide
 from node.web.visits import Visit

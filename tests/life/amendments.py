@@ -1,6 +1,6 @@
 """How simulated members share drafts, rename files, and agree again after another amendment was decided."""
 
-from node.api.queries.proposals import build_proposal_answer
+from node.api.queries.discussion.proposals import build_proposal_answer
 from protocol.ids import format_operation_id
 from tests.life.commune import ImpossibleAction
 from tests.life.feature import Feature, OfferedAction

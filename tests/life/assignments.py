@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import ClassVar
 
-from node.api.queries.assignments import get_assignment, list_assigned_decisions
-from node.api.queries.rules_and_tasks import find_subject, is_rule
+from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions
+from node.api.queries.motions.rules_and_tasks import find_subject, is_rule
 from node.parsing.dates import day_start
 from protocol.council.operations.annotations import Undertake
 from tests.life.commune import Commune, ImpossibleAction

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.api.queries.hidden_comments import list_appeals
+from node.api.queries.discussion.hidden_comments import list_appeals
 from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from node.api.messages.reader_context import Reader
-from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.parsing.dates import today

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar
 
-from node.api.messages.objections import list_objections
+from node.api.messages.motions.objections import list_objections
 from node.api.queries import councils
-from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.twins import group_twins
+from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.twins import group_twins
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt

@@ -7,10 +7,10 @@ from collections import Counter
 from collections.abc import Iterator
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots import list_running_ballots
-from node.api.queries.motions import list_motions
-from node.api.queries.proposal_status import ProposalStatuses
-from node.api.queries.proposals import list_open_proposals
+from node.api.queries.ballots.ballots import list_running_ballots
+from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.api.queries.discussion.proposals import list_open_proposals
+from node.api.queries.motions.motions import list_motions
 from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
 from node.features.till.queries import build_common_fund

@@ -8,12 +8,12 @@ from typing import Final
 
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
-from node.api.queries.assent_operations import build_assent_plan, build_version_plan
-from node.api.queries.ballot_texts import build_pinned_texts
-from node.api.queries.proposals import build_proposal_answer
+from node.api.queries.ballots.ballot_texts import build_pinned_texts
+from node.api.queries.discussion.proposals import build_proposal_answer
+from node.api.queries.motions.assent_operations import build_assent_plan, build_version_plan
 from node.api.schemas import AgreeingAnswer, ProposalAnswer
-from node.cli.actions.proposal_output import ProposalView, show_proposal
-from node.cli.actions.version_output import format_for_signing
+from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
+from node.cli.actions.discussion.version_output import format_for_signing
 from node.errors import Refused
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id, parse_operation_id

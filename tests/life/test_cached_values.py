@@ -11,13 +11,15 @@ import msgspec
 import pytest
 
 from node.api.messages.people import PeopleNames
-from node.api.queries import ballots, cache, proposals
-from node.api.queries.assignments import list_assigned_decisions
-from node.api.queries.decisions import list_decisions
+from node.api.queries import cache
+from node.api.queries.ballots import ballots
+from node.api.queries.ballots.votes import map_own_votes
+from node.api.queries.discussion import proposals
+from node.api.queries.members.signed_operations import build_signed_operations
+from node.api.queries.motions.assignments import list_assigned_decisions
+from node.api.queries.motions.decisions import list_decisions
 from node.api.queries.operations import resolve_operation
-from node.api.queries.signed_operations import build_signed_operations
-from node.api.queries.tellers import has_abandoned_teller
-from node.api.queries.votes import map_own_votes
+from node.api.queries.tellers.tellers import has_abandoned_teller
 from node.features.accounts import derived_values as of_book
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.queries import list_app_entries

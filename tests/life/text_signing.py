@@ -1,6 +1,6 @@
 """Sign a version of a proposal, or an agreement to one, as `proposal_changes.js` and `agreement.js` do."""
 
-from node.api.queries.assent_operations import build_version_plan
+from node.api.queries.motions.assent_operations import build_version_plan
 from node.api.schemas import AgreeingAnswer
 from node.errors import Refused
 from protocol.ids import format_operation_id, parse_operation_id

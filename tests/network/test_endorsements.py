@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.api.queries.endorsements import find_proposal_endorsement
+from node.api.queries.federation.endorsements import find_proposal_endorsement
 from node.run import read_clock
 from node.testing import settled
 from tests.clocks import HASTE, Clock

@@ -7,8 +7,8 @@ import pytest
 import trio
 
 from node.api.queries.councils import build_council_answer
-from node.api.queries.seats import build_seats
-from node.cli.actions.seats import show_seat
+from node.api.queries.federation.seats import build_seats
+from node.cli.actions.federation.seats import show_seat
 from node.run import Node, read_clock
 from node.testing import settled
 from protocol.council.epoch.signatures import sign_epoch

@@ -7,8 +7,8 @@ from functools import partial
 import pytest
 import trio
 
-from node.api.queries.seat_repair import build_repair
-from node.api.queries.seats import build_seats
+from node.api.queries.federation.seat_repair import build_repair
+from node.api.queries.federation.seats import build_seats
 from node.home.config import Config
 from node.run import serve
 from node.serialization.key_offers import CouncilAddress

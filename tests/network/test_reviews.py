@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.api.queries.reviews import find_review
+from node.api.queries.federation.reviews import find_review
 from node.run import read_clock
 from node.testing import settled
 from protocol.council.federation.reviews import list_open_questions

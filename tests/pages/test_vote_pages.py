@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.api.messages.signed_terms import describe_rule_names
+from node.api.messages.motions.signed_terms import describe_rule_names
 from node.i18n.languages import Language
 from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES
 from protocol.ids import format_operation_id

@@ -522,6 +522,8 @@ def test_the_map_names_every_package() -> None:
             inside[depth:] = [folder.rstrip("/")]
             mapped.add("/".join(inside))
     packages = {relative_path(path.parent) for path in find_files("node/**/__init__.py", "protocol/**/__init__.py")}
+    subjects = re.findall(r"`(\w+)/`", re.search(r"share these subjects: (.*)", text)[1])
+    packages -= {f"{folder}/{subject}" for folder in mapped for subject in subjects}
     assert {one for one in packages if not one.startswith(("node/features/", "node/top-level/"))} <= mapped
     assert [one for one in mapped if not (ROOT / one).is_dir()] == []
 

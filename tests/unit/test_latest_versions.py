@@ -6,12 +6,12 @@ from pathlib import Path
 
 NODE = Path(__file__).parents[2] / "node"
 ALLOWED = {
-    "api/messages/current_text.py": 1,  # the definition
-    "api/queries/proposals.py": 1,  # the key `latest`
-    "api/queries/proposal_status.py": 1,  # the key `standing.texts`
-    "api/queries/assent_operations.py": 1,  # `/agreeing/` without a version
-    "cli/actions/proposals.py": 2,
-    "cli/actions/seen_versions.py": 1,
+    "api/messages/discussion/current_text.py": 1,  # the definition
+    "api/queries/discussion/proposals.py": 1,  # the key `latest`
+    "api/queries/discussion/proposal_status.py": 1,  # the key `standing.texts`
+    "api/queries/motions/assent_operations.py": 1,  # `/agreeing/` without a version
+    "cli/actions/discussion/proposals.py": 2,
+    "cli/actions/discussion/seen_versions.py": 1,
 }
 """File -> how often it may ask for the latest versions. Those in `cli/` keep what commands do without a terminal."""
 _OTHER_OWNERS = {"ballot", "fault", "faults", "item", "seen", "self", "side"}

@@ -8,11 +8,11 @@ from functools import cache
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import attachment_text, load_title, proposal_title
-from node.api.messages.ballot_events import describe_ballot, describe_ballot_operation
-from node.api.messages.motions import describe_motion
+from node.api.messages.ballots.ballot_events import describe_ballot, describe_ballot_operation
+from node.api.messages.discussion.attachments import attachment_text, load_title, proposal_title
+from node.api.messages.federation.seats import describe_seat_operation
+from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
-from node.api.messages.seats import describe_seat_operation
 from node.councils.visitor_view import CouncilSource
 from node.hooks import OperationTexts
 from node.i18n.languages import Language, gettext_noop

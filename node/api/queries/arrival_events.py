@@ -6,8 +6,8 @@ from typing import Final
 from node.api.messages.effects import build_effects
 from node.api.messages.operations import describe_operation
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots import build_ballot_line
-from node.api.queries.withdrawals import find_shown_refusal
+from node.api.queries.ballots.ballots import build_ballot_line
+from node.api.queries.ballots.withdrawals import find_shown_refusal
 from node.api.schemas import Answer, EpochEvent, OperationEvent
 from node.api.schemas.ballots import BallotEvent
 from node.councils.council_service import CouncilService

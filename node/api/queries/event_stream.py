@@ -7,7 +7,7 @@ import trio
 from litestar.response.sse import ServerSentEventMessage
 
 from node.api.queries.arrival_events import ArrivalReader
-from node.api.queries.join_requests import build_join_answer
+from node.api.queries.members.join_requests import build_join_answer
 from node.api.schemas import Answer
 from node.api.schemas.events import AttachmentEvent, ErasedEvent, ForgottenEvent, JoiningEvent, MissedEvent, MomentEvent
 from node.councils.council_service import CouncilService

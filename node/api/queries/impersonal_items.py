@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
+from node.api.messages.federation.referrals import find_referral
 from node.api.messages.people import PeopleNames
-from node.api.messages.referrals import find_referral
-from node.api.queries.decisions import list_decisions
-from node.api.queries.proposals import list_open_proposals
+from node.api.queries.discussion.proposals import list_open_proposals
+from node.api.queries.motions.decisions import list_decisions
 from node.api.schemas.news import DecidedAnswer
 from node.councils.visitor_view import CouncilSource
 from node.parsing.opened_ballots import get_ballot_question

@@ -1,11 +1,11 @@
 """Explain to a user why the operation that they submit has no effect. It may have been signed long before."""
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballot_results import find_counted_votes
-from node.api.queries.mandates import get_delegate_name, list_seat_delegates
-from node.api.queries.redundant_actions import find_no_change_reason, find_redundant_reason
-from node.api.queries.twins import group_twins
-from node.api.queries.withdrawals import find_shown_refusal
+from node.api.queries.ballots.ballot_results import find_counted_votes
+from node.api.queries.ballots.withdrawals import find_shown_refusal
+from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.api.queries.motions.redundant_actions import find_no_change_reason, find_redundant_reason
+from node.api.queries.motions.twins import group_twins
 from node.councils.visitor_view import CouncilSource
 from node.p2p.join_requests import check_join_request
 from protocol.council.council import Council

@@ -5,13 +5,13 @@ from collections.abc import Collection, Iterator
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import attachment_text, content_state, load_title, proposal_title
+from node.api.messages.discussion.attachments import attachment_text, content_state, load_title, proposal_title
 from node.api.messages.json_data import effect_data, format_ids, to_json_value
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots import find_ballot_title
-from node.api.queries.councils_above import find_item_above
+from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.discussion.suggestions import is_base_erased
+from node.api.queries.federation.councils_above import find_item_above
 from node.api.queries.ineffective_operations import reason_without_effect
-from node.api.queries.suggestions import is_base_erased
 from node.api.schemas import ContentAnswer, OperationAnswer, Resolved
 from node.councils.cursors import Place, format_cursor, list_arrivals
 from node.councils.visitor_view import CouncilSource

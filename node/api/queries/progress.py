@@ -4,17 +4,21 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from node.api.messages.failure_reasons import describe_failure
+from node.api.messages.federation.referrals import find_entry_referral
 from node.api.messages.people import PeopleNames
-from node.api.messages.referrals import find_entry_referral
-from node.api.queries.alternatives import Wording
-from node.api.queries.decision_status import find_end_reason
-from node.api.queries.endorsements import get_endorsement
+from node.api.queries.ballots.vote_progress import (
+    build_ballot_progress,
+    build_instruction_progress,
+    build_vote_progress,
+)
+from node.api.queries.discussion.alternatives import Wording
+from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.api.queries.federation.endorsements import get_endorsement
 from node.api.queries.ineffective_operations import reason_without_effect
-from node.api.queries.motions import build_motion_answer
-from node.api.queries.obsolete_motions import find_obsolete_reason, is_already_done
-from node.api.queries.proposal_status import ProposalStatuses
-from node.api.queries.twins import group_twins
-from node.api.queries.vote_progress import build_ballot_progress, build_instruction_progress, build_vote_progress
+from node.api.queries.motions.decision_status import find_end_reason
+from node.api.queries.motions.motions import build_motion_answer
+from node.api.queries.motions.obsolete_motions import find_obsolete_reason, is_already_done
+from node.api.queries.motions.twins import group_twins
 from node.api.schemas.log import ProgressAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council

@@ -3,9 +3,9 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.queries.asked import fetch_asked, fetch_asked_lines
-from node.api.queries.federation_state import find_progress
-from node.api.queries.foreign_debates import list_received_arguments
+from node.api.queries.federation.asked import fetch_asked, fetch_asked_lines
+from node.api.queries.federation.federation_state import find_progress
+from node.api.queries.federation.foreign_debates import list_received_arguments
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments
 from node.api.schemas.federation_state import QuestionProgress

@@ -4,11 +4,11 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 from msgspec.structs import replace
 
+from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.people import PeopleNames
-from node.api.messages.shown_question import build_shown_question
-from node.api.queries import ballots
-from node.api.queries.ballot_drafts import build_ballot_draft
-from node.api.queries.secret_ballots import build_secrecy_answer
+from node.api.queries.ballots import ballots
+from node.api.queries.ballots.ballot_drafts import build_ballot_draft
+from node.api.queries.ballots.secret_ballots import build_secrecy_answer
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer

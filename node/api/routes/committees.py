@@ -3,7 +3,7 @@
 from litestar import get
 from litestar.params import FromPath
 
-from node.api.queries import committees
+from node.api.queries.motions import committees
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.committees import ComingAnswer, CommitteeAnswer
 

@@ -4,10 +4,10 @@ from litestar import get, post
 from litestar.params import FromPath, JSONBody
 from msgspec.structs import replace
 
-from node.api.messages.waiting_details import word_question
-from node.api.queries import endorsements, matters
-from node.api.queries.answer_drafts import plan_answer_votes
-from node.api.queries.endorsement_drafts import parse_subject
+from node.api.messages.federation.waiting_details import word_question
+from node.api.queries.federation import endorsements, matters
+from node.api.queries.federation.answer_drafts import plan_answer_votes
+from node.api.queries.federation.endorsement_drafts import parse_subject
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked
 from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer, MattersAnswer

@@ -7,8 +7,8 @@ from litestar import Request, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.context import NodeContext
-from node.api.queries.federation_start import plan_start
-from node.api.queries.start_checks import check_start
+from node.api.queries.federation.federation_start import plan_start
+from node.api.queries.federation.start_checks import check_start
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.routes.signed_operations import check_signed, raise_if_rejected

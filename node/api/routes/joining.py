@@ -5,7 +5,7 @@ from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.context import NodeContext
 from node.api.messages.audience_language import audience_language
-from node.api.queries.join_requests import build_join_answer, check_name
+from node.api.queries.members.join_requests import build_join_answer, check_name
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import build_outcome
 from node.api.routes.signed_operations import check_signed, raise_if_rejected

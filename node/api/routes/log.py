@@ -10,10 +10,10 @@ from litestar.params import FromPath, FromQuery, HeaderParameter, RawBody
 from litestar.response import ServerSentEvent, Stream
 
 from node.api.queries import operations
+from node.api.queries.ballots.withdrawals import find_shown_refusal
 from node.api.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
+from node.api.queries.motions.redundant_actions import find_redundant_reason, predict_redundant_reason
 from node.api.queries.progress import build_progress
-from node.api.queries.redundant_actions import find_redundant_reason, predict_redundant_reason
-from node.api.queries.withdrawals import find_shown_refusal
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.openapi import EVENT_RESPONSE, EVENT_STREAM
 from node.api.routes.signed_operations import check_signed, submit_signed

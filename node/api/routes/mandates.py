@@ -3,10 +3,10 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.queries import mandates
-from node.api.queries.delegate_assents import list_delegate_assents
-from node.api.queries.requested_instructions import list_requested_instructions
-from node.api.queries.seat_status import list_seat_standings
+from node.api.queries.federation import mandates
+from node.api.queries.federation.delegate_assents import list_delegate_assents
+from node.api.queries.federation.requested_instructions import list_requested_instructions
+from node.api.queries.federation.seat_status import list_seat_standings
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.mandates import DelegateAssentAnswer, MandateAnswer, StandAnswer, VoiceAnswer, WordAnswer
 from protocol.ids import parse_operation_id

@@ -9,8 +9,8 @@ from node.api.context import NodeContext, ReachInterface
 from node.api.messages.people import PeopleNames
 from node.api.queries.councils import build_council_line
 from node.api.queries.node_key_proofs import build_key_proofs
-from node.api.queries.paused_teller import describe_resuming
 from node.api.queries.peers import build_peer_names, build_reach
+from node.api.queries.tellers.paused_teller import describe_resuming
 from node.api.queries.ways import survey_ways
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas import (

@@ -3,7 +3,7 @@
 from litestar import get
 from litestar.params import FromPath
 
-from node.api.queries import reviews
+from node.api.queries.federation import reviews
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.reviews import ReviewAnswer
 

@@ -5,11 +5,11 @@ from typing import Any, Final
 from litestar import Request, Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
-from node.api.queries import seats
-from node.api.queries.federation_state import build_activity, list_instructions
-from node.api.queries.federation_warnings import build_federation_margins
+from node.api.queries.federation import seats
+from node.api.queries.federation.federation_state import build_activity, list_instructions
+from node.api.queries.federation.federation_warnings import build_federation_margins
+from node.api.queries.federation.seat_repair import build_repair
 from node.api.queries.node_key_proofs import build_application_file
-from node.api.queries.seat_repair import build_repair
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.schemas.federation_margin import FederationMarginAnswer

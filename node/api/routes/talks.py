@@ -3,12 +3,12 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.attachments import list_operation_files
+from node.api.messages.discussion.attachments import list_operation_files
 from node.api.messages.people import PeopleNames
-from node.api.queries.comments import is_withdrawn_question, list_comments
-from node.api.queries.discussions import find_discussion, list_contributions
-from node.api.queries.hidden_comments import is_hidden
-from node.api.queries.talk_answers import build_talk_answer, list_talk_lines
+from node.api.queries.discussion.comments import is_withdrawn_question, list_comments
+from node.api.queries.discussion.discussions import find_discussion, list_contributions
+from node.api.queries.discussion.hidden_comments import is_hidden
+from node.api.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas import CommentAnswer, FileAnswer
 from node.api.schemas.talks import TalkAnswer, TalkLine

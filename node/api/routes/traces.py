@@ -5,7 +5,8 @@ from typing import Any, Final
 from litestar import Request, Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
-from node.api.queries import ballots, traces
+from node.api.queries.ballots import ballots
+from node.api.queries.federation import traces
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.schemas.traces import AboveLine

@@ -3,7 +3,7 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
-from node.api.queries.upward_proposals import build_upward_plan, list_upward_proposals
+from node.api.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.upward_proposals import UpwardPlanAnswer, UpwardProposalAnswer
 from protocol.ids import parse_operation_id

@@ -11,7 +11,7 @@ import click
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.status import describe_lacking_classes, is_short_of_shares
-from node.api.messages.tellers import describe_unreachable_tellers
+from node.api.messages.tellers.tellers import describe_unreachable_tellers
 from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
 from node.api.schemas.log import ProgressAnswer
 from node.cli.terminal.formatting import clean_text, short_id

@@ -7,7 +7,7 @@ from typing import Final
 import click
 
 from node.api.schemas.federation_start import StartAnswer, StartApplicant, StartPlan
-from node.cli.actions.seat_applications import NO_ENDORSEMENT
+from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.actions.wait_for_effect import wait_for_effect, wait_until
 from node.cli.terminal.common_options import signs_in_council

@@ -6,7 +6,7 @@ import click
 import msgspec
 
 from node.api.schemas.seats import RepairAnswer
-from node.cli.actions.motions import sign_in_favour, wait_for_decision
+from node.cli.actions.motions.motions import sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import moves_in_council
 from node.cli.terminal.consent import get_consent

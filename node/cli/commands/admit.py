@@ -5,10 +5,10 @@ from collections.abc import Sequence
 import click
 
 from node.api.schemas import MemberAnswer, MotionAnswer, RequestAnswer
-from node.cli.actions.group_admission import admit_applicants, assent_to_admissions
-from node.cli.actions.motions import wait_for_decision, withdraw_duplicate_assents
+from node.cli.actions.members.group_admission import admit_applicants, assent_to_admissions
+from node.cli.actions.motions.motions import wait_for_decision, withdraw_duplicate_assents
+from node.cli.actions.motions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
-from node.cli.actions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options

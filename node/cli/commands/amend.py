@@ -7,8 +7,7 @@ from typing import Any, NamedTuple
 import click
 
 from node.api.schemas import ProposalAnswer, VersionAnswer
-from node.cli.actions.consequences import confirm_consequences
-from node.cli.actions.proposals import (
+from node.cli.actions.discussion.proposals import (
     check_not_withdrawn,
     file_name,
     get_current,
@@ -17,14 +16,15 @@ from node.cli.actions.proposals import (
     pick_version,
     sign_file_names,
 )
-from node.cli.actions.signing import Signer, unlock_signer
-from node.cli.actions.taken_changes import merge_into, pick_changes
-from node.cli.actions.version_output import (
+from node.cli.actions.discussion.taken_changes import merge_into, pick_changes
+from node.cli.actions.discussion.version_output import (
     describe_author,
     format_assent_command,
     format_text_changes,
     format_title_change,
 )
+from node.cli.actions.members.consequences import confirm_consequences
+from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import confirm, is_at_terminal, yes_option
 from node.cli.terminal.consent import get_consent

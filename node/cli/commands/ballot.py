@@ -9,9 +9,9 @@ from node.api.messages import status
 from node.api.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
 from node.api.schemas.mandates import StandAnswer
-from node.cli.actions.ballot_subject import filter_supports
-from node.cli.actions.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
-from node.cli.actions.ballots import (
+from node.cli.actions.ballots.ballot_subject import filter_supports
+from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
+from node.cli.actions.ballots.ballots import (
     fetch_ballot_changes,
     pick_ballot,
     quoted_title,
@@ -20,8 +20,8 @@ from node.cli.actions.ballots import (
     show_ballots,
     wait_for_ballot,
 )
+from node.cli.actions.discussion.proposals import describe_vote_start
 from node.cli.actions.output import get_voter_reader
-from node.cli.actions.proposals import describe_vote_start
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import describe_offline_tellers, is_counting_stopped, wait_until
 from node.cli.commands._ballot_cast import cast

@@ -5,9 +5,9 @@ import click
 from node.api.schemas import OperationAnswer, ProposalAnswer, Resolved, VersionAnswer
 from node.api.schemas.asked import AskedItem
 from node.api.schemas.ballots import BallotAnswer
-from node.cli.actions.asked import find_asked
-from node.cli.actions.passed_arguments import ensure_anchor, pass_comment, pass_option, pick_question_to_pass
-from node.cli.actions.proposals import get_named_version, sign_file_names
+from node.cli.actions.discussion.proposals import get_named_version, sign_file_names
+from node.cli.actions.federation.asked import find_asked
+from node.cli.actions.federation.passed_arguments import ensure_anchor, pass_comment, pass_option, pick_question_to_pass
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext

@@ -4,12 +4,12 @@ from typing import Any, Literal
 
 import click
 
-from node.api.messages.assignments import describe_assignment
+from node.api.messages.motions.assignments import describe_assignment
 from node.api.schemas import ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.news import DecidedAnswer
-from node.cli.actions.ballots import quoted_title
-from node.cli.actions.decisions import is_open_task
+from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.motions.decisions import is_open_task
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import signs_in_council

@@ -4,9 +4,10 @@ from typing import Any, Final
 
 import click
 
-from node.cli.actions.endorsement_opening import open_endorsement_ballot
-from node.cli.actions.endorsement_output import show_endorsement, show_endorsements
-from node.cli.actions.endorsements import (
+from node.cli.actions.discussion.version_output import fetch_changes
+from node.cli.actions.federation.endorsement_opening import open_endorsement_ballot
+from node.cli.actions.federation.endorsement_output import show_endorsement, show_endorsements
+from node.cli.actions.federation.endorsements import (
     answer_parent_council,
     list_endorsements,
     pick_endorsement,
@@ -14,7 +15,6 @@ from node.cli.actions.endorsements import (
     pick_text_to_ask,
 )
 from node.cli.actions.signing import connect_to_node
-from node.cli.actions.version_output import fetch_changes
 from node.cli.terminal.common_options import ballot_deadline_options, deciding_options, in_council, is_ballot_requested
 from node.cli.terminal.context import CommandContext, pass_command_context
 from node.cli.terminal.formatting import print_json

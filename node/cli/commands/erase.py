@@ -4,9 +4,9 @@ import click
 
 from node.api.schemas import OperationAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
-from node.cli.actions.ballot_withdrawal import withdraw_ballot
-from node.cli.actions.ballots import quoted_title
-from node.cli.actions.consequences import confirm_consequences
+from node.cli.actions.ballots.ballot_withdrawal import withdraw_ballot
+from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.members.consequences import confirm_consequences
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import yes_option

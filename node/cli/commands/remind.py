@@ -5,16 +5,16 @@ from typing import Any
 
 import click
 
-from node.api.messages.missing_voters import list_missing_voters
+from node.api.messages.ballots.missing_voters import list_missing_voters
 from node.api.messages.rule_versions import join_english_names
 from node.api.schemas import CouncilLine, MemberAnswer
 from node.api.schemas.ballots import BallotAnswer, BallotLine
 from node.api.schemas.endorsements import EndorsementsAnswer
-from node.cli.actions.ballots import find_ballot_url, format_vote_command, pick_ballot, quoted_title
-from node.cli.actions.endorsement_output import describe_answer_command, select_actionable, show_endorsements
-from node.cli.actions.endorsements import list_endorsements
+from node.cli.actions.ballots.ballots import find_ballot_url, format_vote_command, pick_ballot, quoted_title
+from node.cli.actions.federation.endorsement_output import describe_answer_command, select_actionable, show_endorsements
+from node.cli.actions.federation.endorsements import list_endorsements
+from node.cli.actions.federation.reviews import show_reviews
 from node.cli.actions.pending_items import can_vote, list_due_assents, list_local_signers, list_unanswered_reviews
-from node.cli.actions.reviews import show_reviews
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext

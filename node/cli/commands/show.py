@@ -18,11 +18,9 @@ from node.api.schemas import (
 from node.api.schemas.decisions import SuggestionAnswer
 from node.api.schemas.federation_state import QuestionProgress
 from node.api.schemas.talks import TalkAnswer, TalkLine
-from node.cli.actions.asked import find_asked, show_arguments, show_asked
-from node.cli.actions.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments, wait_for_ballot
-from node.cli.actions.comment_output import show_comment_files, show_comments, show_talk
-from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
-from node.cli.actions.proposal_output import (
+from node.cli.actions.ballots.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments, wait_for_ballot
+from node.cli.actions.discussion.comment_output import show_comment_files, show_comments, show_talk
+from node.cli.actions.discussion.proposal_output import (
     ProposalView,
     build_difference_answer,
     format_suggestion,
@@ -30,11 +28,13 @@ from node.cli.actions.proposal_output import (
     show_difference,
     show_proposal,
 )
-from node.cli.actions.proposals import pick_change
-from node.cli.actions.question_progress import fetch_progress, show_stages
-from node.cli.actions.seen_versions import record_seen_versions
+from node.cli.actions.discussion.proposals import pick_change
+from node.cli.actions.discussion.seen_versions import record_seen_versions
+from node.cli.actions.discussion.version_output import fetch_changes
+from node.cli.actions.federation.asked import find_asked, show_arguments, show_asked
+from node.cli.actions.federation.question_progress import fetch_progress, show_stages
+from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
 from node.cli.actions.signing import connect_to_node
-from node.cli.actions.version_output import fetch_changes
 from node.cli.actions.wait_for_effect import wait_for_motion, wait_until
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council

@@ -4,8 +4,8 @@ import click
 
 from node.api.schemas import ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
-from node.cli.actions.ballots import quoted_title
-from node.cli.actions.proposals import check_not_withdrawn, get_named_version
+from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.discussion.proposals import check_not_withdrawn, get_named_version
 from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext

@@ -6,7 +6,7 @@ from typing import Final
 
 import trio
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused

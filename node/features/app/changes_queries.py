@@ -8,9 +8,9 @@ from weakref import WeakKeyDictionary
 import msgspec
 
 from node.api.messages.audience_language import audience_language
-from node.api.messages.comment_texts import list_edits
+from node.api.messages.discussion.comment_texts import list_edits
 from node.api.messages.people import PeopleNames
-from node.api.queries.hidden_comments import is_hidden
+from node.api.queries.discussion.hidden_comments import is_hidden
 from node.councils.visitor_view import CouncilSource
 from node.features.app.queries import build_app_entry
 from node.features.app.schemas import AppEntryAnswer

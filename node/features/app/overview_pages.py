@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import title_text
-from node.api.queries.hidden_comments import is_hidden
+from node.api.messages.discussion.attachments import title_text
+from node.api.queries.discussion.hidden_comments import is_hidden
 from node.features.app.proposal_apps_queries import App, list_used_apps
 from node.hooks import PastEvent
 from node.web.visits import Visit

@@ -2,10 +2,10 @@
 
 from typing import Final
 
-from node.api.messages.attachments import attachment_text, content_state, title_text
-from node.api.messages.comment_texts import comment_text
+from node.api.messages.discussion.attachments import attachment_text, content_state, title_text
+from node.api.messages.discussion.comment_texts import comment_text
 from node.api.messages.people import PeopleNames
-from node.api.queries.hidden_comments import is_hidden
+from node.api.queries.discussion.hidden_comments import is_hidden
 from node.councils.visitor_view import CouncilSource
 from node.features.app.schemas import AppEntryAnswer, AppRemarkAnswer
 from protocol.council.council import Council

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.councils.visitor_view import CouncilSource
 from node.file_formats.archives.entry import FileLabel, parse_page
 from protocol.council.council import Council

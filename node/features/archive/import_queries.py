@@ -16,7 +16,7 @@ import msgspec
 import trio
 from msgspec import structs
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.councils.visitor_view import CouncilSource
 from node.features.archive.file_queries import ArchiveFiles, KeptFile
 from node.features.archive.queries import has_posts

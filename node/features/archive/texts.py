@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.file_formats.archives.entry import format_plain_text, parse_page
 from node.hooks import ImportedTexts, MemberTexts, TextSource
 from node.web.member_texts import find_body

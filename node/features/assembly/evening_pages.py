@@ -8,13 +8,13 @@ from litestar.params import FromPath, JSONBody
 from msgspec import Struct
 
 from node import hooks
-from node.api.messages.ballot_status import describe_extension
-from node.api.messages.shown_question import build_shown_question
-from node.api.queries import proxies
-from node.api.queries.ballot_texts import build_pinned_text
-from node.api.queries.ballots import build_ballot_line, build_vote_draft
-from node.api.queries.redundant_actions import list_absent_members
-from node.api.queries.turnout import count_share_turnout
+from node.api.messages.ballots.ballot_status import describe_extension
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.queries.ballots import proxies
+from node.api.queries.ballots.ballot_texts import build_pinned_text
+from node.api.queries.ballots.ballots import build_ballot_line, build_vote_draft
+from node.api.queries.ballots.turnout import count_share_turnout
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.ballots import PinnedText
 from node.api.schemas.people import PersonAnswer
 from node.api.schemas.votes import SealingAnswer
@@ -24,8 +24,8 @@ from node.features.assembly.agenda_messages import describe_round
 from node.features.assembly.messages import count_needed_votes
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.share_messages import describe_needed_shares, is_quorate
-from node.web.components.ballot_form import BallotForm, build_ballot_form
-from node.web.components.ballot_notes import list_ballot_notes
+from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
+from node.web.components.ballots.ballot_notes import list_ballot_notes
 from node.web.rendering import get_reader
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode

@@ -12,7 +12,7 @@ from node.features.assembly import queries
 from node.features.assembly.messages import ResultText, build_paper_reader
 from node.features.assembly.minutes_queries import MinutesSource, build_minutes, describe_vote, find_text
 from node.features.assembly.queries import ItemStatus
-from node.web.components.counting_status import get_counting_status
+from node.web.components.tellers.counting_status import get_counting_status
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.assembly.assemblies import Assembly

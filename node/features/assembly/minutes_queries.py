@@ -3,17 +3,17 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.api.messages.count_rounds import describe_count
+from node.api.messages.ballots.count_rounds import describe_count
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.ballots.vote_counts import format_choice
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
-from node.api.messages.shown_question import build_shown_question
 from node.api.messages.status import describe_ballot_status
-from node.api.messages.vote_counts import format_choice
-from node.api.queries.ballot_results import build_result_line, find_counted_votes, find_epoch_effect
-from node.api.queries.ballot_texts import build_pinned_text
-from node.api.queries.ballots import build_ballot_line, build_question
-from node.api.queries.seals import compute_ballot_seal, compute_council_seal
-from node.api.queries.turnout import count_share_turnout
+from node.api.queries.ballots.ballot_results import build_result_line, find_counted_votes, find_epoch_effect
+from node.api.queries.ballots.ballot_texts import build_pinned_text
+from node.api.queries.ballots.ballots import build_ballot_line, build_question
+from node.api.queries.ballots.turnout import count_share_turnout
+from node.api.queries.tellers.seals import compute_ballot_seal, compute_council_seal
 from node.api.schemas.ballots import PinnedText
 from node.councils.visitor_view import CouncilSource
 from node.features.assembly import queries

@@ -10,7 +10,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node import hooks
-from node.api.queries import proxies
+from node.api.queries.ballots import proxies
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
 from node.web.rendering import get_reader, render_page

@@ -7,7 +7,7 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node import hooks
-from node.api.messages.assembly_rules import describe_assembly_rules, describe_majority
+from node.api.messages.ballots.assembly_rules import describe_assembly_rules, describe_majority
 from node.features.assembly.charter_messages import (
     COUNTED,
     QUORUMS,
@@ -16,7 +16,7 @@ from node.features.assembly.charter_messages import (
     SuggestedRules,
     build_assembly_rules,
 )
-from node.web.components.secret_votes import RulesOffer, build_rules_offer
+from node.web.components.ballots.secret_votes import RulesOffer, build_rules_offer
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.assembly.charter_rules import AssemblyRules, MajoritySettings

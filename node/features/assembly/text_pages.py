@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from node.api.queries.text_changes import compare_in_thread
+from node.api.queries.discussion.text_changes import compare_in_thread
 from node.texts.changes import Differences
-from node.web.components.change import ChangeView, build_change
-from node.web.components.voted_texts import make_impersonal
+from node.web.components.ballots.voted_texts import make_impersonal
+from node.web.components.discussion.change import ChangeView, build_change
 from node.web.visits import Visit
 from protocol.ids import parse_operation_id
 

@@ -11,7 +11,7 @@ from node.api.queries.group_moves import PlannedMove
 from node.api.schemas import Accepted
 from node.errors import Refused
 from node.hooks import AnswerForm
-from node.web.components.tellers import NodeKeyProof, find_teller_motion, is_signing_unfinished
+from node.web.components.tellers.tellers import NodeKeyProof, find_teller_motion, is_signing_unfinished
 from node.web.council_move import find_replacement
 from node.web.rendering import get_reader
 from node.web.visits import AccessDenied, Visit, VisitDependency

@@ -10,8 +10,8 @@ from litestar.params import JSONBody, RawBody
 
 from node import hooks
 from node.api.messages.people import PeopleNames
-from node.api.queries.invitations import may_withdraw_invitation
-from node.api.queries.seats import is_common_council
+from node.api.queries.federation.seats import is_common_council
+from node.api.queries.members.invitations import may_withdraw_invitation
 from node.api.routes.signed_operations import raise_if_rejected
 from node.api.schemas import Accepted
 from node.errors import Refused

@@ -6,8 +6,8 @@ A seat is a council's membership in its parent council.
 from collections.abc import Iterator
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.mandates import get_delegate_name, list_delegate_seats
-from node.api.queries.seats import find_seat
+from node.api.queries.federation.mandates import get_delegate_name, list_delegate_seats
+from node.api.queries.federation.seats import find_seat
 from node.councils.visitor_view import CouncilSource
 from node.features.accounts.book_comparison import InterCouncilEntry, list_unmatched
 from node.features.hours.intercouncil_schemas import AboveHours, ApartAnswer, BesideAnswer

@@ -16,7 +16,7 @@ from node.features.hours.intercouncil_queries import list_parent_hours as beyond
 from node.features.hours.schemas import EntryAnswer
 from node.hooks import SharedItem
 from node.parsing.dates import today
-from node.web.components.discussion import build_discussion
+from node.web.components.discussion.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import Membership, parse_operation_id

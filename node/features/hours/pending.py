@@ -7,7 +7,7 @@ from heapq import nsmallest
 from typing import Final
 
 from node import hooks
-from node.api.queries.mandates import list_delegate_seats
+from node.api.queries.federation.mandates import list_delegate_seats
 from node.features.accounts.amounts_messages import format_duration
 from node.features.accounts.entries_pending import ENTRY_DISPUTED, UnconfirmedEntry, list_unconfirmed_entries
 from node.features.hours.intercouncil_queries import list_parent_hours

@@ -5,9 +5,9 @@ from collections.abc import Container, Iterable
 from datetime import date
 from typing import Final, NamedTuple
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.people import PeopleNames
-from node.api.queries.returning_members import list_returned_members
+from node.api.queries.members.returning_members import list_returned_members
 from node.councils.visitor_view import CouncilSource
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.silent_entries_queries import find_silence

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import title_text
+from node.api.messages.discussion.attachments import title_text
 from node.features.ideas.messages import describe_number
 from node.features.ideas.queries import get_last_part, is_withdrawn, list_people, read_state
 from node.i18n.languages import gettext_noop

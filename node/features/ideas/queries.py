@@ -9,11 +9,11 @@ from hashlib import sha256
 from typing import Final, NamedTuple
 
 from node import hooks
-from node.api.messages.attachments import attachment_text, list_attached_files, title_text
+from node.api.messages.discussion.attachments import attachment_text, list_attached_files, title_text
 from node.api.messages.people import PeopleNames
-from node.api.queries.comments import list_comments
-from node.api.queries.hidden_comments import build_hiding_answer
-from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.discussion.comments import list_comments
+from node.api.queries.discussion.hidden_comments import build_hiding_answer
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.ideas.copies import find_copies, merge_marks, normalize_title

@@ -3,7 +3,7 @@
 from typing import Final
 
 from node import hooks
-from node.api.queries.hidden_comments import find_hide_requests
+from node.api.queries.discussion.hidden_comments import find_hide_requests
 from node.hooks import MemberTexts
 from protocol.council.council import Council
 from protocol.council.operations.idea_questions import TopicAsk, TopicHide

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node import hooks
-from node.api.messages.attachments import title_text
+from node.api.messages.discussion.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.schemas.people import PersonAnswer
 from node.councils.visitor_view import CouncilSource

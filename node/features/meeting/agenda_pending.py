@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from typing import Final, Literal
 
-from node.api.messages.attachments import title_text
+from node.api.messages.discussion.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.messages.status import SHARES_NOTE
-from node.api.queries.proposal_status import ProposalStatuses
+from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer

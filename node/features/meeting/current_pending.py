@@ -3,12 +3,12 @@
 from typing import NamedTuple
 
 from node.api.messages import status
-from node.api.messages.assignments import describe_assignment
-from node.api.messages.attachments import attachment_text
-from node.api.messages.current_text import find_current_text
+from node.api.messages.discussion.attachments import attachment_text
+from node.api.messages.discussion.current_text import find_current_text
+from node.api.messages.motions.assignments import describe_assignment
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
-from node.api.queries.ballot_texts import build_pinned_text
+from node.api.queries.ballots.ballot_texts import build_pinned_text
 from node.api.schemas.ballots import PinnedText
 from node.api.schemas.news import DecidedAnswer
 from node.councils.visitor_view import CouncilSource

@@ -5,10 +5,10 @@ The decisions are taken from the council's log, so that no one can record them i
 
 from typing import Final, cast
 
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.people import PeopleNames
-from node.api.queries.decisions import list_decisions
-from node.api.queries.hidden_comments import build_hiding_answer
+from node.api.queries.discussion.hidden_comments import build_hiding_answer
+from node.api.queries.motions.decisions import list_decisions
 from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import MAX_DURATION, build_meeting_line, find_topic_title, ignore_mistaken_start
 from node.features.meeting.schemas import AttestAnswer, HoldAnswer, MinutesAnswer, NoteAnswer, TopicAnswer

@@ -9,9 +9,9 @@ from litestar.params import FromPath, FromQuery
 
 from node import hooks
 from node.api.messages import status
-from node.api.messages.assignments import describe_assignment
+from node.api.messages.motions.assignments import describe_assignment
 from node.api.messages.reader_context import Reader
-from node.api.queries.comments import list_comments
+from node.api.queries.discussion.comments import list_comments
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.messages import (

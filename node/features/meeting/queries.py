@@ -7,15 +7,15 @@ from datetime import tzinfo
 from typing import Final, Literal, NamedTuple, cast
 
 from node import hooks
-from node.api.messages.attachments import attachment_text, proposal_title, title_text
-from node.api.messages.motion_details import format_motion_question
-from node.api.messages.motions import describe_motion
+from node.api.messages.discussion.attachments import attachment_text, proposal_title, title_text
+from node.api.messages.motions.motion_details import format_motion_question
+from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
-from node.api.queries.ballots import find_ballot_title
+from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.cache import cached_by_subject
-from node.api.queries.proposal_status import ProposalStatuses
-from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.news import NewsAnswer
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING, Any
 
 from node import hooks
 from node.api.messages import status
-from node.api.messages.assignments import describe_assignment
+from node.api.messages.motions.assignments import describe_assignment
 from node.api.schemas import CouncilLine
 from node.client import Client
 from node.errors import Refused

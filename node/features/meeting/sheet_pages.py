@@ -8,7 +8,7 @@ from litestar.params import FromPath
 
 from node import hooks
 from node.api.messages import status
-from node.api.messages.assignments import describe_assignment
+from node.api.messages.motions.assignments import describe_assignment
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.messages import (

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.returning_members import list_returned_members
+from node.api.queries.members.returning_members import list_returned_members
 from node.api.schemas.people import PersonAnswer
 from node.features.accounts.corrected_entries_queries import list_cancelled_entries, list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry

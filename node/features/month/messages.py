@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from node import hooks
-from node.api.messages.pledges import describe_pledge_result
+from node.api.messages.ballots.pledges import describe_pledge_result
 from node.api.messages.reader_context import Reader
 from node.api.schemas.ballots import GivenLine
 from node.features.accounts.amounts_messages import format_duration

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import title_text
+from node.api.messages.discussion.attachments import title_text
 from node.features.order.messages import TOO_LATE
 from node.features.order.queries import is_billed, list_active_orders, list_participants, list_unbilled_amounts
 from node.i18n.languages import gettext_noop

@@ -14,7 +14,7 @@ from node.features.quick import messages, queries
 from node.features.quick.schemas import QuickAnswer
 from node.hooks import AnswerForm
 from node.parsing.dates import day_start, next_day_start, today
-from node.web.components.discussion import build_discussion
+from node.web.components.discussion.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import parse_operation_id

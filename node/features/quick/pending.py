@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import title_text
+from node.api.messages.discussion.attachments import title_text
 from node.features.quick.queries import list_asked_members
 from node.i18n.languages import gettext_noop
 from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem

@@ -5,7 +5,7 @@ from datetime import timedelta
 from typing import Final
 
 from node import hooks
-from node.api.messages.attachments import proposal_title
+from node.api.messages.discussion.attachments import proposal_title
 from node.features.rota.queries import (
     count_needed_shifts,
     list_changed_shifts,

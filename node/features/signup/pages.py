@@ -12,12 +12,12 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node import hooks
-from node.api.messages.attachments import attachment_text
+from node.api.messages.discussion.attachments import attachment_text
 from node.features.signup import messages, queries
 from node.features.signup.offer import LoadedSignupList
 from node.hooks import AnswerForm, DayEntry, DayEntryDetail, SharedItem
 from node.parsing.dates import today
-from node.web.components.discussion import build_discussion
+from node.web.components.discussion.discussion import build_discussion
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.council import Council

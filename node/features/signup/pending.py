@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
-from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.features.signup.messages import name_slot
 from node.features.signup.offer import LoadedSignupList
 from node.features.signup.queries import get_end, list_coming_offers

@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta, tzinfo
 
-from node.api.messages.attachments import attachment_text, title_text
+from node.api.messages.discussion.attachments import attachment_text, title_text
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.signup.offer import LoadedSignupList

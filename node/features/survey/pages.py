@@ -10,7 +10,7 @@ from litestar.params import FromPath
 from msgspec import Struct
 
 from node import hooks
-from node.api.queries.seats import is_common_council
+from node.api.queries.federation.seats import is_common_council
 from node.features.survey import queries
 from node.features.survey.messages import describe_sums
 from node.features.survey.schemas import LocalSurveyVote, SurveyAnswer

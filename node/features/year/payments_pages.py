@@ -6,7 +6,7 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node import hooks
-from node.api.queries.comments import list_comments
+from node.api.queries.discussion.comments import list_comments
 from node.features.accounts.schemas import SampledAnswer
 from node.features.till.messages import describe_payment
 from node.features.till.payments_queries import get_payment

@@ -10,9 +10,9 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballot_results import find_counted_votes, list_pledge_totals
-from node.api.queries.ballots import find_ballot_title
-from node.api.queries.pledges_between_councils import find_pledge_question
+from node.api.queries.ballots.ballot_results import find_counted_votes, list_pledge_totals
+from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.federation.pledges_between_councils import find_pledge_question
 from node.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING

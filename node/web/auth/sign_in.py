@@ -12,8 +12,8 @@ from litestar import Response, post
 from litestar.params import JSONBody
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.join_requests import check_name
-from node.api.queries.signed_operations import build_signed_operations
+from node.api.queries.members.join_requests import check_name
+from node.api.queries.members.signed_operations import build_signed_operations
 from node.api.schemas import Accepted
 from node.api.schemas.joining import NameAnswer
 from node.serialization.invitation_ticket import parse_ticket
@@ -21,7 +21,7 @@ from node.web.auth.device_passes import is_expected, list_passes
 from node.web.auth.invitation_codes import VALID_DAYS, parse_digits
 from node.web.auth.key_renewals import KeyRenewal
 from node.web.auth.new_phones import LostPhone, NewPhone
-from node.web.components.expected_people import remember_invited_person
+from node.web.components.members.expected_people import remember_invited_person
 from node.web.error_messages import build_refusal_response
 from node.web.log_copies import is_copied
 from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency, VisitDependency

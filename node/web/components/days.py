@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from node import hooks
 from node.api.messages.reader_context import capitalize
-from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.councils.scheduled_returns import find_return_time
 from node.hooks import DayEntryDetail
 from node.parsing.dates import day_start, today

@@ -9,13 +9,13 @@ from typing import Final, NamedTuple
 from node import hooks
 from node.api.messages import status
 from node.api.messages.reader_context import StatusText
-from node.api.queries import ballots
+from node.api.queries.ballots import ballots
 from node.api.schemas.pending import TurnAnswer
 from node.errors import Refused
 from node.hooks import AnswerForm
-from node.web.components import answer_forms
+from node.web.components.ballots import answer_forms
+from node.web.components.federation.question_card import build_question_card
 from node.web.components.pending_items import describe_pending, get_answer_path, get_due_time, get_item_key
-from node.web.components.question_card import build_question_card
 from node.web.delegate_roles import is_group_visit
 from node.web.rendering import get_reader
 from node.web.visits import Visit

@@ -4,14 +4,14 @@ import math
 from typing import Final, NamedTuple
 
 from node.api.messages import status
-from node.api.messages.motion_details import format_short_question
+from node.api.messages.motions.motion_details import format_short_question
 from node.api.messages.overview import format_inbox_headline
 from node.api.messages.reader_context import Reader, StatusText
-from node.api.queries.federation_start import can_start
-from node.api.queries.lost_assents import list_lost_assents
-from node.api.queries.margin import list_quiet_members
-from node.api.queries.redundant_actions import list_absent_members
-from node.api.queries.seats import list_missing_rules
+from node.api.queries.federation.federation_start import can_start
+from node.api.queries.federation.seats import list_missing_rules
+from node.api.queries.members.margin import list_quiet_members
+from node.api.queries.motions.lost_assents import list_lost_assents
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.pending import TurnAnswer
 from node.pending.registry import list_pending_items, load_item_kinds
 from node.web.delegate_roles import list_all_pending, list_group_visits, list_parent_visits

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.api.messages.attachments import attachment_text, proposal_title
+from node.api.messages.discussion.attachments import attachment_text, proposal_title
 from node.api.messages.people import PeopleNames
-from node.api.queries.alternatives import carries_data
+from node.api.queries.discussion.alternatives import carries_data
 from node.councils.continuation import find_predecessor, is_charter_copied
 from node.hooks import FormDefaults
 from node.web.auth.invitation_codes import InvitationCode

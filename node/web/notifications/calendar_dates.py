@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node import hooks
-from node.api.messages.attachments import proposal_title
-from node.api.queries.assignments import get_assignment, list_assigned_decisions
-from node.api.queries.ballots import find_ballot_title
-from node.api.queries.mandates import list_delegate_seats
+from node.api.messages.discussion.attachments import proposal_title
+from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.federation.mandates import list_delegate_seats
+from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from node.pending.inbox import list_votes_to_cast

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.api.queries.margin import list_quiet_members
+from node.api.queries.members.margin import list_quiet_members
 from node.api.schemas.pending import TurnAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.epoch.door import changes_who_decides

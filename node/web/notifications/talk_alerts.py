@@ -10,11 +10,16 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from node.api.messages import status
-from node.api.messages.attachments import content_state
+from node.api.messages.discussion.attachments import content_state
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
-from node.api.queries.discussion_news import DiscussionEvent, list_discussion_events, read_words, summarize_events
-from node.api.queries.hidden_comments import is_hidden
+from node.api.queries.discussion.discussion_news import (
+    DiscussionEvent,
+    list_discussion_events,
+    read_words,
+    summarize_events,
+)
+from node.api.queries.discussion.hidden_comments import is_hidden
 from node.api.schemas.news import NewsAnswer
 from node.councils.visitor_view import VisitorView
 from node.web.notifications.alert_state import AlertProgress, AlertSettings

@@ -9,10 +9,10 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 
 from node import hooks
-from node.api.messages.consequences import list_absence_consequences
+from node.api.messages.members.consequences import list_absence_consequences
 from node.api.messages.reader_context import capitalize
-from node.api.queries.mandates import list_delegate_seats
-from node.api.queries.redundant_actions import list_absent_members
+from node.api.queries.federation.mandates import list_delegate_seats
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.councils.scheduled_returns import find_return_time
 from node.parsing.dates import day_start, today
 from node.web.delegate_roles import list_group_visits

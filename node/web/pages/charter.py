@@ -9,8 +9,8 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.charter_prices import list_charter_warnings
-from node.api.messages.motion_details import (
+from node.api.messages.motions.charter_prices import list_charter_warnings
+from node.api.messages.motions.motion_details import (
     READERS,
     SHARES,
     describe_rule_changes,
@@ -23,8 +23,8 @@ from node.api.messages.phrases import format_task as called
 from node.api.queries import councils
 from node.api.schemas.councils import OfficeAnswer
 from node.councils.voters_decide import is_choice_suitable, let_voters_decide
+from node.web.components.ballots.secret_votes import RulesOffer, build_rules_offer
 from node.web.components.first_evening import build_base_charter
-from node.web.components.secret_votes import RulesOffer, build_rules_offer
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode

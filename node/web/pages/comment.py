@@ -8,16 +8,16 @@ from litestar.params import FromPath, FromQuery, JSONBody
 from litestar.response import Redirect
 
 from node import hooks
-from node.api.messages.attachments import attachment_text, list_operation_files, signed_at
-from node.api.messages.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
-from node.api.messages.objections import parse_objection
+from node.api.messages.discussion.attachments import attachment_text, list_operation_files, signed_at
+from node.api.messages.discussion.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
+from node.api.messages.motions.objections import parse_objection
 from node.api.messages.operations import list_text_fields
-from node.api.queries.hidden_comments import build_hiding_answer, list_appeals
-from node.api.queries.suggestions import is_base_erased
+from node.api.queries.discussion.hidden_comments import build_hiding_answer, list_appeals
+from node.api.queries.discussion.suggestions import is_base_erased
 from node.api.schemas import Accepted, PersonAnswer
-from node.web.components.discussion import get_comment_path
-from node.web.components.messages import read_message
-from node.web.components.proposal_editing import get_proposal, get_version
+from node.web.components.discussion.discussion import get_comment_path
+from node.web.components.discussion.messages import read_message
+from node.web.components.discussion.proposal_editing import get_proposal, get_version
 from node.web.notifications.alert_choices import AlertChoices
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, AccessDenied, Visit, VisitDependency

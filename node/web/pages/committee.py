@@ -4,9 +4,9 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node.api.messages import status
-from node.api.queries import ballots
-from node.api.queries.committees import list_committees
-from node.web.components.counting_status import get_counting_status
+from node.api.queries.ballots import ballots
+from node.api.queries.motions.committees import list_committees
+from node.web.components.tellers.counting_status import get_counting_status
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, VisitDependency
 

@@ -10,7 +10,7 @@ from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody, RawBody
 from litestar.response import Redirect
 
-from node.api.queries.seats import is_common_council
+from node.api.queries.federation.seats import is_common_council
 from node.api.schemas import Accepted
 from node.councils.continuation import copy_charter
 from node.councils.minimum_size import compute_minimum_size

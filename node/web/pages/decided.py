@@ -13,20 +13,20 @@ from litestar.params import FromQuery
 
 from node import hooks
 from node.api.messages import status
-from node.api.messages.attachments import attachment_text, load_title, proposal_title, signed_at
+from node.api.messages.discussion.attachments import attachment_text, load_title, proposal_title, signed_at
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
-from node.api.queries.assignments import build_assignment_answer
-from node.api.queries.ballot_results import build_result_line
-from node.api.queries.ballots import find_ballot_title
-from node.api.queries.decisions import list_decisions
-from node.api.queries.mandates import list_mandates
-from node.api.queries.rules_and_tasks import list_open_tasks, list_rules
+from node.api.queries.ballots.ballot_results import build_result_line
+from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.federation.mandates import list_mandates
+from node.api.queries.motions.assignments import build_assignment_answer
+from node.api.queries.motions.decisions import list_decisions
+from node.api.queries.motions.rules_and_tasks import list_open_tasks, list_rules
 from node.api.schemas.annotations import UndertakingAnswer
 from node.api.schemas.news import DecidedAnswer
 from node.hooks import QuestionFilter
-from node.web.components.decision_rows import DecisionRow, add_changes, build_decision_row, find_adopted
+from node.web.components.motions.decision_rows import DecisionRow, add_changes, build_decision_row, find_adopted
 from node.web.rendering import get_reader, render_page
 from node.web.search_text import normalize_for_search, parse_query
 from node.web.visits import Visit, VisitDependency

@@ -11,22 +11,22 @@ from litestar.response import Redirect
 
 from node import hooks
 from node.api.messages.people import PeopleNames
-from node.api.queries.asked import fetch_asked_lines
-from node.api.queries.federation_margin import assess_federation
-from node.api.queries.federation_questions import list_federation_questions
-from node.api.queries.federation_warnings import describe_shortage, list_risks
-from node.api.queries.seats import find_seat, is_common_council
+from node.api.queries.federation.asked import fetch_asked_lines
+from node.api.queries.federation.federation_margin import assess_federation
+from node.api.queries.federation.federation_questions import list_federation_questions
+from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
+from node.api.queries.federation.seats import find_seat, is_common_council
 from node.api.schemas.asked import AskedLine
-from node.web.components.federation_overview import describe_counting, list_seat_rows, list_upper_tiers
-from node.web.components.federation_picture import draw_federation
-from node.web.components.parent_council import (
+from node.web.components.federation.federation_overview import describe_counting, list_seat_rows, list_upper_tiers
+from node.web.components.federation.federation_picture import draw_federation
+from node.web.components.federation.parent_council import (
     describe_missing_vote,
     find_sitting_delegate,
     get_mandate,
     list_waiting_proposals,
 )
-from node.web.components.question_rows import build_question_row
-from node.web.components.tellers import describe_parent_silence, list_leaving_warnings
+from node.web.components.federation.question_rows import build_question_row
+from node.web.components.tellers.tellers import describe_parent_silence, list_leaving_warnings
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency

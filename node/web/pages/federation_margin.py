@@ -8,12 +8,12 @@ from litestar.params import FromPath
 from litestar.response import Redirect
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.federation_margin import FederationMargin, SeatDecision, assess_federation
-from node.api.queries.federation_warnings import describe_shortage, list_risks
-from node.api.queries.quiet_seats import map_last_answers
-from node.api.queries.seats import find_seat
-from node.web.components.federation_overview import describe_counting
-from node.web.components.seat_proposals import SeatProposal, plan_seat_proposal
+from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, assess_federation
+from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
+from node.api.queries.federation.quiet_seats import map_last_answers
+from node.api.queries.federation.seats import find_seat
+from node.web.components.federation.federation_overview import describe_counting
+from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
 from node.web.delegate_roles import list_parent_visits
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency

@@ -9,9 +9,9 @@ from typing import Any
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.queries.ballot_texts import list_ballot_versions
-from node.api.queries.councils_above import list_paths, list_questions
-from node.api.queries.reviews import list_reviews
+from node.api.queries.ballots.ballot_texts import list_ballot_versions
+from node.api.queries.federation.councils_above import list_paths, list_questions
+from node.api.queries.federation.reviews import list_reviews
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.council import Council

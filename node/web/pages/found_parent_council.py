@@ -14,7 +14,11 @@ from node.councils.continuation import copy_charter, format_predecessor_fact
 from node.errors import Refused
 from node.serialization.key_offers import parse_seat_invitation
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
-from node.web.components.commune_invitation import build_council_address, format_invitation, format_join_reason
+from node.web.components.federation.commune_invitation import (
+    build_council_address,
+    format_invitation,
+    format_join_reason,
+)
 from node.web.components.successors import find_own_federation
 from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, Visit, VisitDependency

@@ -3,9 +3,9 @@
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.queries.founder_decisions import describe_lone_decisions
-from node.api.queries.seats import find_seat
-from node.web.components.tellers import list_leaving_warnings
+from node.api.queries.federation.founder_decisions import describe_lone_decisions
+from node.api.queries.federation.seats import find_seat
+from node.web.components.tellers.tellers import list_leaving_warnings
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.ids import parse_operation_id

@@ -7,13 +7,13 @@ from litestar.params import FromPath
 from litestar.response import Redirect
 from markupsafe import Markup
 
-from node.api.queries.invitations import SentInvitation, list_sent_invitations
+from node.api.queries.members.invitations import SentInvitation, list_sent_invitations
 from node.councils.minimum_size import MAX_MEMBERS
 from node.web.admin.first_council import get_expected_members
 from node.web.admin.join_council import format_invitation
 from node.web.auth.invitation_codes import InvitationCode, parse_digits
-from node.web.components.expected_people import count_places, list_missing_people, load_invited_people
-from node.web.components.own_invitations import format_invitation_address, is_for_chat, list_own_codes
+from node.web.components.members.expected_people import count_places, list_missing_people, load_invited_people
+from node.web.components.members.own_invitations import format_invitation_address, is_for_chat, list_own_codes
 from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency

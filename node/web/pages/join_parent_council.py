@@ -10,25 +10,30 @@ from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 from litestar.response import Redirect
 
-from node.api.messages.motion_details import describe_joining
-from node.api.messages.objections import list_objections
+from node.api.messages.federation.referrals import find_referral, find_waiting
+from node.api.messages.motions.motion_details import describe_joining
+from node.api.messages.motions.objections import list_objections
 from node.api.messages.phrases import format_term
-from node.api.messages.referrals import find_referral, find_waiting
 from node.api.messages.status import list_reasons, list_signed_reasons
-from node.api.queries.applicant_codes import find_own_code
-from node.api.queries.mandates import list_mandates, list_retired_keys, list_substitutes, list_used_delegate_keys
-from node.api.queries.motions import build_motion_answer
-from node.api.queries.obsolete_motions import find_superseded_reason
-from node.api.queries.parent_membership import find_prior_join_motion, list_join_motions
-from node.api.queries.seats import list_parents
-from node.api.queries.twins import group_twins
+from node.api.queries.federation.applicant_codes import find_own_code
+from node.api.queries.federation.mandates import (
+    list_mandates,
+    list_retired_keys,
+    list_substitutes,
+    list_used_delegate_keys,
+)
+from node.api.queries.federation.parent_membership import find_prior_join_motion, list_join_motions
+from node.api.queries.federation.seats import list_parents
+from node.api.queries.motions.motions import build_motion_answer
+from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.twins import group_twins
 from node.api.schemas.mandates import MandateAnswer
 from node.councils.continuation import needs_resume
 from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.serialization.key_offers import parse_seat_invitation
-from node.web.components.commune_invitation import format_join_reason
-from node.web.components.parent_addresses import render_new_addresses
-from node.web.components.parent_membership import encode_delegates
+from node.web.components.federation.commune_invitation import format_join_reason
+from node.web.components.federation.parent_addresses import render_new_addresses
+from node.web.components.federation.parent_membership import encode_delegates
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.epoch.record import Motion

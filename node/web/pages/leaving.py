@@ -2,7 +2,7 @@
 
 from litestar import Response, get
 
-from node.api.messages.consequences import list_leaving_consequences
+from node.api.messages.members.consequences import list_leaving_consequences
 from node.pending.leaving import list_forfeited_votes, list_unsettled_items
 from node.web.auth.key_export import find_export_command
 from node.web.delegate_roles import list_group_visits

@@ -3,8 +3,8 @@
 from litestar import Response, get
 from litestar.response import Redirect
 
-from node.api.queries.margin import find_margin, list_quiet_members
-from node.web.components.quiet_members import build_quiet_rows, list_revived_links
+from node.api.queries.members.margin import find_margin, list_quiet_members
+from node.web.components.members.quiet_members import build_quiet_rows, list_revived_links
 from node.web.rendering import render_page
 from node.web.visits import VisitDependency
 from protocol.council.epoch.motions import compute_removal_threshold

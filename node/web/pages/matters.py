@@ -7,10 +7,10 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 
-from node.api.messages.motion_details import format_motion_question
+from node.api.messages.motions.motion_details import format_motion_question
 from node.api.messages.status import describe_progress
-from node.api.queries.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
-from node.api.queries.matters import (
+from node.api.queries.federation.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
+from node.api.queries.federation.matters import (
     MatterPeriod,
     group_seats_by_matter,
     group_texts_by_matter,
@@ -18,9 +18,9 @@ from node.api.queries.matters import (
     list_bound_councils,
     list_matter_periods,
 )
-from node.api.queries.seats import is_common_council
-from node.web.components.matters import MAX_NAMES, describe_texts
-from node.web.components.tellers import describe_parent_silence
+from node.api.queries.federation.seats import is_common_council
+from node.web.components.federation.matters import MAX_NAMES, describe_texts
+from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.epoch.record import Motion

@@ -6,16 +6,16 @@ from litestar import Response, get
 from msgspec.structs import replace
 
 from node import hooks
-from node.api.messages.parent_council import describe_delegate
+from node.api.messages.federation.parent_council import describe_delegate
 from node.api.queries import councils
-from node.api.queries.committees import list_committees
-from node.api.queries.mandates import list_mandates
-from node.api.queries.reviews import list_reviews
-from node.api.queries.seats import is_common_council, list_parents
-from node.api.queries.unheard_seats import list_unbelieving_parents
+from node.api.queries.federation.mandates import list_mandates
+from node.api.queries.federation.reviews import list_reviews
+from node.api.queries.federation.seats import is_common_council, list_parents
+from node.api.queries.federation.unheard_seats import list_unbelieving_parents
+from node.api.queries.motions.committees import list_committees
 from node.home.backup_reminder import find_last_copy_time
-from node.web.components.applicants import list_applicants
-from node.web.components.tellers import list_leaving_warnings
+from node.web.components.members.applicants import list_applicants
+from node.web.components.tellers.tellers import list_leaving_warnings
 from node.web.delegate_roles import list_parent_visits as speaks_in
 from node.web.rendering import get_reader, render_page
 from node.web.rescue_exchange import find_old_origin

@@ -4,16 +4,16 @@ from typing import Final, NamedTuple
 
 from litestar import Response, get
 
-from node.api.messages.contact_details import find_contact_details
-from node.api.messages.motions import describe_motion
+from node.api.messages.members.contact_details import find_contact_details
+from node.api.messages.motions.motions import describe_motion
 from node.api.messages.operations import own_action_text
 from node.api.messages.reader_context import capitalize
-from node.api.queries.mandates import get_delegate_name, list_seat_delegates
-from node.api.queries.redundant_actions import list_absent_members
-from node.api.queries.signed_operations import build_signed_operations
+from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.api.queries.members.signed_operations import build_signed_operations
+from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.news import DeedAnswer
 from node.web.auth.key_export import find_export_command
-from node.web.components.waiting_phone import describe_unconfirmed
+from node.web.components.members.waiting_phone import describe_unconfirmed
 from node.web.rendering import render_page
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit, VisitDependency
 from protocol.council.epoch.teller_owners import list_owned_tellers

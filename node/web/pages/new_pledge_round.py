@@ -11,8 +11,8 @@ from node.api.queries.councils import count_voters
 from node.errors import Refused
 from node.parsing.pledges import build_pledge_question
 from node.parsing.whole_amounts import parse_needs, parse_whole_amount
-from node.web.components.pledge_rounds import build_follow_up, build_own_share
-from node.web.components.secret_votes import SecrecyOptions, get_secrecy_options
+from node.web.components.ballots.pledge_rounds import build_follow_up, build_own_share
+from node.web.components.ballots.secret_votes import SecrecyOptions, get_secrecy_options
 from node.web.error_messages import describe_refusal
 from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_deadlines
 from node.web.rendering import get_reader, render_page

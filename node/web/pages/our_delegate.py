@@ -8,27 +8,41 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 from litestar.response import Redirect
 
-from node.api.queries.ballot_drafts import build_ballot_draft
+from node.api.queries.ballots.ballot_drafts import build_ballot_draft
 from node.api.queries.councils import count_voters
-from node.api.queries.federation_questions import FederationQuestion, find_delegate_assent, list_federation_questions
-from node.api.queries.mandate_renewal import find_mandate_ballot, find_reappointment, get_voting_time, plan_renewal
-from node.api.queries.mandates import MANDATE_WARNING_MS, is_delegate_key_lost, list_delegates, list_retired_keys
-from node.api.queries.motion_drafts import build_motion_plan
-from node.api.queries.seat_votes import build_seat_vote
-from node.api.queries.seats import find_seat
+from node.api.queries.federation.federation_questions import (
+    FederationQuestion,
+    find_delegate_assent,
+    list_federation_questions,
+)
+from node.api.queries.federation.mandate_renewal import (
+    find_mandate_ballot,
+    find_reappointment,
+    get_voting_time,
+    plan_renewal,
+)
+from node.api.queries.federation.mandates import (
+    MANDATE_WARNING_MS,
+    is_delegate_key_lost,
+    list_delegates,
+    list_retired_keys,
+)
+from node.api.queries.federation.seat_votes import build_seat_vote
+from node.api.queries.federation.seats import find_seat
+from node.api.queries.motions.motion_drafts import build_motion_plan
 from node.api.schemas import AgreeingAnswer
 from node.api.schemas.ballot_drafts import BallotAsked
 from node.api.schemas.mandates import MandateAnswer
 from node.errors import Refused
 from node.parsing.durations import DEFAULT_TERM_SECONDS
-from node.web.components.parent_council import (
+from node.web.components.federation.parent_council import (
     describe_missing_vote,
     find_sitting_delegate,
     get_mandate,
     list_waiting_proposals,
 )
-from node.web.components.parent_membership import encode_delegates
-from node.web.components.question_rows import QuestionRow, build_question_row, find_own_seat
+from node.web.components.federation.parent_membership import encode_delegates
+from node.web.components.federation.question_rows import QuestionRow, build_question_row, find_own_seat
 from node.web.delegate_roles import find_represented_council
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency

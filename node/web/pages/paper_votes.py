@@ -9,31 +9,31 @@ from typing import Final, NamedTuple
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.messages.attachments import list_ballot_files
-from node.api.messages.motion_details import describe_open_motion
-from node.api.messages.shown_question import build_shown_question
-from node.api.queries import ballots
-from node.api.queries.proposal_status import ProposalStatuses
-from node.api.queries.proxies import is_barred
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.discussion.attachments import list_ballot_files
+from node.api.messages.motions.motion_details import describe_open_motion
+from node.api.queries.ballots import ballots
+from node.api.queries.ballots.proxies import is_barred
+from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.schemas import FileAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.pending import TurnAnswer
 from node.pending.ballots import build_vote_requests
 from node.pending.inbox import list_inbox_items
 from node.pending.leaving import list_unsettled_items
-from node.web.components.ballot_form import BallotForm, build_ballot_form
-from node.web.components.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
-from node.web.components.change import ChangeView, build_change
-from node.web.components.matters import describe_scope, get_ballot_matter
-from node.web.components.pending_items import describe_pending
-from node.web.components.proposal_editing import get_version
-from node.web.components.voted_texts import (
+from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
+from node.web.components.ballots.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
+from node.web.components.ballots.voted_texts import (
     add_subject,
     can_vote_yes,
     describe_voted_change,
     list_voted_texts,
     make_impersonal,
 )
+from node.web.components.discussion.change import ChangeView, build_change
+from node.web.components.discussion.proposal_editing import get_version
+from node.web.components.federation.matters import describe_scope, get_ballot_matter
+from node.web.components.pending_items import describe_pending
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import encode

@@ -7,21 +7,26 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
 
-from node.api.messages.attachments import proposal_title
-from node.api.messages.current_text import find_base_version
-from node.api.queries.alternatives import carries_data, compute_wording_digest
+from node.api.messages.discussion.attachments import proposal_title
+from node.api.messages.discussion.current_text import find_base_version
+from node.api.queries.ballots.text_votes import find_overruling_warning
 from node.api.queries.councils import count_voters
-from node.api.queries.drafts import is_draft
-from node.api.queries.proposal_status import ProposalStatuses, map_proposed_matters
-from node.api.queries.text_votes import find_overruling_warning
+from node.api.queries.discussion.alternatives import carries_data, compute_wording_digest
+from node.api.queries.discussion.drafts import is_draft
+from node.api.queries.discussion.proposal_status import ProposalStatuses, map_proposed_matters
 from node.hooks import FormDefaults
 from node.texts.paragraphs import normalize_line_breaks
-from node.web.components.matters import build_matter_field
-from node.web.components.own_answer import format_ids
-from node.web.components.previews import PreviewRequest, build_first_preview, build_preview, list_unused_suggestions
-from node.web.components.proposal_editing import build_editing, get_proposal, get_version
-from node.web.components.text_comparisons import read_text
-from node.web.components.upward_proposals import map_parent_names
+from node.web.components.discussion.own_answer import format_ids
+from node.web.components.discussion.previews import (
+    PreviewRequest,
+    build_first_preview,
+    build_preview,
+    list_unused_suggestions,
+)
+from node.web.components.discussion.proposal_editing import build_editing, get_proposal, get_version
+from node.web.components.discussion.text_comparisons import read_text
+from node.web.components.federation.matters import build_matter_field
+from node.web.components.federation.upward_proposals import map_parent_names
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version

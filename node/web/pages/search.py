@@ -7,7 +7,7 @@ from litestar.params import FromQuery
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.councils import list_join_requests
-from node.api.queries.seats import list_applications
+from node.api.queries.federation.seats import list_applications
 from node.councils.visitor_view import CouncilSource
 from node.web.rendering import render_page
 from node.web.search_index import MAX_RESULTS, find_excerpt

@@ -10,10 +10,10 @@ import msgspec
 from litestar import Response, get
 from litestar.response import Redirect
 
-from node.api.messages.motion_details import preview_assent_count
+from node.api.messages.motions.motion_details import preview_assent_count
 from node.api.messages.people import PeopleNames
 from node.api.queries import councils
-from node.api.queries.seats import is_common_council
+from node.api.queries.federation.seats import is_common_council
 from node.councils.founding_rules import is_founding_charter
 from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
 from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request

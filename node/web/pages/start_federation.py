@@ -3,7 +3,7 @@
 from litestar import post
 from litestar.params import JSONBody, RawBody
 
-from node.api.queries.federation_start import plan_start
+from node.api.queries.federation.federation_start import plan_start
 from node.api.routes.federation_start import submit_start
 from node.api.schemas import Accepted
 from node.api.schemas.federation_start import StartPlan

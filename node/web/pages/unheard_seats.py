@@ -5,13 +5,18 @@ from typing import NamedTuple
 
 from litestar import Response, get
 
+from node.api.messages.federation.referrals import needs_endorsement
 from node.api.messages.phrases import format_epoch_code
-from node.api.messages.referrals import needs_endorsement
-from node.api.queries.federation_margin import assess_federation
-from node.api.queries.federation_warnings import list_federations
-from node.api.queries.seat_repair import build_repair, describe_split
-from node.api.queries.unheard_seats import is_reported, is_split, list_believable_epochs, list_unbelieving_parents
-from node.web.components.seat_proposals import SeatProposal, plan_seat_proposal
+from node.api.queries.federation.federation_margin import assess_federation
+from node.api.queries.federation.federation_warnings import list_federations
+from node.api.queries.federation.seat_repair import build_repair, describe_split
+from node.api.queries.federation.unheard_seats import (
+    is_reported,
+    is_split,
+    list_believable_epochs,
+    list_unbelieving_parents,
+)
+from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.operations.seats import Believe

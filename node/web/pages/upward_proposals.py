@@ -4,7 +4,7 @@ import msgspec
 from litestar import post
 from litestar.params import FromPath
 
-from node.api.queries.upward_proposals import build_upward_plan
+from node.api.queries.federation.upward_proposals import build_upward_plan
 from node.api.schemas.upward_proposals import UpwardPlanAnswer
 from node.web.visits import AccessDenied, VisitDependency
 from protocol.ids import parse_operation_id

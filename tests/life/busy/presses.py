@@ -11,7 +11,7 @@ from typing import Any, Final
 
 import cbor2
 
-from node.api.queries.instructions import own_instruction
+from node.api.queries.federation.instructions import own_instruction
 from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.federations import build_mandate

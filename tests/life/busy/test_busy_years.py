@@ -6,7 +6,7 @@ import jinja2
 import pytest
 import trio
 
-from node.api.queries.federation_margin import FederationMargin
+from node.api.queries.federation.federation_margin import FederationMargin
 from node.pending import unheard_seats
 from tests.life.busy.stories import play_story
 

@@ -3,8 +3,8 @@
 import pytest
 
 from node.api.messages.status import Reader
-from node.api.queries.ballot_warnings import describe_reversal
-from node.api.queries.ballots import build_ballot_answer
+from node.api.queries.ballots.ballot_warnings import describe_reversal
+from node.api.queries.ballots.ballots import build_ballot_answer
 from node.i18n.languages import Language
 from node.pending.inbox import list_votes_to_cast
 from node.web.notifications.email_digests import _format_item

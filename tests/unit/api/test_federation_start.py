@@ -4,9 +4,9 @@ from itertools import permutations
 
 import pytest
 
-from node.api.queries.applicant_codes import find_own_code
-from node.api.queries.federation_start import can_start
-from node.api.queries.founder_decisions import list_lone_decisions
+from node.api.queries.federation.applicant_codes import find_own_code
+from node.api.queries.federation.federation_start import can_start
+from node.api.queries.federation.founder_decisions import list_lone_decisions
 from node.client.federation_start import check_start_plan
 from node.errors import Refused
 from tests.attacks.councils import new_tellers

@@ -4,7 +4,7 @@ import pytest
 
 import cli
 from node.api.schemas.federation_state import QuestionProgress
-from node.cli.actions.question_progress import format_stages
+from node.cli.actions.federation.question_progress import format_stages
 from tests.homes import Home
 from tests.two_computers import WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_terminal_width import open_screen

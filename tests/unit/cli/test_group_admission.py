@@ -11,7 +11,7 @@ import msgspec
 import pytest
 
 from node.api.schemas import CouncilLine, JoinAnswer
-from node.cli.actions.joining import choose_distinct_name
+from node.cli.actions.members.joining import choose_distinct_name
 from node.cli.commands.join import _wait
 from node.errors import Refused
 from tests.homes import PASSPHRASE, PATIENCE, Home, clone_home, run_in_thread

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries import assent_operations, motion_drafts
+from node.api.queries.motions import assent_operations, motion_drafts
 from node.api.schemas import ProposalAnswer
-from node.cli.actions import motions
+from node.cli.actions.motions import motions
 from tests.homes import PATIENCE, run_in_thread
 from tests.unit.cli.test_motions import Hall
 

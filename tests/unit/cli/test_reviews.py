@@ -11,7 +11,7 @@ import pytest
 
 from node.api.schemas import CouncilLine
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion
-from node.cli.actions.reviews import find_question
+from node.cli.actions.federation.reviews import find_question
 from node.errors import Refused
 from tests.clocks import use_clock
 from tests.homes import run_in_thread

@@ -12,7 +12,7 @@ import pytest
 from node.api.schemas import Resolved
 from node.api.schemas.people import PersonAnswer
 from node.api.schemas.seats import ApplicationAnswer, SeatsAnswer
-from node.cli.actions.seats import pick_application
+from node.cli.actions.federation.seats import pick_application
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from protocol.ids import format_operation_id

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.ballot_results import build_ballot_result
-from node.api.queries.seals import compute_council_seal
+from node.api.queries.ballots.ballot_results import build_ballot_result
+from node.api.queries.tellers.seals import compute_council_seal
 from node.features.assembly import queries
 from protocol.codec import decode
 from protocol.council.voting.decision_record import read_decision

@@ -8,10 +8,10 @@ import pytest
 from msgspec.structs import replace
 
 from node.api.messages.people import short_key
-from node.api.queries.assent_operations import build_assent_plan
-from node.api.queries.ballots import is_open
-from node.api.queries.proposals import build_proposal_answer
-from node.cli.actions.proposals import check_not_reserved
+from node.api.queries.ballots.ballots import is_open
+from node.api.queries.discussion.proposals import build_proposal_answer
+from node.api.queries.motions.assent_operations import build_assent_plan
+from node.cli.actions.discussion.proposals import check_not_reserved
 from node.errors import Refused
 from node.pending.registry import list_pending_items
 from protocol.codec import decode

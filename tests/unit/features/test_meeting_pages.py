@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from node.api.messages.reader_context import Reader
-from node.api.queries.decisions import list_decisions
+from node.api.queries.motions.decisions import list_decisions
 from node.councils.visitor_view import VisitorView
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.current_pending import CurrentAgendaItem, build_current_point

@@ -6,7 +6,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.api.queries.discussions import find_discussion, list_contributions
+from node.api.queries.discussion.discussions import find_discussion, list_contributions
 from node.councils.council_service import CouncilService
 from node.councils.storage_quota import StorageQuota
 from node.federation.argument_delivery import ArgumentCarrier

@@ -8,7 +8,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.api.queries.endorsements import build_endorsements
+from node.api.queries.federation.endorsements import build_endorsements
 from node.councils.council_service import CouncilService
 from node.federation.endorsement_ballots import EndorsementBallots, find_endorsement_ballot
 from node.federation.teller_messages import compute_turn

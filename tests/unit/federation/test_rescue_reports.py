@@ -7,9 +7,9 @@ import pytest
 import trio
 import trio.testing
 
+from node.api.messages.federation.rescue_advice import advise_on_belief
 from node.api.messages.phrases import format_epoch_code
-from node.api.messages.rescue_advice import advise_on_belief
-from node.api.queries.seats import build_seats
+from node.api.queries.federation.seats import build_seats
 from node.api.schemas.seats import SeatsAnswer
 from node.federation import tracing
 from node.federation.parent_councils import list_parent_addresses

@@ -6,7 +6,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.api.queries.seats import build_seats
+from node.api.queries.federation.seats import build_seats
 from node.councils.council_service import CouncilService
 from node.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
 from node.pending.inbox import list_inbox_items

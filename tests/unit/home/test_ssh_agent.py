@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.agent_keys import pick_agent_key
+from node.cli.actions.members.agent_keys import pick_agent_key
 from node.errors import Refused
 from node.home.ssh_agent import Identity, convert_identity, format_fingerprint, parse_identities, parse_signature
 from protocol import keys

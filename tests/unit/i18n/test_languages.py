@@ -16,7 +16,7 @@ from babel.messages.pofile import write_po
 from markupsafe import Markup
 
 from node.api.messages import status
-from node.api.messages.paper_votes import ON_PAPER, is_paper_vote_comment
+from node.api.messages.ballots.paper_votes import ON_PAPER, is_paper_vote_comment
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
 from node.cli.terminal.reader_language import terminal_language

@@ -8,15 +8,15 @@ from typing import Any, get_args
 
 import pytest
 
-from node.api.messages.committees import COMMITTEE_EFFECTS
 from node.api.messages.effects import describe_effect
 from node.api.messages.failure_reasons import REASONS, describe_failure
-from node.api.messages.motions import describe_motion
+from node.api.messages.federation.reviews import CHECK_EFFECTS
+from node.api.messages.federation.seats import SEAT_EFFECTS
+from node.api.messages.motions.committees import COMMITTEE_EFFECTS
+from node.api.messages.motions.motions import describe_motion
 from node.api.messages.operations import operation_texts, own_action_text
 from node.api.messages.people import PeopleNames
-from node.api.messages.reviews import CHECK_EFFECTS
-from node.api.messages.seats import SEAT_EFFECTS
-from node.api.queries.decision_status import find_end_reason
+from node.api.queries.motions.decision_status import find_end_reason
 from node.councils.council_service import CouncilService
 from node.councils.visitor_view import VisitorView
 from node.i18n.languages import (
@@ -250,7 +250,7 @@ REASON_FUNCTIONS = (
 def iter_reasons() -> Iterator[str]:
     """Yield the start of each reason for having no effect that occurs in `protocol/` and the API queries."""
     yield from (getattr(lapse_reasons, name) for name in lapse_reasons.__all__)
-    for path in sorted([*ROOT.glob("protocol/council/**/*.py"), *ROOT.glob("node/api/queries/*.py")]):
+    for path in sorted([*ROOT.glob("protocol/council/**/*.py"), *ROOT.glob("node/api/queries/**/*.py")]):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Dict):
                 pairs = zip(node.keys, node.values, strict=True)

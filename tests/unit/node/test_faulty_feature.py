@@ -10,7 +10,8 @@ import pytest
 
 from node import hooks
 from node.api.messages import status
-from node.api.queries import decisions, news
+from node.api.queries import news
+from node.api.queries.motions import decisions
 from node.api.queries.news import list_news
 from node.hooks import AnswerForm
 from node.pending import inbox, registry

@@ -15,7 +15,7 @@ from node.storage.store import Store
 from node.tellers import clock as clocks
 from node.tellers.clock import Clock
 from node.tellers.teller import Teller
-from node.web.components.counting_status import get_counting_status
+from node.web.components.tellers.counting_status import get_counting_status
 from protocol.ids import format_node_key
 from tests.small_councils import Person, World
 

@@ -7,7 +7,7 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.api.queries import ballots
+from node.api.queries.ballots import ballots
 from node.councils.council_service import CouncilService
 from node.errors import Refused, StoreFailed
 from node.storage.store import Store

@@ -25,7 +25,7 @@ from node.parsing.pledges import (
     sum_pledges,
 )
 from node.parsing.whole_amounts import parse_needs, parse_whole_amount
-from node.web.components.ballot_form import build_ballot_form
+from node.web.components.ballots.ballot_form import build_ballot_form
 from protocol.council.charter import Charter, parse_charter
 from protocol.council.operations.ballots import OpenBallot
 from protocol.ids import format_operation_id

@@ -9,7 +9,7 @@ import pytest
 
 from node.api.messages import status
 from node.api.messages.reader_context import Reader
-from node.api.queries.ballots import build_ballot_answer
+from node.api.queries.ballots.ballots import build_ballot_answer
 from node.pending.inbox import list_votes_to_cast
 from protocol.ids import format_operation_id
 from tests.federation_ballots import YES, FederationBallot

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from node.api.queries.founder_decisions import list_lone_decisions
+from node.api.queries.federation.founder_decisions import list_lone_decisions
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, new_tellers
 from tests.federation_starts import ADA, ENDORSEMENT, enter, found_commune, found_valley, join, sign_steps

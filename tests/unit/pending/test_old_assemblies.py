@@ -5,7 +5,7 @@ import time
 import pytest
 from msgspec.structs import replace
 
-from node.api.queries.old_assemblies import map_outdated_results
+from node.api.queries.ballots.old_assemblies import map_outdated_results
 from node.api.schemas import CouncilLine, Outcome
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from node.maintenance.council_doctor import examine_council

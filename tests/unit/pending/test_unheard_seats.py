@@ -4,9 +4,9 @@ from itertools import count
 
 import pytest
 
-from node.api.queries.seat_repair import QUIET_MS, build_repair
-from node.api.queries.seats import build_seats
-from node.api.queries.unheard_seats import list_believable_epochs
+from node.api.queries.federation.seat_repair import QUIET_MS, build_repair
+from node.api.queries.federation.seats import build_seats
+from node.api.queries.federation.unheard_seats import list_believable_epochs
 from node.councils.lost_epochs import list_lost_epochs
 from node.federation.seat_applications import build_application
 from node.pending.inbox import list_inbox_items

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 from hypothesis import given
 
-from node.api.messages.change_lines import format_differences
+from node.api.messages.discussion.change_lines import format_differences
 from node.i18n.languages import load_language
 from node.texts.changes import compare_texts
 from node.texts.paragraphs import normalize_line_breaks

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from node.api.messages.motions.signed_terms import list_terms
 from node.api.messages.people import PeopleNames
-from node.api.messages.signed_terms import list_terms
 from protocol.codec import encode
 from protocol.ids import digest, format_operation_id
 from tests.attacks.councils import new_tellers

@@ -1,4 +1,4 @@
-// Replies that the hall has enclosed in a ballot's page (node/web/components/vote_enclosure.py). They need the same
+// Replies that the hall has enclosed in a ballot's page (node/web/components/ballots/vote_enclosure.py). They need the same
 // checks as any other reply. Stored pages have none.
 import { unhex } from "./ids.js";
 

@@ -10,7 +10,7 @@ import { isSame, readPart } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
 import { Away, call } from "../sending/submit_operation.js";
 
-// As in node/api/messages/answer_title.py and node/api/queries/answer_ballots.py.
+// As in node/api/messages/federation/answer_title.py and node/api/queries/federation/answer_ballots.py.
 const TITLE = "Do we say yes to the common council's question?";
 const QUESTION = { rule: "majority-simple/1" };
 const MARGIN_MS = 36 * 3600000;

@@ -18,7 +18,7 @@ async function findApplicant(application, records) {
 }
 
 // Throw unless the effects accept the rescues, choose the tellers and seat the communes that are shown, in that order.
-// shown: as in node/web/components/start_overview.py. records: as in effect_words.js.
+// shown: as in node/web/components/federation/start_overview.py. records: as in effect_words.js.
 export async function checkStart(effects, shown, records) {
   insistMatches(/^((charter )?(believe )+)?(tellers )?(seat )+$/.test(effects.map(({ kind }) => `${kind} `).join("")));
   const [charters, beliefs, [counting], seats] = ["charter", "believe", "tellers", "seat"].map((name) => effects.filter(({ kind }) => kind === name));

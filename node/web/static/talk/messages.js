@@ -31,7 +31,7 @@ export async function comment(context, { on, large }, formData, form) {
   if (formData.has("affected")) return touch(context, { on }, formData);
   if (formData.getAll("added").length > MAX_FILES) throw new Error(large);
   const files = await chosen(form, large), text = formData.get("text");
-  const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/messages.py
+  const sign = files.every(({ name }) => name.endsWith(".jpg")) ? "📷" : "📎";  // see node/web/components/discussion/messages.py
   const target = formData.get("reply") || on, words = text.trim() ? text : sign, { pass } = form.elements;
   if (target) return writeComment(context, target, words, files);
   if (formData.has("pass") && [...text].length > Number(pass.dataset.limit)) throw new Error(pass.dataset.long);

@@ -1,11 +1,11 @@
-// Describe the differences between two charters, with the sentences of node/api/messages/motion_details.py.
+// Describe the differences between two charters, with the sentences of node/api/messages/motions/motion_details.py.
 import { hex } from "../base/ids.js";
 import { gettext, ngettext } from "../base/phone_words.js";
 import { isSame } from "../proofs/proof_signatures.js";
 
 const isMap = (value) => value !== null && typeof value === "object" && !Array.isArray(value) && !(value instanceof Uint8Array);
 
-// Write any value in full, as node/api/messages/signed_terms.py does.
+// Write any value in full, as node/api/messages/motions/signed_terms.py does.
 export function formatValue(value) {
   if (value instanceof Uint8Array) return hex(value);
   if (Array.isArray(value)) return `[${value.map(formatValue).join(", ")}]`;

@@ -1,4 +1,4 @@
-// Describe effects that concern other councils in the phone's own words (node/api/messages/seats.py). Nothing here needs
+// Describe effects that concern other councils in the phone's own words (node/api/messages/federation/seats.py). Nothing here needs
 // a page. Without the lookups of foreign_records.js, other councils and their votes are named by their ids.
 import { formatField } from "./charter_words.js";
 import { EFFECT_WORDS, nameMember, shortenKey } from "./effect_words.js";

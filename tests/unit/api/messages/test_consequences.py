@@ -9,17 +9,17 @@ from typing import Any
 import pytest
 
 from node.api.messages import status
-from node.api.messages.consequences import (
+from node.api.messages.json_data import effect_data
+from node.api.messages.members.consequences import (
     list_absence_consequences,
     list_leaving_consequences,
     list_quorum_warnings,
     list_withdrawal_consequences,
 )
-from node.api.messages.json_data import effect_data
-from node.api.messages.motion_details import list_motion_consequences
+from node.api.messages.motions.motion_details import list_motion_consequences
 from node.api.messages.people import PeopleNames
 from node.api.queries import councils
-from node.api.queries.related_items import list_related_items
+from node.api.queries.motions.related_items import list_related_items
 from node.councils.council_service import CouncilService
 from node.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.maintenance.council_doctor import examine_stray_tellers

@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
-from node.api.messages.count_rounds import describe_count
-from node.api.messages.vote_counts import describe_count_chart, format_choice
-from node.api.queries.ballots import build_question
+from node.api.messages.ballots.count_rounds import describe_count
+from node.api.messages.ballots.vote_counts import describe_count_chart, format_choice
+from node.api.queries.ballots.ballots import build_question
 from node.charts.html_bars import build_bar_rows
 from node.i18n.languages import load_language
-from node.web.components.ballot_form import build_ballot_form
+from node.web.components.ballots.ballot_form import build_ballot_form
 from protocol.counting.rules import COUNTING_RULES
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.table_tests import for_each_row

@@ -1,7 +1,7 @@
 """Tests of messages about a council's delegates in its federation, and about a federation whose founders have left."""
 
 from node.api.messages import status
-from node.api.messages.motion_details import format_motion_question, list_motion_consequences
+from node.api.messages.motions.motion_details import format_motion_question, list_motion_consequences
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.i18n.languages import load_language

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.messages.objections import list_objections, parse_objection
+from node.api.messages.motions.objections import list_objections, parse_objection
 from node.api.queries.news import list_news
 from node.pending.inbox import list_inbox_items
 from tests.small_councils import Person

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.messages.parent_council import describe_delegate, describe_seat_vote
+from node.api.messages.federation.parent_council import describe_delegate, describe_seat_vote
 from node.api.messages.reader_context import Reader
 from node.api.schemas.ballots import SeatVote
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer

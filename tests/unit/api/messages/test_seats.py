@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from node.api.messages.seats import SEAT_EFFECTS, SeatEffect, describe_seat_effect, describe_seat_motion
+from node.api.messages.federation.seats import SEAT_EFFECTS, SeatEffect, describe_seat_effect, describe_seat_motion
 from node.i18n.languages import TERMINAL_LANGUAGE
 from protocol.council.operations.base import LATEST
 from protocol.council.operations.seats import (

@@ -7,15 +7,7 @@ from typing import Any
 import pytest
 
 from node.api.messages import status
-from node.api.messages.motion_details import (
-    describe_rule_changes,
-    format_motion_question,
-    format_short_question,
-    list_motion_consequences,
-)
-from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import Reader
-from node.api.messages.secret_ballots import (
+from node.api.messages.ballots.secret_ballots import (
     describe_opening_quorum,
     describe_vote_secrecy,
     find_sole_observer,
@@ -24,16 +16,24 @@ from node.api.messages.secret_ballots import (
     list_main_secrecy_notes,
     list_secrecy_notes,
 )
-from node.api.queries.ballot_results import build_ballot_result, build_result_line
-from node.api.queries.ballots import build_ballot_answer as shown
-from node.api.queries.ballots import build_ballot_line
-from node.api.queries.secret_ballots import build_secrecy_answer
+from node.api.messages.motions.motion_details import (
+    describe_rule_changes,
+    format_motion_question,
+    format_short_question,
+    list_motion_consequences,
+)
+from node.api.messages.people import PeopleNames
+from node.api.messages.reader_context import Reader
+from node.api.queries.ballots.ballot_results import build_ballot_result, build_result_line
+from node.api.queries.ballots.ballots import build_ballot_answer as shown
+from node.api.queries.ballots.ballots import build_ballot_line
+from node.api.queries.ballots.secret_ballots import build_secrecy_answer
 from node.api.schemas import ListedNode
 from node.api.schemas.ballots import QuestionAnswer
 from node.councils.council_service import CouncilService
 from node.i18n.languages import Language
 from node.storage.store import Store
-from node.web.components import secret_votes
+from node.web.components.ballots import secret_votes
 from node.web.error_messages import REFUSAL_MESSAGES, describe_refusal
 from protocol.council.operations.kinds import CharterChange
 from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS

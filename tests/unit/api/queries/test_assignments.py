@@ -4,9 +4,9 @@ from datetime import UTC, timedelta, timezone
 
 import pytest
 
-from node.api.messages.assignments import describe_assignment
+from node.api.messages.motions.assignments import describe_assignment
 from node.api.messages.reader_context import Reader
-from node.api.queries.decisions import list_decisions
+from node.api.queries.motions.decisions import list_decisions
 from node.api.schemas.annotations import UndertakingAnswer
 from node.parsing.dates import day_start, today
 from node.pending.inbox import list_inbox_items

@@ -1,6 +1,6 @@
 """Tests of what the API says about a ballot's result before an epoch has processed it."""
 
-from node.api.queries.ballot_results import _find_lapse_reason, find_epoch_effect, is_decision_in_force
+from node.api.queries.ballots.ballot_results import _find_lapse_reason, find_epoch_effect, is_decision_in_force
 from tests.convened_evenings import ConvenedEvening
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from node.api.messages.effects import describe_effect
 from node.api.messages.people import PeopleNames
-from node.api.queries import ballots
+from node.api.queries.ballots import ballots
 from node.api.queries.event_stream import EventPosition, stream_events
 from node.api.queries.ineffective_operations import reason_without_effect
 from node.api.queries.news import list_news

@@ -6,12 +6,12 @@ from typing import Any
 import pytest
 
 from node.api.messages import status
-from node.api.messages.binding_decisions import describe_endorsement_figures, describe_parent_result
+from node.api.messages.federation.binding_decisions import describe_endorsement_figures, describe_parent_result
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
-from node.api.queries.ballot_results import build_result_line
-from node.api.queries.decisions import list_decisions
-from node.api.queries.endorsements import build_ballot_endorsement
+from node.api.queries.ballots.ballot_results import build_result_line
+from node.api.queries.federation.endorsements import build_ballot_endorsement
+from node.api.queries.motions.decisions import list_decisions
 from node.api.schemas.news import DecidedAnswer
 from node.i18n.languages import Language
 from protocol.ids import format_operation_id

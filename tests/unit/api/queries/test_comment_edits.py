@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.messages.comment_texts import list_earlier_texts
+from node.api.messages.discussion.comment_texts import list_earlier_texts
 from node.api.schemas import CommentAnswer
 from tests.unit.api.messages.test_strongly_affected import founded, hall
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode

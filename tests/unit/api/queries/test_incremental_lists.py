@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.api.queries.ballots import list_ballots
+from node.api.queries.ballots.ballots import list_ballots
 from node.api.queries.councils import list_epochs
-from node.api.queries.proposals import list_proposals
+from node.api.queries.discussion.proposals import list_proposals
 from protocol.ids import format_operation_id
 from tests.unit.api.queries.test_ballots import ADA, BEN, HOUR, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall

@@ -8,12 +8,12 @@ import pytest
 from node.api.messages import status
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import Reader
-from node.api.queries import proposals
-from node.api.queries.assent_operations import build_assent_plan, build_version_plan
-from node.api.queries.decisions import list_decisions
-from node.api.queries.lost_assents import list_lost_assents
+from node.api.queries.discussion import proposals
+from node.api.queries.members.signed_operations import build_signed_operations
+from node.api.queries.motions.assent_operations import build_assent_plan, build_version_plan
+from node.api.queries.motions.decisions import list_decisions
+from node.api.queries.motions.lost_assents import list_lost_assents
 from node.api.queries.news import list_news
-from node.api.queries.signed_operations import build_signed_operations
 from node.api.schemas import ProposalAnswer
 from node.councils.council_service import CouncilService
 from node.councils.visitor_view import VisitorView

@@ -1,6 +1,6 @@
 """Tests of the reasons that members are given when adding a program's key has no effect."""
 
-from node.api.queries.redundant_actions import find_redundant_reason
+from node.api.queries.motions.redundant_actions import find_redundant_reason
 from tests.attacks.councils import found_with_members
 from tests.small_councils import seed
 from tests.unit.council.membership.test_program_keys import enrol

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries.requested_instructions import list_requested_instructions
+from node.api.queries.federation.requested_instructions import list_requested_instructions
 from node.api.schemas.mandates import WordAnswer
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.federation_ballots import YES, FederationBallot

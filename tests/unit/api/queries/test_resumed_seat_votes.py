@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.api.queries.seat_votes import build_seat_vote
+from node.api.queries.federation.seat_votes import build_seat_vote
 from node.councils.seat_applications import has_left
 from tests.federation_ballots import YES, FederationBallot
 from tests.federations import decide

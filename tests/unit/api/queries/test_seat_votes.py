@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 
 from node.api.messages.effects import describe_effect
-from node.api.messages.motions import describe_motion
+from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
-from node.api.queries.mandates import list_child_delegates, list_mandates
-from node.api.queries.seat_status import list_seat_standings
-from node.api.queries.seat_votes import build_seat_vote, list_replaceable_votes
-from node.api.queries.seats import build_seats
+from node.api.queries.federation.mandates import list_child_delegates, list_mandates
+from node.api.queries.federation.seat_status import list_seat_standings
+from node.api.queries.federation.seat_votes import build_seat_vote, list_replaceable_votes
+from node.api.queries.federation.seats import build_seats
 from node.api.schemas.ballots import SeatVote
 from node.councils.council_service import CouncilService
 from protocol.council.operations.seats import Instruct

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from node.api.context import Network
-from node.api.queries.seats import build_seats, list_council_tree
-from node.cli.actions.seats import pick_child, show_seat, show_seats
+from node.api.queries.federation.seats import build_seats, list_council_tree
+from node.cli.actions.federation.seats import pick_child, show_seat, show_seats
 from node.p2p.peer_connections import KnownPeer
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from node.api.messages.operations import describe_operation
+from node.api.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
 from node.api.queries.operations import find_title, resolve_operation
-from node.api.queries.talk_answers import build_talk_answer, list_talk_lines
 from protocol.ids import format_operation_id
 from tests.homes import open_service
 from tests.small_councils import Person, World

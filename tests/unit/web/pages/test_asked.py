@@ -11,9 +11,9 @@ from zipfile import ZipFile
 import pytest
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.asked import fetch_asked, fetch_asked_lines
-from node.api.queries.discussion_news import list_discussion_events, summarize_events
-from node.cli.actions.asked import show_asked
+from node.api.queries.discussion.discussion_news import list_discussion_events, summarize_events
+from node.api.queries.federation.asked import fetch_asked, fetch_asked_lines
+from node.cli.actions.federation.asked import show_asked
 from node.p2p.above import ask_teller
 from node.web.notifications.chat_connection import ChatConnector
 from node.web.notifications.chat_messages import post_news

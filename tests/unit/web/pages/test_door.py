@@ -7,9 +7,9 @@ import re
 import pytest
 
 from node.api.messages.status import Reader
-from node.api.queries.ballots import build_ballot_answer, encode_certificate
+from node.api.queries.ballots.ballots import build_ballot_answer, encode_certificate
 from node.api.queries.ineffective_operations import reason_without_effect
-from node.cli.actions.ballots import show_ballot
+from node.cli.actions.ballots.ballots import show_ballot
 from node.i18n.languages import TERMINAL_LANGUAGE
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES

@@ -10,8 +10,8 @@ import pytest
 
 from node.api.messages.json_data import effect_data
 from node.api.messages.people import PeopleNames
-from node.api.queries.related_items import list_related_items
-from node.web.components.picture_labels import omit_shared_words
+from node.api.queries.motions.related_items import list_related_items
+from node.web.components.federation.picture_labels import omit_shared_words
 from protocol.codec import decode
 from protocol.council.operations.seats import Recall
 from protocol.ids import format_did_key, format_operation_id

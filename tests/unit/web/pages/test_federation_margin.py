@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.federation_margin import assess_federation
-from node.api.queries.federation_warnings import build_federation_margins
-from node.api.queries.quiet_seats import list_quiet_seats
-from node.api.queries.seat_repair import find_repair
+from node.api.queries.federation.federation_margin import assess_federation
+from node.api.queries.federation.federation_warnings import build_federation_margins
+from node.api.queries.federation.quiet_seats import list_quiet_seats
+from node.api.queries.federation.seat_repair import find_repair
 from node.home.keystore import NodeKeys
 from node.maintenance.federation_doctor import examine_federation
 from protocol.codec import decode

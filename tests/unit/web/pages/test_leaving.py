@@ -6,8 +6,8 @@ import pytest
 
 from node.api.messages import status
 from node.api.messages.reader_context import Reader
-from node.api.queries.ballots import build_ballot_answer as shown_vote
-from node.api.queries.ballots import list_ballots
+from node.api.queries.ballots.ballots import build_ballot_answer as shown_vote
+from node.api.queries.ballots.ballots import list_ballots
 from node.api.queries.news import list_news
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.queries.margin import find_margin, list_outdated_signers, list_quiet_members, list_revived_motions
+from node.api.queries.members.margin import find_margin, list_outdated_signers, list_quiet_members, list_revived_motions
 from node.i18n.languages import load_language
 from node.maintenance.margin_doctor import examine_margin
 from node.web.notifications.push_messages import build_push_message

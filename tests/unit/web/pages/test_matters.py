@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.matters import list_matter_periods
-from node.api.queries.proposals import build_proposal_answer
-from node.cli.actions.version_output import format_for_signing, format_version_changes
+from node.api.queries.discussion.proposals import build_proposal_answer
+from node.api.queries.federation.matters import list_matter_periods
+from node.cli.actions.discussion.version_output import format_for_signing, format_version_changes
 from protocol.ids import format_operation_id
 from tests.delegate_federations import DelegateFederation, read_part
 from tests.federations import VALLEY

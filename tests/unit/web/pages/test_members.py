@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.contact_details import find_contact_details
-from node.api.queries.member_activity import list_contributions
+from node.api.messages.members.contact_details import find_contact_details
+from node.api.queries.members.member_activity import list_contributions
 from protocol.ids import format_operation_id
 from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member, request_to_join

@@ -6,7 +6,7 @@ from html import unescape
 
 import pytest
 
-from node.api.queries.ballot_results import is_decision_in_force
+from node.api.queries.ballots.ballot_results import is_decision_in_force
 from node.documents.certificate_file import read_certificate_file, to_json
 from protocol.council.voting.certificate import build_certificate
 from protocol.ids import format_operation_id

@@ -86,7 +86,7 @@ async def test_no_one_agrees_to_a_text_that_is_too_long_to_show(
     garden: Garden, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert await garden.signs(JO)
-    monkeypatch.setattr("node.web.components.change.MAX_TEXT_LENGTH", len(FIRST) - 1)
+    monkeypatch.setattr("node.web.components.discussion.change.MAX_TEXT_LENGTH", len(FIRST) - 1)
     assert 'data-act="agree' not in await garden.html(JO) + await read_now(garden, JO)
 
 

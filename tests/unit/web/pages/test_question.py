@@ -5,9 +5,9 @@ import re
 import pytest
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.delegate_assents import list_delegate_assents
-from node.api.queries.federation_questions import list_federation_questions
-from node.cli.actions.delegate_assents import show_delegate_assents
+from node.api.queries.federation.delegate_assents import list_delegate_assents
+from node.api.queries.federation.federation_questions import list_federation_questions
+from node.cli.actions.federation.delegate_assents import show_delegate_assents
 from protocol.ids import format_operation_id
 from tests.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
 from tests.endorsing_federations import found_federation, found_named_commune

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from node.api.queries.applicant_codes import find_own_code
+from node.api.queries.federation.applicant_codes import find_own_code
 from node.federation.seat_applications import build_application, verify_application
 from node.federation.teller_offers import sign_offer
 from node.home.keystore import NodeKeys

@@ -6,7 +6,7 @@ from html import unescape
 
 import pytest
 
-from node.api.messages.charter_prices import describe_prices, list_charter_warnings
+from node.api.messages.motions.charter_prices import describe_prices, list_charter_warnings
 from node.client.charters import DEFAULT_PARTS
 from node.councils.voters_decide import build_voters_terms, let_voters_decide
 from node.i18n.english import TERMINAL_LANGUAGE

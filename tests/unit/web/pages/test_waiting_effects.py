@@ -4,13 +4,13 @@ from typing import get_args
 
 import pytest
 
+from node.api.messages.federation.waiting_details import describe_asked_effect, word_question
+from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, format_effect_title
 from node.api.messages.people import PeopleNames
-from node.api.messages.waiting_details import describe_asked_effect, word_question
-from node.api.messages.waiting_effects import AskedEffect, build_sheet, format_effect_title
-from node.api.queries.ballot_results import build_ballot_result
-from node.api.queries.endorsements import get_endorsement
+from node.api.queries.ballots.ballot_results import build_ballot_result
+from node.api.queries.federation.endorsements import get_endorsement
 from node.api.queries.impersonal_items import is_impersonal_item
-from node.api.queries.motions import build_motion_answer
+from node.api.queries.motions.motions import build_motion_answer
 from node.i18n.languages import Language
 from node.parsing.effect_sheet import format_sheet, read_sheet
 from node.tellers.relayed_questions import check_relay

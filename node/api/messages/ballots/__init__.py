@@ -1,0 +1,1 @@
+"""Sentences about ballots, votes and results."""

@@ -1,0 +1,1 @@
+"""Sentences about proposals, their versions, and comments."""

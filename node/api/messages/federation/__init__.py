@@ -1,0 +1,1 @@
+"""Sentences about seats, delegates and endorsements."""

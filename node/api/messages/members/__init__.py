@@ -1,0 +1,1 @@
+"""Sentences about members, their devices, and joining."""

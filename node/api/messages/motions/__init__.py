@@ -1,0 +1,1 @@
+"""Sentences about motions, decisions and the charter."""

@@ -1,0 +1,1 @@
+"""Sentences about tellers and what they signed."""

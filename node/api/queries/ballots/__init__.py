@@ -1,0 +1,1 @@
+"""Queries about ballots, votes and results."""

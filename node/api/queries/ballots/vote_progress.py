@@ -1,0 +1,153 @@
+"""Say whether a vote or an instruction counts, and whether a ballot has its final result."""
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from node.api.messages.failure_reasons import describe_failure
+from node.api.queries.ballots.ballot_results import find_counted_votes
+from node.api.queries.ballots.ballots import build_ballot_answer
+from node.api.queries.ballots.votes import list_revoked_devices
+from node.api.queries.federation.instructions import own_instruction
+from node.api.queries.federation.seat_votes import find_delegate_key, is_against_instruction
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.log import ProgressAnswer
+from node.councils.visitor_view import CouncilSource
+from protocol.council.council import Council
+from protocol.council.federation.seat_votes import Standpoint
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.light_client.instruction import Instruction, apply_instruction
+from protocol.tellers.ballot_close import CastVote, choose_casts
+from protocol.tellers.ballot_question import check_choice
+
+_COUNTED: Final = ProgressAnswer.done("This was counted.")
+_CONFIRMED: Final = ProgressAnswer.done("Enough tellers have confirmed that they received this on time.")
+_LATE: Final = ProgressAnswer.failed("late", "This was not counted: too few tellers received it on time.")
+_REPLACED: Final = ProgressAnswer.failed("replaced", "Another vote by the same voter has replaced this one.")
+
+
+def build_ballot_progress(service: CouncilSource, council: Council, ballot: Ballot) -> ProgressAnswer:
+    """Return whether a ballot has a final result, for or against. One that decides nothing has failed."""
+    answer = _describe_ballot(service, council, ballot)
+    if (failure := _find_ballot_failure(answer)) is not None:
+        return failure
+    if (result := answer.result) is None or not result.beyond_recall:
+        return ProgressAnswer.pending(f"The result is not final yet ({answer.words}).")
+    if result.outcome == "no quorum":
+        return ProgressAnswer.failed("no-quorum", result.words)
+    if reason := result.lapsed or result.vain:
+        return ProgressAnswer.failed("lapsed", f"The result has no effect: {describe_failure(reason)}.")
+    return ProgressAnswer.done(result.words)
+
+
+def build_vote_progress(service: CouncilSource, council: Council, ballot: Ballot, id: bytes) -> ProgressAnswer:
+    """Return whether a vote was counted or, before the count, is confirmed and would count as things stand."""
+    if (failure := _find_ballot_failure(_describe_ballot(service, council, ballot))) is not None:
+        return failure
+    counted, cast = find_counted_votes(ballot), ballot.casts.get(id)
+    if counted is not None and id in counted:
+        return _COUNTED
+    if cast is None:  # Only the count shows whether a proxy's vote is used.
+        if counted is None:
+            return ProgressAnswer.pending("The votes have not been counted yet.")
+        return ProgressAnswer.failed("without-effect", "This vote was not counted.")
+    compliance = None if counted is None else ballot.obedience().get(Membership(cast.voter))
+    if (
+        compliance
+        and compliance.point.id in (counted or ())
+        and cast in compliance.said
+        and cast not in compliance.against
+    ):
+        return ProgressAnswer.done("The council's instruction was counted, and this vote followed it.")
+    if (failure := _find_vote_failure(service, council, ballot, cast)) is not None:
+        return failure
+    if counted is not None:
+        return _LATE
+    if _has_lost_mandate(service, council, ballot, cast):
+        return ProgressAnswer.pending("This delegate was recalled or replaced. The ballot has not heard of that yet.")
+    if (seen := len(ballot.seen.get(id, ()))) < ballot.profile.q:
+        return ProgressAnswer.pending(f"{seen} of the {ballot.profile.q} tellers needed have confirmed this vote.")
+    return _CONFIRMED
+
+
+def _has_lost_mandate(service: CouncilSource, parent: Council, ballot: Ballot, cast: CastVote) -> bool:
+    """Return whether the log of a delegate's own council is here, is ahead of the parent, and has ended the mandate."""
+    link = parent.head.seats.get(ballot.now(Membership(cast.voter)))
+    if link is None or (child := service.councils.get(link.council)) is None or child.head.number <= link.number:
+        return False
+    mandate = child.head.mandates.get(parent.id)
+    return mandate is None or cast.device != mandate.delegates[0][1]
+
+
+def _find_vote_failure(
+    service: CouncilSource, council: Council, ballot: Ballot, cast: CastVote
+) -> ProgressAnswer | None:
+    """Return why a vote does not count even if it was on time, or None."""
+    voter, revoked = ballot.now(Membership(cast.voter)), list_revoked_devices(council, ballot)
+    if (cast.voter, cast.device) in revoked or voter not in ballot.roll:
+        return ProgressAnswer.failed("cancelled", "The key that signed this vote was removed, or the voter has left.")
+    rivals = [one for one in ballot.own(voter) if (one.voter, one.device) not in revoked]
+    if ballot.roll[voter].seat is not None:
+        if cast.device != find_delegate_key(council, ballot, voter):
+            return ProgressAnswer.failed("cancelled", "The delegate who cast this vote was recalled or replaced.")
+        if is_against_instruction(service, council, ballot, voter, cast.choice):
+            return ProgressAnswer.failed("overridden", "The council's instruction overrides its delegate's vote.")
+        rivals = [one for one in rivals if one.device == cast.device]
+    return None if cast in choose_casts(rivals) else _REPLACED
+
+
+def build_instruction_progress(
+    service: CouncilSource, council: Council, epoch: int, entry: Mapping[str, Any]
+) -> ProgressAnswer:
+    """Return whether an instruction that `council` has decided counts in its common council's ballot.
+
+    epoch, entry: the number of the epoch that decided it, and the entry in its record.
+    """
+    parent = service.councils.get(entry["parent"])
+    if parent is None or (ballot := parent.box.ballots.get(entry["ballot"])) is None:
+        return ProgressAnswer.pending("This is decided, but this node does not have the common council's ballot.")
+    if (failure := _find_ballot_failure(_describe_ballot(service, parent, ballot))) is not None:
+        return failure
+    seat = next((id for id, member in ballot.roll.items() if member.seat and member.person == council.id), None)
+    if seat is None or ballot.body.hidden:
+        return ProgressAnswer.failed("without-effect", "That ballot does not take instructions from this council.")
+    own = apply_instruction({}, epoch, dict(entry)).get((parent.id, ballot.id))
+    if own is None or any(check_choice(ballot.body.question, choice) is not None for choice in own.choices):
+        return ProgressAnswer.failed("without-effect", "This instruction is not a valid answer in that ballot.")
+    compliance = ballot.obedience().get(seat)
+    has_arrived = compliance is not None and _is_same(own, compliance.point.instruction)
+    if ballot.certified and has_arrived:
+        return _COUNTED
+    if not _is_same(own, own_instruction(council, parent.id, ballot.id)):
+        return ProgressAnswer.failed("overridden", "The council has since given another instruction.")
+    if ballot.certified:
+        return _LATE
+    if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
+        return _CONFIRMED
+    return ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet.")
+
+
+def _is_confirmed(ballot: Ballot, point: Standpoint) -> bool:
+    """Return whether enough tellers have confirmed a report of a seat's instruction. Each may have another report."""
+    points = ballot.standpoints
+    reports = (
+        id for id in points.telling(point.seat, 0) if points.point(points.told[id]).instruction == point.instruction
+    )
+    return len({teller for id in reports for teller in ballot.seen.get(id, ())}) >= ballot.profile.q
+
+
+def _is_same(first: Instruction, second: Instruction | None) -> bool:
+    return second is not None and (first.split, first.allowed) == (second.split, second.allowed)
+
+
+def _describe_ballot(service: CouncilSource, council: Council, ballot: Ballot) -> BallotAnswer:
+    """Return a ballot without its list of voters, which is the expensive part."""
+    return build_ballot_answer(service, council, ballot, voter=b"")
+
+
+def _find_ballot_failure(ballot: BallotAnswer) -> ProgressAnswer | None:
+    """Return why no vote counts in a ballot, or None if votes do."""
+    has_no_count = ballot.result is not None and (ballot.result.outcome == "lapsed" or ballot.withdrawn is not None)
+    if has_no_count or ballot.state == "declined" or ballot.void is not None:
+        return ProgressAnswer.failed("lapsed", f"The ballot decides nothing ({ballot.words}).")
+    return None

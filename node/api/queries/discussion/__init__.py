@@ -1,0 +1,1 @@
+"""Queries about proposals, their versions, and comments."""

@@ -1,0 +1,1 @@
+"""Queries about seats, delegates and endorsements."""

@@ -1,0 +1,125 @@
+"""Find out whether the texts that a council's parent councils adopted are in force in that council."""
+
+from collections.abc import Iterator
+from typing import Final, Literal
+
+from node.api.messages.audience_language import audience_language
+from node.api.messages.discussion.attachments import format_version_title, signed_at
+from node.api.messages.federation.waiting_effects import find_asked_effect, format_effect_title
+from node.api.queries.ballots.ballot_results import find_certificate
+from node.api.queries.federation.endorsements import build_ballot_endorsement
+from node.api.queries.federation.matters import is_bound_by
+from node.api.queries.federation.repeated_endorsements import find_void_cause
+from node.api.schemas.endorsements import BindingAnswer
+from node.api.schemas.news import DecidedAnswer
+from node.councils.visitor_view import CouncilSource
+from node.federation.endorsement_ballots import is_dead_duplicate
+from protocol.council.council import Council
+from protocol.council.federation.adopted_texts import EndorsementResult
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+_EFFECT_STATES: Final[dict[str, Literal["holds", "refused", "soon", "lapsed"]]] = {
+    "in force": "holds",
+    "returned": "refused",
+    "endorsed": "soon",
+    "lapsed": "lapsed",
+}
+
+
+def list_endorsement_results(service: CouncilSource, council: Council) -> Iterator[DecidedAnswer]:
+    """Yield the outcome of each counted ballot in which a parent council asked this council to endorse a text."""
+    for id in sorted(council.head.parents & service.councils.keys()):
+        parent = service.councils[id]
+        for ballot in parent.box.ballots.values():
+            was_asked = any(
+                member.person == council.id and member.seat is not None and not member.seat.suspended
+                for member in ballot.roll.values()
+            )
+            binding = build_binding_answer(service, parent, ballot, council) if ballot.endorsing and was_asked else None
+            if binding is not None:
+                yield _build_decided_answer(service, parent, ballot, binding)
+
+
+def _build_decided_answer(
+    service: CouncilSource, parent: Council, ballot: Ballot, binding: BindingAnswer
+) -> DecidedAnswer:
+    certified, endorsement = find_certificate(ballot), binding.endorsement
+    assert certified is not None
+    title = get_endorsement_title(service, parent, ballot)
+    return DecidedAnswer(
+        sort="ballot",
+        id=format_operation_id(ballot.id),
+        title=title,
+        kind={"holds": "in-force", "refused": "returned"}.get(binding.state),
+        words=title,
+        time=max(
+            signed_at(service, parent, certified.operation), endorsement.since or 0 if binding.state == "holds" else 0
+        ),
+        epoch=None,
+        agreed=None,
+        brief=None,
+        above=binding,
+    )
+
+
+def get_endorsement_title(service: CouncilSource, parent: Council, ballot: Ballot) -> str:
+    """Return the title of the text that a parent council's ballot asks the member councils to endorse.
+
+    Returns a description instead if this node does not have the log in which the text was proposed.
+    """
+    asking_council = parent
+    subject, effect = ballot.body.endorses or b"", read_effect(ballot.body.effect)
+    if isinstance(effect, Instruct) and effect.parent in service.councils:
+        parent = service.councils[effect.parent]
+    if subject in parent.talk.proposal_of:
+        return format_version_title(service, parent, subject)
+    if (asked := find_asked_effect(service, asking_council, ballot)) is not None:
+        return format_effect_title(asked.sheet, audience_language(service))
+    return build_ballot_endorsement(service, asking_council, ballot).title
+
+
+def build_binding_answer(
+    service: CouncilSource, parent: Council, ballot: Ballot, child: Council
+) -> BindingAnswer | None:
+    """Return the outcome of a ballot in which `parent` asked its member councils to endorse a text.
+
+    None until the result is recorded, and for a dead duplicate. If `parent` only forwarded the question from its own
+    parent council, return the outcome in that higher council.
+
+    child: the member council for which the outcome is described.
+    """
+    certified, effect = find_certificate(ballot), read_effect(ballot.body.effect)
+    if certified is None or is_dead_duplicate(parent, ballot):
+        return None
+    endorsement = build_ballot_endorsement(service, parent, ballot)
+    if find_void_cause(parent, ballot):
+        return BindingAnswer("lapsed", endorsement)
+    if endorsement.state == "asked":
+        return None
+    if isinstance(effect, Instruct):
+        grandparent = service.councils.get(effect.parent)
+        top_ballot = None if grandparent is None else grandparent.box.ballots.get(effect.ballot)
+        top_answer = (
+            None
+            if grandparent is None or top_ballot is None
+            else build_binding_answer(service, grandparent, top_ballot, parent)
+        )
+        return top_answer or BindingAnswer("answered" if endorsement.state == "answered" else "lapsed", endorsement)
+    if endorsement.kind not in ("adopt", "charter"):
+        state = _EFFECT_STATES.get(endorsement.state)
+        return None if state is None else BindingAnswer(state, endorsement)
+    result = ballot.effect(certified)
+    if not isinstance(result, EndorsementResult):
+        return BindingAnswer("lapsed", endorsement)
+    if not result.given:
+        return BindingAnswer("refused", endorsement)
+    taken_back = not is_bound_by(child, parent.id, endorsement.matter or "")
+    if endorsement.state != "in force":
+        return BindingAnswer("soon" if endorsement.state == "endorsed" else "lapsed", endorsement, taken_back)
+    proposal = parent.talk.proposal_of.get(result.subject)
+    adoption = None if proposal is None else parent.head.in_force(proposal)
+    in_force = parent.charter.digest() if proposal is None else None if adoption is None else adoption.version
+    return BindingAnswer("holds" if in_force == result.subject else "replaced", endorsement, taken_back)

@@ -1,0 +1,110 @@
+"""Find what member councils are asked to endorse: a text, a charter or another effect, also of a council further up."""
+
+from typing import NamedTuple
+
+from node.api.messages.audience_language import audience_language
+from node.api.messages.discussion.attachments import format_version_label, title_text
+from node.api.messages.federation.referrals import Referral, find_entry_referral, find_referral
+from node.api.messages.federation.waiting_effects import (
+    AskedEffect,
+    build_sheet,
+    find_asked_effect,
+    format_effect_title,
+)
+from node.councils.visitor_view import CouncilSource
+from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+
+class EndorsementSubject(NamedTuple):
+    """A decision that only takes effect once the member councils agree to it (endorse it).
+
+    id: the id of the text's version, or the digest of the charter or effect.
+    proposal: the id of the proposal that the version belongs to, if there is one.
+    matter: the subject that the text names, such as `transport`; empty if it has none.
+    """
+
+    id: bytes
+    title: str
+    proposal: bytes | None = None
+    matter: str = ""
+    epoch: int = 0
+    """The number of the council's signed state in which the text was adopted here.
+
+    0 for a text from a parent council.
+    """
+    passes: Instruct | None = None
+    """The parent council's question that this council passes on to its own members, if the text is from there."""
+    asked: AskedEffect | None = None
+    """What the councils are asked about, if it is no text."""
+    referral: Referral | None = None
+    """The course of this council's own decision, if it is no text."""
+
+
+def find_adopted_subject(service: CouncilSource, council: Council, proposal: bytes) -> EndorsementSubject | None:
+    """Return a proposal's adopted version if it needs or needed the member councils' agreement, otherwise None."""
+    adopted = council.head.adopted.get(proposal)
+    if adopted is None or (
+        proposal not in council.head.referred and find_epoch_in_force(council, adopted.version) is None
+    ):
+        return None
+    title = format_version_label(service, council, adopted.version)
+    return EndorsementSubject(adopted.version, title, proposal, adopted.matter, adopted.epoch)
+
+
+def find_referred_subject(service: CouncilSource, council: Council, id: bytes) -> EndorsementSubject | None:
+    """Look up a charter or another effect by its digest, or by the id of its motion. None if it never had to wait."""
+    settled = council.settled.get(id)
+    referral = find_referral(council, id) or (None if settled is None else find_entry_referral(council, settled[1]))
+    if referral is None:
+        return None
+    asked = AskedEffect(build_sheet(service, council, referral.effect))
+    return _build_effect_subject(service, referral.subject, asked, referral)
+
+
+def _build_effect_subject(
+    service: CouncilSource, id: bytes, asked: AskedEffect, referral: Referral | None
+) -> EndorsementSubject:
+    language = audience_language(service)
+    title, epoch = format_effect_title(asked.sheet, language), 0 if referral is None else referral.epoch
+    return EndorsementSubject(
+        id, f"'{title}'" if language.is_precise else title, epoch=epoch, asked=asked, referral=referral
+    )
+
+
+def get_ballot_subject(service: CouncilSource, council: Council, ballot: Ballot) -> EndorsementSubject:
+    """Return the text or charter that a ballot asks the member councils to endorse."""
+    subject, effect = ballot.body.endorses, read_effect(ballot.body.effect)
+    assert subject is not None
+    if (asked := find_asked_effect(service, council, ballot)) is not None:
+        if isinstance(effect, Instruct):
+            return _build_effect_subject(service, subject, asked, None)._replace(passes=effect)
+        return _build_effect_subject(service, subject, asked, find_referral(council, subject, ballot.epoch))
+    if isinstance(effect, Instruct):
+        parent = service.councils.get(effect.parent)
+        parent_ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+        if parent is not None and parent_ballot is not None:
+            return EndorsementSubject(subject, get_ballot_subject(service, parent, parent_ballot).title, passes=effect)
+        language, title = audience_language(service), title_text(service, council, ballot.id, ballot.body.title)
+        label = " ".join((title or language.gettext("a text from the common council")).split())
+        return EndorsementSubject(subject, f"'{label}'" if language.is_precise else label, passes=effect)
+    proposal = council.talk.proposal_of.get(subject)
+    current = None if proposal is None else find_adopted_subject(service, council, proposal)
+    if current is not None and current.id == subject:
+        return current
+    return EndorsementSubject(subject, format_version_label(service, council, subject), proposal)
+
+
+def find_epoch_in_force(council: Council, subject: bytes) -> BranchEpoch | None:
+    """Return the council's signed state (epoch) in which an endorsed text came into force. None if it has not.
+
+    subject: the id of the text.
+    """
+    for link in reversed(council.branch.links):
+        for effect in link.effects:
+            if effect["kind"] == "in-force" and effect["version"] == subject:
+                return link
+    return None

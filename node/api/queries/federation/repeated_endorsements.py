@@ -1,0 +1,54 @@
+"""Find out why member councils are asked about the same decision again, and what they answered before."""
+
+from typing import Literal
+
+from msgspec.structs import replace
+
+from node.api.queries.federation.endorsers import list_endorsers
+from node.api.schemas.endorsements import EndorserAnswer
+from node.councils.visitor_view import CouncilSource
+from node.federation.endorsement_ballots import find_endorsement_ballot, find_lapse_reason, list_same_questions
+from protocol.council import lapse_reasons
+from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+Cause = Literal["seats", "tellers", "uncounted"]
+
+
+def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
+    """Return why the answers in a ballot have to be given again, or None if they count or still can."""
+    if not ballot.certified:
+        return "tellers" if ballot.epoch < council.head.replaced else None
+    match find_lapse_reason(council, ballot):
+        case lapse_reasons.TOO_FEW_ASKED | lapse_reasons.TOO_FEW_AGREED:
+            return "seats"
+        case lapse_reasons.TELLERS_REPLACED:
+            return "tellers"
+    return None if any(map(ballot.effect, ballot.certified.values())) else "uncounted"
+
+
+def is_spare_endorsement(council: Council, ballot: Ballot) -> bool:
+    """Return whether the councils answer this ballot's question in another one, as when two tellers ask at once."""
+    if ballot.body.endorses is None:
+        return False
+    effect = read_effect(ballot.body.effect)
+    asking = find_endorsement_ballot(council, ballot.body.endorses, 0, effect if isinstance(effect, Instruct) else None)
+    return asking is not None and asking is not ballot
+
+
+def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[Cause | None, list[EndorserAnswer]]:
+    """Return why a ballot repeats an earlier one, if it does, and the councils with their answers in both."""
+
+    def get_order(one: Ballot) -> tuple[int, int]:
+        return one.epoch, council.time_of(one.id)
+
+    endorsers, same = list_endorsers(service, council, ballot), list_same_questions(council, ballot)
+    before = (one for one in same if one.accepted() and get_order(one) < get_order(ballot))
+    previous = max(before, key=get_order, default=None)
+    if previous is None or (cause := find_void_cause(council, previous)) is None:
+        return None, endorsers
+    said = list_endorsers(service, council, previous)
+    earlier = {one.council: one.state for one in said if one.state in ("yes", "no", "abstain")}
+    return cause, [replace(one, earlier=earlier.get(one.council)) for one in endorsers]

@@ -1,0 +1,48 @@
+"""List a council's votes in the ballots of its parent councils, and whether its delegates voted as it instructed."""
+
+from collections.abc import Iterator
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballots import build_ballot_line, find_ballot_title
+from node.api.queries.federation.binding_decisions import get_endorsement_title
+from node.api.queries.federation.seat_votes import build_seat_vote
+from node.api.schemas.mandates import StandAnswer
+from node.councils.visitor_view import CouncilSource
+from protocol.council.council import Council
+from protocol.ids import format_operation_id
+
+
+def list_seat_standings(service: CouncilSource, council: Council) -> list[StandAnswer]:
+    """List how this council votes in the ballots of its parent councils, and then how those vote in their own parents.
+
+    Only councils whose logs are on this node are included. For each, running ballots come first, then the latest.
+    """
+    return list(_iterate_standings(service, council, {council.id}))
+
+
+def _iterate_standings(service: CouncilSource, council: Council, seen: set[bytes]) -> Iterator[StandAnswer]:
+    parents = [service.councils[id] for id in council.head.parents - seen if id in service.councils]
+    for parent in sorted(parents, key=lambda other: (other.charter.name.casefold(), other.id)):
+        if parent.id in seen:  # Councils could have seats in each other, which forms a cycle.
+            continue
+        seen.add(parent.id)
+        names = PeopleNames(service, parent)
+        answers = [
+            StandAnswer(
+                council=format_operation_id(council.id),
+                council_name=names.council(council.id),
+                parent=format_operation_id(parent.id),
+                parent_name=names.council(parent.id),
+                ballot=build_ballot_line(service, parent, names, ballot),
+                seat=build_seat_vote(service, parent, ballot, membership),
+                title=(get_endorsement_title if ballot.endorsing else find_ballot_title)(service, parent, ballot),
+            )
+            for ballot in parent.box.ballots.values()
+            for membership, member in ballot.roll.items()
+            if member.seat is not None and member.person == council.id and not ballot.drawn
+        ]
+        final_states = ("certified", "declined")
+        yield from sorted(
+            answers, key=lambda row: (row.ballot.state in final_states, -row.ballot.deadline, row.ballot.ballot)
+        )
+        yield from _iterate_standings(service, parent, seen)

@@ -1,0 +1,1 @@
+"""Queries about members, their devices, and joining."""

@@ -1,0 +1,1 @@
+"""Queries about motions, decisions and the charter."""

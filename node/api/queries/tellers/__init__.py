@@ -1,0 +1,1 @@
+"""Queries about tellers and what they signed."""

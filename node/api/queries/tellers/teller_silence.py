@@ -1,0 +1,43 @@
+"""Find out since when this node has not reached a council's tellers."""
+
+from typing import Final
+
+from node.api.context import NodeContext
+from node.api.messages.discussion.attachments import signed_at
+from node.api.queries.group_moves import has_lost_its_server
+from protocol.council.council import Council
+
+SILENCE_MS: Final = 86_400_000
+"""The time in ms after which an offline teller can be replaced. A computer that is only off at night is not replaced.
+"""
+
+
+def get_last_seen(local: NodeContext, council: Council) -> dict[bytes, int | None]:
+    """Return when each teller was last reached, in ms, by its key. None for those that can be reached now."""
+    seen = {peer.peer: peer.seen for peer in local.network.list_known_peers()}
+    reachable = {
+        local.service.node,
+        *local.network.list_connected_peers(),
+    } - local.service.peer_branches.list_refusing_peers(council.id)
+    offline = {teller.node for teller in council.head.tellers} - reachable
+    if not offline:
+        return dict.fromkeys((teller.node for teller in council.head.tellers), None)
+    latest = signed_at(local.service, council, council.branch.links[-1].operation)
+    return {
+        teller.node: (seen.get(teller.node) or latest) if teller.node in offline else None
+        for teller in council.head.tellers
+    }
+
+
+def find_silence_start(local: NodeContext, council: Council) -> int | None:
+    """Return since when (ms) too few of a council's tellers have been reachable.
+
+    None if enough are reachable now, or if the outage has lasted less than a day. This grace period does not apply to a
+    subgroup that has moved to this computer with its council.
+    """
+    last_seen = get_last_seen(local, council)
+    lacking = council.head.charter.profile().q - sum(seen_at is None for seen_at in last_seen.values())
+    if lacking <= 0:
+        return None
+    since = sorted((seen_at for seen_at in last_seen.values() if seen_at is not None), reverse=True)[lacking - 1]
+    return since if local.clock() - since >= SILENCE_MS or has_lost_its_server(local.service, council) else None

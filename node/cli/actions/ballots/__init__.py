@@ -1,0 +1,1 @@
+"""Steps of the commands about ballots, votes and results."""

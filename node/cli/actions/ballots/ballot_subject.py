@@ -1,0 +1,112 @@
+"""Find the proposal and the effect that a command's options name for a new ballot.
+
+An effect is the change that a decision makes, such as a new rule or an adopted text.
+"""
+
+from typing import Any
+
+from node.api.schemas import ProposalAnswer
+from node.api.schemas.ballots import SupportAnswer
+from node.cli.actions.discussion.proposals import check_not_reserved, get_latest_version, get_named_version
+from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
+from node.cli.actions.signing import Signer
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.selection import PROPOSAL_KINDS, pick_member, pick_operation, pick_request
+from node.client.motions import build_admission
+from node.errors import Refused
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[ProposalAnswer, str] | tuple[None, None]:
+    """Return the proposal that `query` names, and the id of the version to vote on.
+
+    That is the version that `query` names, or else the proposal's text. Once a text is adopted, a ballot that `adopts`
+    is about the latest change to it.
+    """
+    if query is None:
+        return None, None
+    picked = pick_operation(signer.client, query, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
+    proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
+    wants_change = adopts and picked.id == proposal.proposal and proposal.adopted is not None
+    version = get_latest_version(proposal) if wants_change else get_named_version(proposal, picked.id)
+    if is_at_terminal(signer.caller):
+        print_notes(fetch_changes(signer.client, proposal.council, [version.version], signer.me.membership))
+        print_notes(format_for_signing(proposal, version))
+    elif len(proposal.versions) > 1:
+        print_notes([f"The vote is on version {describe_author(version)}."])
+    return proposal, version.version
+
+
+def load_adopted_proposal(signer: Signer, id: bytes, named: ProposalAnswer | None) -> ProposalAnswer:
+    """Return the proposal that a ballot's effect would adopt. Raise `Refused` if `--proposal` has `named` another."""
+    if named is not None and named.proposal != format_operation_id(id):
+        raise Refused("ballot-adopt", "That motion adopts another proposal. Leave out --proposal.")
+    return named or signer.client.get(f"{signer.path}/proposals/{format_operation_id(id)}", ProposalAnswer)
+
+
+def build_ballot_effect(
+    signer: Signer, proposal: ProposalAnswer | None, version: str | None, params: dict[str, Any]
+) -> tuple[dict[str, Any] | None, list[str], list[str]]:
+    """Return `(effect, needed ids, version ids)` for the ballot that the command's options describe.
+
+    The effect is the change that the ballot makes if it is adopted, or None if it only asks a question. The needed ids
+    are those of the operations that the effect refers to, such as a request to join; the ballot has to depend on them
+    in the log. The versions are the texts to vote on. The effects of `--adopt` and `--elect` are added later.
+    """
+    from protocol.council.operations.kinds import Remove
+
+    pins = []
+    effects: list[tuple[dict[str, Any], list[str]]] = []
+    if proposal is not None and version is not None:
+        pins = [version]
+        if params["adopt"]:
+            check_not_reserved(proposal)
+    elif params["adopt"]:
+        raise Refused("ballot-adopt", "Name the proposal to adopt: --proposal PROPOSAL --adopt")
+    if params["admit"] is not None:
+        request = pick_request(signer.client, signer.council.council, params["admit"]).request
+        effects.append((build_admission(request).data(), [request]))
+    if params["remove"] is not None:
+        member = pick_member(signer.client, signer.council.council, params["remove"])
+        effects.append((Remove(parse_operation_id(member.membership)).data(), []))
+    if params["motion"] is not None:
+        effects.append(_load_motion_effect(signer, params["motion"]))
+    if params.get("effect") is not None:
+        effects.append((params["effect"], []))
+    if len(effects) + params["adopt"] + (params["elect"] is not None) > 1:
+        raise Refused("ballot-effect", "A vote can have only one effect. Start a second vote for the other.")
+    if not effects:
+        return None, [], pins
+    return effects[0][0], effects[0][1], pins
+
+
+def _load_motion_effect(signer: Signer, query: str) -> tuple[dict[str, Any], list[str]]:
+    """Return `(effect, ids)` for a ballot that is to decide on the change (effect) that a motion proposes.
+
+    The ids are those of the motion and of the operations that the change refers to, such as a request to join.
+
+    query: the motion's id or title, as typed.
+    """
+    from protocol.council.operations.kinds import Adopt, Erase, Move, parse_body
+    from protocol.log.operation import decode_envelope
+
+    motion = pick_operation(signer.client, query, signer.council.council, ("motion.move",)).id
+    envelope = decode_envelope(b"".join(signer.client.read(f"{signer.path}/operations/{motion}/envelope")))
+    body = parse_body(envelope.operation)
+    assert isinstance(body, Move)
+    effect = body.effect
+    needed_ids = [motion]
+    if isinstance(effect, Adopt):
+        needed_ids += [format_operation_id(effect.proposal), format_operation_id(effect.version)]
+    elif isinstance(effect, Erase):
+        needed_ids.append(format_operation_id(effect.operation))
+    elif (request := getattr(effect, "request", getattr(effect, "application", None))) is not None:
+        needed_ids.append(format_operation_id(request))
+    return effect.data(), needed_ids
+
+
+def filter_supports(signer: Signer, supports: list[SupportAnswer]) -> list[SupportAnswer]:
+    """Return the requests for a vote that count: those of members who have a vote themselves."""
+    voters = {member.membership for member in signer.roll if member.has_vote}
+    return [support for support in supports if support.member.membership in voters]

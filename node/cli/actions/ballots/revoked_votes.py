@@ -1,0 +1,104 @@
+"""Votes and assents that are lost when a device is revoked, and signing them again from this computer.
+
+An assent is a member's signature under a proposal.
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from node.api.schemas import MotionAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.votes import CastAsked, CastDraft
+from node.cli.actions.ballots.ballots import list_running_ballots, quoted_title
+from node.cli.actions.signing import Signer
+from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
+from node.client.signer import cast_vote
+from node.errors import Refused
+from node.support.system.shell import quote_argument
+
+
+@dataclass(frozen=True, slots=True)
+class RevokedVote:
+    """A vote or an assent (a signature under a proposal) that is lost when the device that signed it is revoked.
+
+    about: the id of the ballot or motion (a proposal that members decide by signing it).
+    words: a description to print.
+    command: the command that repeats it.
+    """
+
+    about: str
+    words: str
+    command: str
+    repeat: Callable[[], object] | None
+    """A function that signs the lost vote or assent again. None if only the voter knows the choice."""
+
+
+def list_votes_by_device(signer: Signer, device: str) -> list[RevokedVote]:
+    """Return what the signer has signed with one device in open ballots and motions, and would lose by revoking it.
+
+    device: its `did:key`.
+    """
+    votes = []
+    for line in list_running_ballots(signer.client, signer.council.council):
+        if line.state in ("waiting", "open") and not line.drawn:
+            answer = signer.client.get(f"{signer.path}/ballots/{line.ballot}", BallotAnswer)
+            vote = next((vote for vote in answer.votes if vote.voter.membership == signer.me.membership), None)
+            if vote is not None and vote.cast is not None and vote.cast.device == device:
+                votes.append(_build_revoked_vote(signer, answer))
+    for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]):
+        own_assents = [
+            assent for assent in motion.assents if assent.counts and assent.member.membership == signer.me.membership
+        ]
+        if motion.state == "open" and own_assents and all(assent.device == device for assent in own_assents):
+            votes.append(_build_revoked_assent(signer, motion, own_assents[0].time))
+    return votes
+
+
+def _build_revoked_vote(signer: Signer, answer: BallotAnswer) -> RevokedVote:
+    cast = next(vote.cast for vote in answer.votes if vote.voter.membership == signer.me.membership)
+    assert cast is not None
+    hidden = cast.words is None
+    description = (
+        f"a {'secret' if answer.secret else 'hidden'} vote" if hidden else f"your vote '{one_line(cast.words or '')}'"
+    )
+    choice = answer.question.how if hidden else quote_argument(cast.words or "")
+    command = f"moot ballot cast {short_id(answer.ballot)}{'' if answer.secret else f' {choice}'}"
+
+    def repeat() -> None:
+        path = f"{signer.path}/ballots/{answer.ballot}/draft"
+        draft = signer.client.post(path, CastAsked(membership=signer.me.membership), CastDraft)
+        cast_vote(signer, answer.ballot, draft, cast.choice, cast.reason)
+
+    return RevokedVote(
+        answer.ballot,
+        f"{description} in {quoted_title(answer.title)}, {format_time(cast.time)}",
+        clean_text(command),
+        None if hidden else repeat,
+    )
+
+
+def _build_revoked_assent(signer: Signer, motion: MotionAnswer, time: int) -> RevokedVote:
+    def repeat() -> None:
+        # The old assent counts until the device is revoked, so this one is a second one.
+        if signer.client.get(f"{signer.path}/motions/{motion.motion}", MotionAnswer).state == "open":
+            signer.sign("motion.assent", motion=motion.motion)
+
+    description = f"your agreement to {one_line(motion.words)}, {format_time(time)}"
+    return RevokedVote(motion.motion, description, f"moot assent {short_id(motion.motion)}", repeat)
+
+
+def repeat_votes(votes: Sequence[RevokedVote]) -> list[tuple[RevokedVote, str | None]]:
+    """Sign again the votes and assents that were lost because their device was revoked.
+
+    Return those that could not be signed, each with the reason.
+    """
+    failed: list[tuple[RevokedVote, str | None]] = []
+    for vote in votes:
+        if vote.repeat is None:
+            failed.append((vote, "only you know how you voted"))
+            continue
+        try:
+            vote.repeat()
+        except Refused as refusal:
+            failed.append((vote, refusal.message))
+    return failed

@@ -1,0 +1,91 @@
+"""Warn the people at this computer of their votes that are signed, but that too few tellers have confirmed."""
+
+import http.client
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from node.api.messages.ballots.ballot_status import is_received
+from node.api.schemas import CouncilLine
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.votes import CastAnswer
+from node.cli.actions.ballots.ballots import list_running_ballots
+from node.cli.actions.pending_items import list_relevant_councils
+from node.cli.actions.signing import is_node_stopped
+from node.cli.terminal.formatting import format_deadline, one_line, print_notes
+from node.cli.terminal.selection import command_argument
+from node.client import Client
+from node.errors import Refused
+from node.home.config import Config
+from node.home.keystore import Keystore
+
+_SECONDS_BEFORE_STOP: Final = 5.0
+
+_Councils = Iterable[tuple[CouncilLine, dict[str, str], str]]
+"""The result of `list_relevant_councils`."""
+
+
+class _ImpatientClient(Client):
+    """Gives up soon, since people also stop a node because it hangs."""
+
+    def _new_connection(self, timeout: float) -> http.client.HTTPConnection:
+        return super()._new_connection(min(timeout, _SECONDS_BEFORE_STOP))
+
+
+def show_unconfirmed_votes(client: Client, councils: _Councils) -> None:
+    """Print a warning on stderr, followed by an empty line, for each unconfirmed vote of the local members."""
+    for warning in _list_warnings(client, councils, is_stopped=is_node_stopped()):
+        print_notes([*warning, ""])
+
+
+def describe_votes_before_stop(config: Config) -> list[str]:
+    """Return the warnings to print once the running node has stopped. A node that cannot be asked is one too."""
+    try:
+        if not (people := Keystore(config.keys_dir).people()):
+            return []
+        client = _ImpatientClient(config)
+        warnings = _list_warnings(client, list_relevant_councils(client, people), is_stopped=True)
+        return [line for warning in warnings for line in ("", *warning)]
+    except (Refused, OSError):
+        return ["Could not check whether the counting computers have your votes. To check, type: moot"]
+
+
+def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> Iterator[list[str]]:
+    for line, local_members, council_option in councils:
+        for ballot, name, cast in _find_unconfirmed(client, line.council, local_members):
+            title = one_line(ballot.title or "(no title)")
+            vote = "changed vote" if cast.revision else "vote"
+            argument = command_argument(client, line.council, ballot.ballot, ballot.title, "ballot")
+            yield [
+                f"Not confirmed: {name}'s {vote} on “{title}” in {one_line(line.name)}.",
+                f"  It is signed, but {_describe_receipts(ballot, cast)}.",
+                f"  It has to arrive by {format_deadline(ballot.deadline)}."
+                if ballot.state != "closed"
+                else "  Voting has ended. It counts only if it arrived in time.",
+                *(["  Otherwise, an earlier vote may count instead."] if cast.revision else []),
+                "  This computer sends nothing until you type: moot node start"
+                if is_stopped
+                else f"  Stay connected, and check: moot ballot show {argument}{council_option}",
+            ]
+
+
+def _find_unconfirmed(
+    client: Client, council: str, local_members: dict[str, str]
+) -> Iterator[tuple[BallotAnswer, str, CastAnswer]]:
+    """Yield `(ballot, voter's name, latest vote)` from the ballots that have no result yet."""
+    only_voter = next(iter(local_members)) if len(local_members) == 1 else None
+    for line in list_running_ballots(client, council) if local_members else ():
+        if line.void is not None or not line.voted:
+            continue
+        ballot = client.get(f"/v1/councils/{council}/ballots/{line.ballot}", BallotAnswer, voter=only_voter)
+        if all(teller.here for teller in ballot.tellers) and not is_node_stopped():
+            continue  # The only teller has the vote already, and writes its receipts in batches.
+        for vote in ballot.votes:
+            name = local_members.get(vote.voter.membership or "")
+            if name and vote.cast is not None and not vote.cast.lost and not is_received(ballot, vote.cast):
+                yield ballot, name, vote.cast
+
+
+def _describe_receipts(ballot: BallotAnswer, cast: CastAnswer) -> str:
+    if cast.seen:
+        return f"only {cast.seen} of {len(ballot.tellers)} counting computers confirmed it"
+    return "no counting computer has confirmed it"

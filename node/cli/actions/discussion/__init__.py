@@ -1,0 +1,1 @@
+"""Steps of the commands about proposals, their versions, and comments."""

@@ -1,0 +1,276 @@
+"""Print a proposal: its text, then other versions and suggestions under the names of their authors."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final, NamedTuple
+
+from node.api.messages import status
+from node.api.messages.motions.assignments import describe_assignment
+from node.api.messages.reader_context import capitalize
+from node.api.messages.status import Reader
+from node.api.schemas import ProposalAnswer, VersionAnswer
+from node.api.schemas.decisions import SuggestionAnswer
+from node.cli.actions.ballots.strongly_affected import show_strongly_affected
+from node.cli.actions.discussion.comment_output import describe_hiding, show_comments
+from node.cli.actions.discussion.proposals import find_latest_version, get_current, get_title
+from node.cli.actions.discussion.version_output import (
+    describe_author,
+    format_assent_command,
+    format_suggested_changes,
+    format_text,
+    format_text_changes,
+    format_title_change,
+    format_version_changes,
+)
+from node.cli.actions.federation.reviews import describe_review
+from node.cli.actions.output import describe_motion_details
+from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, pluralize, print_lines, short_id
+from node.texts.changes import format_changes
+from node.texts.merge import is_contained
+
+_MAX_ALTERNATIVES: Final = 3
+_MAX_SUGGESTIONS: Final = 10
+"""The most alternatives and suggestions that are printed without `--all`."""
+
+
+class ProposalView(NamedTuple):
+    """The options with which a proposal is printed.
+
+    label: the name for the proposal in suggested commands.
+    requested: the id that was asked for. If it is a later version, that is printed in full.
+    everything, details, numbered: the values of `--all`, `--details` and `--lines`.
+    changes: the lines that precede the text.
+    """
+
+    label: str
+    requested: str
+    everything: bool
+    details: bool
+    numbered: bool
+    changes: Sequence[str] = ()
+
+
+def show_proposal(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
+    """Print a proposal: its state, text, alternatives, suggestions, motions and comments."""
+    text = answer.get_text()
+    _show_state(answer, reader, view.details)
+    print_lines(["", *view.changes] if view.changes else [])
+    print_lines(["", _format_byline(answer, text, view.details), *_format_note(text.note)])
+    print_lines(format_text(text, numbered=view.numbered))
+    if len(answer.versions) > 1 and answer.state == "open" and get_current(answer).why == "proposed":
+        print_lines(_format_hint(answer, text, reader, view))
+    _show_other_versions(answer, reader, view)
+    _show_amendments(answer, view)
+    _show_suggestions(answer, view)
+    for summary in answer.summaries[-1:]:
+        print_lines("")
+        print_lines(
+            f"For and against, summed up by {clean_text(summary.author.name)}, {format_time(summary.time)}  {short_id(summary.summary)}"
+        )
+        print_lines(indent(summary.text or "(text missing)"))
+    show_strongly_affected(answer.touched, reader, view.label if answer.state == "open" else None)
+    for motion in answer.motions if view.details else ():
+        print_lines("")
+        print_lines(f"To {clean_text(motion.words)}  {short_id(motion.motion)}")
+        print_lines(f"  {clean_text(str(status.describe_motion_status(motion, reader)))}")
+        print_lines(f"  {describe_motion_details(motion)}")
+    subjects = {one.version: f"version {one.number}" for one in answer.versions if one is not text}
+    subjects |= {one.suggestion: f"the suggestion {short_id(one.suggestion)}" for one in answer.suggestions}
+    show_comments(answer.comments, subjects)
+
+
+def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
+    print_lines(f"{one_line(answer.title or '(title missing)', 200)}")
+    if details:
+        print_lines(f"  {answer.proposal}")
+    print_lines(f"  {clean_text(str(status.describe_proposal_status(answer, reader)))}")
+    if answer.adopted is None:
+        return
+    if answer.deed is not None:
+        print_lines(f"  {clean_text(describe_assignment(answer.deed, reader))}")
+    if details:
+        print_lines(f"  Adopted: version {answer.adopted.number}, in epoch {answer.adopted.epoch}.")
+    if answer.adopted.matter is not None:
+        bound = ", ".join(map(clean_text, answer.adopted.binds)) or "no one"
+        print_lines(
+            f"  About '{one_line(answer.adopted.matter)}', so it applies to the councils that have handed up this matter: {bound}."
+        )
+    if answer.endorsement is not None:
+        print_lines(f"  It {clean_text(answer.endorsement.words)}.")
+        if answer.endorsement.before is not None:
+            print_lines(f"  In force until then: {clean_text(answer.endorsement.before)}.")
+        for line in describe_review(answer.endorsement.review):
+            print_lines(f"  {line}")
+
+
+def _format_byline(answer: ProposalAnswer, version: VersionAnswer, details: bool, kind: str = "") -> str:
+    byline = f"by {clean_text(version.author.name)}, {format_time(version.time)}"
+    if len(answer.versions) > 1 or details:
+        adopted = ", adopted" if answer.adopted is not None and version.version == answer.adopted.version else ""
+        byline = f"{kind}version {version.number} {byline}{adopted}  {short_id(version.version)}"
+    return capitalize(byline)
+
+
+def _format_note(note: str | None) -> list[str]:
+    return [f"  Note: {one_line(note, 200)}"] if note else []
+
+
+def _format_hint(answer: ProposalAnswer, version: VersionAnswer, reader: Reader, view: ProposalView) -> list[str]:
+    if answer.standing is not None and answer.standing.assembly is not None:
+        return []
+    if reader.me in version.agree:
+        return ["  You agree to this."]
+    return [f"  To agree: {format_assent_command(answer, version, view.label)}"]
+
+
+def _show_other_versions(answer: ProposalAnswer, reader: Reader, view: ProposalView) -> None:
+    """Print the alternatives, and every other version that someone agrees to, asked for, or could sign by a script."""
+    text, current = answer.get_text(), get_current(answer)
+    is_open, latest = answer.state != "withdrawn", find_latest_version(answer)
+    cards = {one.version: one for one in answer.alternatives}
+    copies = {*current.copies, *(id for one in answer.alternatives for id in one.copies)}
+    in_full = {current.base, *([view.requested] if view.requested != answer.proposal else [])}
+    in_full |= {latest.version} if is_open and latest is not None else set()
+    supported = [one.version for one in answer.versions if one.agree and one.version not in cards.keys() | copies]
+    wanted = in_full | {*list(cards)[:_MAX_ALTERNATIVES], *supported[-_MAX_ALTERNATIVES:]}
+    order = {id: position for position, id in enumerate(cards)}
+    others = sorted(
+        (one for one in answer.versions if one is not text), key=lambda one: order.get(one.version, len(order))
+    )
+    shown = [one for one in others if view.everything or one.version in wanted]
+    for version in shown:
+        card = None if version.version == current.base else cards.get(version.version)
+        kind = (
+            "not in force yet: " if version.version == current.base else "alternative: " if card else "not the text: "
+        )
+        print_lines(["", _format_byline(answer, version, view.details, kind), *_format_note(version.note)])
+        if view.everything or version.version in in_full or card is None:
+            if version.text is not None and (card is not None or version.version in in_full):
+                print_lines([*format_version_changes(answer, text, version), "  The whole text:"])
+            else:
+                print_lines(format_title_change(answer.title, get_title(answer, version)))
+            print_lines(format_text(version, numbered=view.numbered))
+        else:
+            print_lines(format_version_changes(answer, text, version))
+        if card is not None:
+            print_lines(
+                f"  {pluralize(len(card.agree), 'member agrees', 'members agree')}; {card.needed} {'is' if card.needed == 1 else 'are'} needed."
+            )
+        elif version.agree:
+            print_lines(
+                f"  {len(version.agree)} of us {'agreed' if version.erased else 'still agrees' if len(version.agree) == 1 else 'still agree'}."
+            )
+        if is_open and version.text is not None and (card is not None or version.agree):
+            print_lines(_format_hint(answer, version, reader, view))
+    if rest := len(others) - len(shown):
+        print_lines(["", f"{pluralize(rest, 'more version')}. To read all: moot show {view.label} --all"])
+    if is_open and latest is None:
+        print_lines(["", "There are several latest versions, so a script has to name one with --version ID."])
+    elif is_open and latest is not None and latest.version not in (text.version, current.base):
+        print_lines("")
+        print_lines(
+            f"In a script or with --yes, moot assent {view.label} signs version {describe_author(latest)}, which is not the text."
+        )
+
+
+def _show_amendments(answer: ProposalAnswer, view: ProposalView) -> None:
+    base = answer.get_version(get_current(answer).base)
+    for one in answer.amendments:
+        origin = answer.get_version(one.versions[0])
+        take = f"moot amend {view.label} --take {short_id(origin.version)}"
+        print_lines(["", _format_byline(answer, origin, view.details, "not decided: "), *_format_note(origin.note)])
+        if one.text is None:
+            print_lines(f"  Another change to the same place was decided first. To choose a wording: {take}")
+            continue
+        print_lines("  Another change was decided first, so everyone has to agree again. In the new text:")
+        print_lines(
+            [*format_title_change(get_title(answer, base), one.title), *format_text_changes(base.text, one.text)]
+        )
+        agree = one.merged and format_assent_command(answer, answer.get_version(one.merged), view.label)
+        print_lines(f"  To agree: {agree}" if agree else f"  To propose it for the new text: {take}")
+
+
+def _show_suggestions(answer: ProposalAnswer, view: ProposalView) -> None:
+    base = answer.get_version(get_current(answer).base)
+    contained = {one.suggestion for one in answer.suggestions if _is_in_text(answer, one, base)}
+    ranked = sorted(answer.suggestions, key=lambda one: (describe_hiding(one.folding) is not None, -len(one.likes)))
+    waiting = [one for one in ranked if one.suggestion not in contained]
+    shown = ranked if view.everything else waiting[:_MAX_SUGGESTIONS]
+    for suggestion in shown:
+        print_lines(["", *format_suggestion(answer, suggestion, view.label, is_folded=True)])
+    rest = [pluralize(len(waiting) - len(shown), "more suggestion is open", "more suggestions are open")] * (
+        len(waiting) > len(shown)
+    )
+    rest += [pluralize(len(contained), "suggestion is in the text now", "suggestions are in the text now")] * bool(
+        contained
+    )
+    if rest and not view.everything:
+        print_lines(["", f"{', and '.join(rest)}. To read all: moot show {view.label} --all"])
+
+
+def _is_in_text(answer: ProposalAnswer, suggestion: SuggestionAnswer, text: VersionAnswer) -> bool:
+    base = answer.get_version(suggestion.on)
+    if suggestion.text is None or text.text is None or base is text:
+        return False
+    has_title = suggestion.title in (None, get_title(answer, base), get_title(answer, text))
+    return has_title and is_contained(base.text, text.text, suggestion.text)
+
+
+def format_suggestion(
+    answer: ProposalAnswer, suggestion: SuggestionAnswer, label: str, *, is_folded: bool
+) -> Iterator[str]:
+    """Yield the card of a suggestion.
+
+    label: the name for the proposal in suggested commands.
+    is_folded: whether to leave out its words if members have hidden it.
+    """
+    id = short_id(suggestion.suggestion)
+    yield f"Suggestion by {clean_text(suggestion.author.name)}, {format_time(suggestion.time)}  {id}"
+    if (reasons := describe_hiding(suggestion.folding)) is not None:
+        yield indent(f"({reasons}. To read it: moot show {id})" if is_folded else f"({reasons})")
+        if is_folded:
+            return
+    yield from _format_note(suggestion.note)
+    yield from format_suggested_changes(answer, suggestion)
+    if likes := len(suggestion.likes):
+        yield f"  {likes} of us {'likes' if likes == 1 else 'like'} this. That decides nothing."
+    if _is_in_text(answer, suggestion, answer.get_version(get_current(answer).base)):
+        yield "  This is in the text now."
+    elif suggestion.text is not None and answer.state != "withdrawn":
+        yield f"  To use it: moot amend {label} --take {id}"
+
+
+def show_changes(answer: ProposalAnswer, version_id: str) -> None:
+    """Print word by word how a version of a proposal differs from the version that it replaces.
+
+    version_id: the id of the version, or the proposal's own id for its text.
+    """
+    after = answer.get_text() if version_id == answer.proposal else answer.get_version(version_id)
+    if after.replaces is None and len(answer.versions) > 1:
+        return print_lines(
+            f"The text has not changed. To see the other versions: moot show {short_id(answer.proposal)}"
+        )
+    if after.replaces is None:
+        return print_lines(
+            f"'{one_line(answer.title or '')}' has only one version so far. To read it: moot show {short_id(answer.proposal)}"
+        )
+    return show_difference(answer, answer.get_version(after.replaces), after)
+
+
+def show_difference(answer: ProposalAnswer, before: VersionAnswer, after: VersionAnswer) -> None:
+    """Print the sentences in which two versions of a proposal differ."""
+    if before.text is None or after.text is None:
+        return print_lines("One of the two versions has been deleted, or has not arrived here yet.")
+    print_lines(
+        f"Version {before.number} by {clean_text(before.author.name)} -> version {after.number} by {clean_text(after.author.name)}"
+    )
+    return print_lines(format_version_changes(answer, before, after))
+
+
+def build_difference_answer(answer: ProposalAnswer, item: VersionAnswer | SuggestionAnswer) -> dict[str, object]:
+    """Return what `moot show --diff` prints with `--json`."""
+    before = answer.get_text() if isinstance(item, VersionAnswer) else answer.get_version(item.on)
+    return {
+        "before": before.version,
+        "after": item.version if isinstance(item, VersionAnswer) else item.suggestion,
+        "changes": None if before.text is None or item.text is None else format_changes(before.text, item.text),
+    }

@@ -1,0 +1,64 @@
+"""Remember which versions of a proposal `moot show` has printed for a person, so that a script signs no other.
+
+There is one small file for each person and proposal, so commands that run at the same time lose nothing.
+"""
+
+from pathlib import Path
+
+import click
+import msgspec
+
+from node.api.schemas import ProposalAnswer
+from node.cli.actions.discussion.proposals import find_latest_version
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.dry_run import is_dry_run
+from node.errors import Refused
+from node.support import private_files
+
+
+class SeenVersions(msgspec.Struct, frozen=True):
+    """The state of a proposal when it was last printed for a person.
+
+    latest: the version that a script would have signed then. None if there were several.
+    """
+
+    versions: list[str]
+    latest: str | None
+
+
+def record_seen_versions(caller: CommandContext, proposal: ProposalAnswer) -> None:
+    """Replace the reader's record of a proposal. Do nothing if it is not clear who is reading."""
+    if is_dry_run() or (caller.name is None and len(caller.keystore().names()) != 1):
+        return
+    try:
+        path = _get_path(caller, proposal)
+    except Refused as refused:
+        if refused.rule != "key-unknown":
+            raise
+        return  # Reading needs no key, and a person without one signs nothing.
+    latest = find_latest_version(proposal)
+    # A version that could be signed counts as seen only once its text has arrived.
+    seen = SeenVersions(
+        [one.version for one in proposal.versions if one.text is not None or one.erased or not one.latest],
+        None if latest is None else latest.version,
+    )
+    if seen != load_seen_versions(caller, proposal):
+        try:
+            private_files.write(path, msgspec.json.encode(seen))
+        except Refused as refused:
+            click.echo(f"moot: Could not note which text you have read: {refused.message}", err=True)
+
+
+def load_seen_versions(caller: CommandContext, proposal: ProposalAnswer) -> SeenVersions | None:
+    """Return the user's record of a proposal, or None if there is none. A damaged record has no versions."""
+    try:
+        return msgspec.json.decode(_get_path(caller, proposal).read_bytes(), type=SeenVersions)
+    except (FileNotFoundError, NotADirectoryError):
+        return None
+    except (OSError, msgspec.DecodeError, UnicodeDecodeError):
+        return SeenVersions([], None)
+
+
+def _get_path(caller: CommandContext, proposal: ProposalAnswer) -> Path:
+    person = caller.keystore().person(caller.person()).person.removeprefix("did:key:")
+    return caller.config().shown_dir / person / f"{proposal.proposal}.json"  # The id also determines the council.

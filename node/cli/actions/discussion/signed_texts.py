@@ -1,0 +1,70 @@
+"""Show a person at a terminal the text behind a motion or a ballot, before they sign. Scripts get no output."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from node.api.messages.discussion.change_lines import NOT_ARRIVED
+from node.api.schemas import CouncilLine, MotionAnswer, ProposalAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.cli.actions.discussion.version_output import fetch_changes, format_for_signing
+from node.cli.actions.signing import Signer
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.consent import get_consent
+from node.cli.terminal.formatting import indent, print_notes
+from protocol.ids import format_operation_id
+
+OVERRULE = "Agree in spite of the vote?"
+
+
+def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
+    """Print the text that a motion adopts, or on which it instructs the council's delegate."""
+    if not is_at_terminal(signer.caller):
+        return
+    if motion.kind == "instruct":
+        parent, ballot = (format_operation_id(bytes.fromhex(motion.effect[key])) for key in ("parent", "ballot"))
+        is_here = any(line.council == parent for line in signer.client.get("/v1/councils", list[CouncilLine]))
+        if is_here and signer.client.get("/v1/resolve", list[object], what=ballot, council=parent):
+            show_voted_texts(signer, signer.client.get(f"/v1/councils/{parent}/ballots/{ballot}", BallotAnswer))
+        else:
+            print_notes(["The common council's vote is not on this computer, so its text cannot be shown."])
+    print_notes(lines := list(_format_versions(signer, motion.council, _list_adopted(motion.effect))))
+    for version in _list_adopted(motion.effect):
+        proposal = signer.client.get(f"/v1/councils/{motion.council}/proposals/{version}", ProposalAnswer, newest=0)
+        print_notes([line for line in proposal.vote_warnings.get(version, ()) if line not in lines])
+        confirm_overruling(signer, proposal, version)
+    confirm_missing(signer, lines)
+
+
+def show_voted_texts(signer: Signer, ballot: BallotAnswer) -> None:
+    """Print a ballot's explanation, and each version that it names or would adopt."""
+    if is_at_terminal(signer.caller):
+        versions = [*(text.version for text in ballot.texts), *_list_adopted(ballot.effect)]
+        print_notes([indent(ballot.text)] if ballot.text else [])
+        missing = fetch_changes(signer.client, ballot.council, [ballot.ballot])
+        print_notes(lines := [*_format_versions(signer, ballot.council, versions), *missing])
+        confirm_missing(signer, lines)
+
+
+def confirm_missing(signer: Signer, lines: Sequence[str]) -> None:
+    """Add a warning to the question before signing if the printed `lines` of `fetch_changes` say that a part is missing."""
+    if NOT_ARRIVED in lines and signer.asks:
+        get_consent().set_question("A part is missing. Continue anyway?")
+
+
+def confirm_overruling(signer: Signer, proposal: ProposalAnswer, version: str) -> None:
+    """Say in the question before signing if agreeing to a version would overrule a vote."""
+    if version in proposal.vote_warnings and signer.asks:
+        get_consent().set_question(OVERRULE)
+
+
+def _list_adopted(effect: Mapping[str, Any] | None) -> list[str]:
+    if effect is None or effect["kind"] != "adopt":
+        return []
+    return [format_operation_id(bytes.fromhex(effect["version"]))]
+
+
+def _format_versions(signer: Signer, council: str, versions: list[str]) -> Iterator[str]:
+    for version in dict.fromkeys(versions):
+        proposal = signer.client.get(f"/v1/councils/{council}/proposals/{version}", ProposalAnswer, newest=0)
+        yield from fetch_changes(signer.client, council, [version], signer.me.membership)
+        yield from format_for_signing(proposal, proposal.get_version(version))

@@ -1,0 +1,1 @@
+"""Steps of the commands about seats, delegates and endorsements."""

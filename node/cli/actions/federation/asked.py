@@ -1,0 +1,110 @@
+"""Find and print a question or proposal of a council above, and the arguments that communes passed on."""
+
+from collections.abc import Sequence
+
+from node.api.schemas import Resolved
+from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
+from node.api.schemas.ballots import BallotAnswer
+from node.cli.actions.discussion.comment_output import show_comment
+from node.cli.actions.federation.delegate_output import show_instruction_reason
+from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
+from node.cli.terminal.formatting import format_time, indent, one_line, print_wrapped, short_id
+from node.cli.terminal.selection import council_argument
+from node.cli.terminal.titles import check_one_title
+from node.client import Client
+from node.errors import Refused
+
+
+def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
+    """Return the item above a council that `query` names, or None. Raise `Refused` if the choice is unclear."""
+    path = f"/v1/councils/{council}/asked"
+    lines = client.get(path, list[AskedLine], what=query)
+    check_one_title(query, {line.id: line.title for line in lines})
+    lines = [line for line in lines if line.open] or lines
+    if len(lines) > 1:
+        choices = "; ".join(f"{short_id(line.id)} ('{one_line(line.title or '', 40)}')" for line in lines[:5])
+        raise Refused("ambiguous", f"{query!r} matches several: {choices}. Enter the first characters of the id.")
+    # The list has one id for each subject, but its versions and other ballots lead there too.
+    matches: Sequence[AskedLine | Resolved] = lines or client.get("/v1/resolve", list[Resolved], what=query)
+    try:
+        return client.get(f"{path}/{matches[0].id}", AskedItem) if len(matches) == 1 else None
+    except Refused as refused:
+        if refused.rule != "unknown-operation":
+            raise
+        return None
+
+
+def fetch_voted_rules(client: Client, council: str, ballot: BallotAnswer) -> list[str]:
+    """Return the rules that a ballot above a council would change, as lines to print."""
+    is_charter = ballot.effect is not None and ballot.effect["kind"] == "charter"
+    item = find_asked(client, council, ballot.ballot) if is_charter else None
+    return [] if item is None else [indent(line) for line in item.changes]
+
+
+def show_asked(answer: AskedItem, council: str, client: Client | None = None) -> None:
+    """Print an item from above for a member of the council with the id `council`.
+
+    client: the node to ask for what only a terminal shows, such as the stages.
+    """
+    name, label = (
+        one_line(answer.council_name, 80),
+        f"{short_id(answer.id)} -c {council_argument(client, council) if client else short_id(council)}",
+    )
+    print_wrapped(one_line(answer.title or "(title missing)", 200), bold=True)
+    print_wrapped(f"  From {name}", dim=True)
+    if answer.reported_by:
+        print_wrapped(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
+    progress = fetch_progress(client, council, answer.id) if client else None
+    # The stages of a question that is only passed on would be those of the wrong council.
+    endorsement = progress.endorsement if progress else None
+    if progress and not (endorsement and endorsement.above):
+        show_stages(progress)
+        print_wrapped("")
+    print_wrapped([indent(part) for part in (*answer.changes, answer.text) if part], hang=0)
+    print_wrapped([f"    - {one_line(option, 200)}" for option in answer.options])
+    if endorsement:
+        show_answers(endorsement, council)
+    if not answer.readable:
+        print_wrapped(["", f"The debate in {name} cannot be read here."])
+    for debate in answer.debates:
+        print_wrapped(["", f"The debate in {one_line(debate.name, 80)}:"] if debate.comments else [])
+        print_wrapped([f"  (earlier comments left out: {debate.earlier})"] if debate.earlier else [])
+        for foreign in debate.comments:
+            _show_foreign(foreign)
+    _show_groups(answer.arguments)
+    print_wrapped(["", "Our discussion:"] if answer.discussion else [])
+    for comment in answer.discussion:
+        show_comment(comment)
+        if reader := answer.arrived.get(comment.comment):
+            print_wrapped(f"    (passed on to {one_line(reader, 80)})")
+    if answer.asks:
+        print_wrapped(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
+    if client and answer.instruction:
+        show_instruction_reason(client, council, answer.id)
+    print_wrapped(["", f"To comment: moot comment {label} --text TEXT"])
+    print_wrapped([f"Add --pass to tell {name} too."] if answer.can_pass else [])
+    if answer.asks and answer.open and endorsement:
+        print_wrapped(f"To answer yes, no or abstain: moot endorse {label} yes")
+    elif answer.asks and answer.open:
+        print_wrapped(f"To answer: moot mandate instruct {label} CHOICE")
+
+
+def show_arguments(client: Client, council: str, id: str) -> None:
+    """Print what the members of its communes have told a council about its ballot or proposal, if anything."""
+    _show_groups(client.get(f"/v1/councils/{council}/comments/{id}/arguments", list[CommuneArguments]))
+
+
+def _show_groups(groups: Sequence[CommuneArguments]) -> None:
+    print_wrapped(["", "Arguments from the communes:"] if groups else [])
+    for group in groups:
+        for reason in group.reasons:
+            print_wrapped([f"  {one_line(group.name, 80)} gives this reason", indent(reason)])
+        for argument in group.arguments:
+            _show_foreign(argument, f" (through {one_line(group.through, 80)})" if group.through else "")
+
+
+def _show_foreign(one: ForeignComment, note: str = "") -> None:
+    note += (f" (to {one_line(one.reply_to, 80)})" if one.reply_to else "") + (" (edited)" if one.edited else "")
+    text = one.text if one.hidden is None else f"(hidden: {one_line(one.hidden, 80)})"
+    print_wrapped(f"  {one_line(one.author, 100)}{note}, {format_time(one.time)}  {short_id(one.id)}")
+    print_wrapped(indent(text or ("(deleted)" if one.erased else "(not received yet)")), hang=0)

@@ -1,0 +1,111 @@
+"""Propose a council's delegates, or agree to those who were proposed, also together with joining the parent council."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from node.api.schemas import MotionAnswer
+from node.api.schemas.mandates import MandateAnswer
+from node.cli.actions.federation.delegate_offers import parse_candidates
+from node.cli.actions.federation.mandates import parse_mandate_end
+from node.cli.actions.federation.seats import describe_own_code, get_seats
+from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
+from node.cli.actions.signing import Signer
+from node.cli.terminal.dry_run import skip_in_dry_run
+from node.cli.terminal.formatting import clean_text, now_ms, print_lines, print_notes
+from node.client.parent_motions import build_joining, build_mandate, fetch_mandate, list_offered_delegates
+from node.errors import Refused
+from node.support.name_matching import find_by_name
+from protocol.council.operations.seats import Mandated
+from protocol.ids import format_operation_id
+
+
+def pick_proposed_parent(signer: Signer, query: str) -> str | None:
+    """Return the id of the parent council called `query` that the signer's council has joined or is asked to join.
+
+    None if there is no such council.
+    """
+    known = {mandate.parent: mandate for mandate in signer.client.get(f"{signer.path}/mandates", list[MandateAnswer])}
+    for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]):
+        if motion.kind == "join" and motion.state in ("open", "waiting"):
+            parent = format_operation_id(bytes.fromhex(motion.effect["parent"]))
+            known[parent] = known.get(parent) or fetch_mandate(signer, parent)
+    matches = find_by_name(list(known.values()), query, lambda one: [one.parent_name], lambda one: [one.parent])
+    if len(matches) > 1:
+        choices = "; ".join(f"{one.parent_name} ({one.parent})" for one in matches[:5])
+        raise Refused("ambiguous", f"{query!r} matches several councils: {choices}. Enter the invitation instead.")
+    return matches[0].parent if matches else None
+
+
+def choose_delegates(signer: Signer, mandate: MandateAnswer, who: Sequence[str], params: Mapping[str, Any]) -> Mandated:
+    """Check the candidates whom a member has named, and work out their term. Nothing is published.
+
+    A member who names no term takes that of an open motion for the same people.
+
+    params: the options of the command: lasts, until.
+    """
+    candidates, since = parse_candidates(signer, mandate, who), now_ms()
+    end = parse_mandate_end(since, params["lasts"], params["until"])
+    hint = "To see them: moot motion list. Then add --for SPAN or --until TIME."
+    return build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+
+
+def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params: Mapping[str, Any]) -> None:
+    """Agree to join the council with the id `parent`, and to `delegates` if there are any. Print what is decided.
+
+    params: the options of the command.
+    """
+    effect = build_joining(parent)
+    if delegates is None:
+        propose_or_assent(signer, effect, [], params)
+        if not signer.caller.as_json:
+            print_lines(describe_next_step(signer, parent))
+        return None
+    joining = sign_in_favour(signer, effect, [], params["reason"])
+    choosing = _support_unless_early(signer, delegates)
+    if choosing is None:
+        skip_in_dry_run("also agree to the delegate, if the council has decided to join by then")
+    if params["wait"]:
+        joined = wait_for_decision(signer, joining, params["seconds"])
+        if joined.state not in ("effective", "waiting"):
+            return show_motion_status(signer, joining, params)
+        choosing = choosing or sign_in_favour(signer, delegates, (), None)
+    if not signer.caller.as_json or choosing is None:
+        show_motion_status(signer, joining, params)
+    if choosing is not None:
+        show_motion_status(signer, choosing, params, describe_application(fetch_mandate(signer, parent)))
+    elif not signer.caller.as_json:
+        print_lines(
+            "You have not agreed to the delegate yet, because the council has to decide to join first. Type this command again once it has."
+        )
+    if not signer.caller.as_json:
+        parents = get_seats(signer.client, signer.council.council).parents
+        print_notes([describe_own_code(one) for one in parents if one.council == parent and one.code])
+    return None
+
+
+def _support_unless_early(signer: Signer, delegates: Mandated) -> str | None:
+    """Agree to `delegates`, and return the motion's id. None if that would choose them before the council has joined."""
+    try:
+        return sign_in_favour(signer, delegates, (), None)
+    except Refused as refused:
+        if refused.rule != "mandate-early":
+            raise
+        return None
+
+
+def describe_application(mandate: MandateAnswer) -> str:
+    """Say what follows once a council without a seat has chosen its delegate. Empty if the parent knows the council."""
+    if mandate.heard:
+        return ""
+    return f"The application for a seat goes to {clean_text(mandate.parent_name)} automatically, as soon as there is a connection."
+
+
+def describe_next_step(signer: Signer, parent: str) -> str:
+    """Say how the signer's council gets a delegate in the council with the id `parent`. Empty if it has one."""
+    mandate = fetch_mandate(signer, parent)
+    if mandate.state == "running":
+        return ""
+    if offered := list_offered_delegates(signer, mandate):
+        words = clean_text(offered[0][0].words)
+        return f"It is also proposed to {words}. To agree to that, add: --delegate NAME"
+    return "The council also needs a delegate. To offer to be the delegate, add: --delegate me"

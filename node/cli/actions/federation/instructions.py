@@ -1,0 +1,133 @@
+"""Instructions: show a parent council's question, and decide how one's own council wants its seat to vote.
+
+A seat is a council's place among the members of another, its parent council. A delegate votes for it, unless the
+council gives an instruction. An instruction is the council's decision how the delegate has to vote.
+"""
+
+from collections.abc import Mapping, Sequence
+from fractions import Fraction
+from typing import TYPE_CHECKING, Any
+
+from node.api.schemas import MotionAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.mandates import MandateAnswer
+from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.motions.motions import confirm_and_sign, show_motion_status
+from node.cli.actions.signing import Signer
+from node.cli.terminal.formatting import clean_text, format_deadline, indent, one_line, print_lines, print_notes
+from node.cli.terminal.selection import pick_operation
+from node.client import Client
+from node.client.motions import plan_motion
+from node.errors import Refused
+from node.parsing.pledges import restore_question
+
+if TYPE_CHECKING:
+    from protocol.council.operations.seats import Instruct
+
+_MAX_DENOMINATOR = 1_000_000
+
+
+def pick_parent_ballot(client: Client, mandate: MandateAnswer, query: str) -> BallotAnswer:
+    """Return the parent council's ballot that `query` names."""
+
+    parent = mandate.parent_name
+    if not mandate.here:
+        raise Refused("parent-log", f"The log of {parent} is not on this computer, so its votes cannot be shown here.")
+    picked = pick_operation(client, query, mandate.parent, ("ballot.open",))
+    return client.get(f"/v1/councils/{mandate.parent}/ballots/{picked.id}", BallotAnswer)
+
+
+def parse_instruction(
+    ballot: BallotAnswer, choice: str | None, shares: Sequence[tuple[str, str]], allowed: Sequence[str]
+) -> "tuple[Instruct, str]":
+    """Return an instruction, which tells a council's delegate how to vote in a parent's ballot, and its description.
+
+    Choices are written as a voter types them.
+
+    choice: the only choice.
+    shares: parts of the vote and their choices, if it is split.
+    allowed: the choices among which the delegate may decide.
+    """
+    from node.client.parent_motions import build_instruction
+    from node.documents.instruction_text import describe_instruction
+    from node.parsing.choice import parse_choice
+    from protocol.light_client.instruction import Instruction
+
+    raw_question = ballot.question
+    question = restore_question(raw_question)
+    if shares and raw_question.round:
+        raise Refused(
+            "instruction", "This vote adds up amounts, so your council's answer cannot be split. Give one answer."
+        )
+    parts = [("100", choice)] if choice is not None else list(shares)
+    split = [(_parse_share(text), parse_choice(question, answer)) for text, answer in parts]
+    allowed_choices = [parse_choice(question, answer) for answer in allowed]
+    if sum((share for share, _ in split), Fraction(0)) > 1:
+        raise Refused("instruction", "The shares add up to more than 100.")
+    effect = build_instruction(ballot, split, allowed_choices)
+    return effect, describe_instruction(question, Instruction(0, tuple(split), tuple(allowed_choices)))
+
+
+def instruct_seat(
+    signer: Signer, effect: "Instruct", description: str, params: Mapping[str, Any], next_step: str = ""
+) -> None:
+    """Propose how the council's delegate has to vote (an instruction), or agree if others have proposed the same.
+
+    The signer's support for other instructions for the same ballot is withdrawn. If the council has already decided the
+    same, nothing is proposed.
+
+    effect: the instruction.
+    description: its description for messages.
+    params: the options of the command.
+    next_step: a sentence about the next step, which is printed at the end.
+    """
+    plan = plan_motion(signer, effect)
+    _note_second_reason(signer, effect, plan.motions)
+    try:
+        (motion,) = confirm_and_sign(signer, [plan], params["reason"])
+    except Refused as refused:
+        if refused.rule != "decided-before":
+            raise
+        raise Refused(
+            "instructed",
+            f"{clean_text(signer.council.name)} has already held a vote, and decided to answer {description} there.",
+        ) from refused
+    show_motion_status(signer, motion, params, next_step)
+
+
+def _note_second_reason(signer: Signer, effect: "Instruct", same: Sequence[MotionAnswer]) -> None:
+    """Say that an instruction's `why` does not travel, if the `same` answer was already proposed without it."""
+    if effect.why and same and all(motion.effect.get("why") != effect.why for motion in same):
+        print_notes(
+            [
+                f"This answer was already proposed, so your reason stays in {clean_text(signer.council.name)}, as a comment on it."
+            ]
+        )
+
+
+def _parse_share(text: str) -> Fraction:
+    """Parse a share of the whole: `70`, `70%` or `1/3`."""
+    number = text.strip().removesuffix("%").strip()
+    try:
+        share = Fraction(number) if "/" in number else Fraction(number) / 100
+    except (ValueError, ZeroDivisionError):
+        share = Fraction(0)
+    if share <= 0 or share.denominator > _MAX_DENOMINATOR:
+        raise Refused(
+            "instruction", f"{text!r} is not a share of a vote. Write it like this: --share 70 yes, or --share 1/3 yes"
+        )
+    return share
+
+
+def show_parent_question(mandate: MandateAnswer, ballot: BallotAnswer, changes: list[str]) -> None:
+    """Print the deadline, title, text and options of a parent council's ballot in which the user's council votes."""
+
+    print_lines(
+        f"{clean_text(mandate.parent_name)} asks for an answer by {format_deadline(ballot.deadline)}: {one_line(ballot.title or '(no title)', 200)}"
+    )
+    print_lines(changes)
+    if ballot.text:
+        print_lines(indent(ballot.text))
+    show_ballot_texts(ballot)
+    for number, option in enumerate(format_options(ballot), 1):
+        print_lines(f"  {number:>3}. {option}")

@@ -1,0 +1,240 @@
+"""Helpers for commands about delegates: look up a mandate, work out its term, and print who serves.
+
+A mandate is the right to vote for one council in another, its parent council, for a limited time.
+"""
+
+from collections.abc import Sequence
+from typing import Any
+
+import msgspec
+
+from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer
+from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
+from node.cli.actions.ballots.ballots import wait_for_ballot
+from node.cli.actions.federation.delegate_output import show_instruction_reason
+from node.cli.actions.federation.delegates import list_mandates
+from node.cli.actions.motions.charter import parse_mandate_duration
+from node.cli.actions.signing import Signer
+from node.cli.terminal.advice import print_advice
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import (
+    clean_text,
+    format_deadline,
+    format_time,
+    format_time_left,
+    now_ms,
+    one_line,
+    pluralize,
+    print_json,
+    print_lines,
+    print_wrapped,
+    separate_groups,
+    short_id,
+    start_group,
+)
+from node.cli.terminal.selection import pick_council
+from node.client import Client
+from node.errors import Refused
+from node.parsing.durations import parse_deadline
+from node.support.name_matching import find_by_name
+
+
+def find_own_council(client: Client, caller: CommandContext, query: str | None) -> str | None:
+    """Return the user's own council, for a command that concerns the parent council to which it belongs.
+
+    That is `query` if it is set. Otherwise it is the only council on this node that has both the user as a member and a
+    parent council. Return None if there is no such council, or several.
+    """
+
+    if query is not None:
+        return query
+    keystore = caller.keystore()
+    person = keystore.person(keystore.pick_name(caller.name)).person
+    councils = sorted(
+        {
+            mandate.council
+            for mandate in list_mandates(client, None)
+            if any(m.person == person for m in client.get(f"/v1/councils/{mandate.council}/roll", list[MemberAnswer]))
+        }
+    )
+    return councils[0] if len(councils) == 1 else None
+
+
+def pick_mandate(signer: Signer, parent: str | None) -> MandateAnswer:
+    """Return the mandate of the signer's council in `parent`, a name or id. None stands for the only parent council.
+
+    A mandate is the right to vote for one council in another.
+    """
+
+    mandates = signer.client.get(f"{signer.path}/mandates", list[MandateAnswer])
+    name = signer.council.name
+    if not mandates:
+        raise Refused("parent-none", f"{name} does not belong to a common council, so it has no delegate.")
+    matches = mandates
+    if parent is not None:
+        matches = find_by_name(
+            mandates, parent, lambda mandate: [mandate.parent_name], lambda mandate: [mandate.parent]
+        )
+    listed = ", ".join(mandate.parent_name for mandate in mandates)
+    if not matches:
+        raise Refused(
+            "parent-unknown", f"{name} does not belong to a council called {parent!r}. It belongs to: {listed}."
+        )
+    if len(matches) > 1:
+        raise Refused(
+            "parent-several", f"{name} belongs to several common councils: {listed}. Choose one with --parent."
+        )
+    return matches[0]
+
+
+def pick_delegate(mandate: MandateAnswer, query: str) -> DelegateAnswer:
+    """Return the delegate that `query` names, by name or the first characters of a key."""
+    matches = find_by_name(
+        mandate.delegates, query, lambda delegate: [delegate.name], lambda delegate: [delegate.person]
+    )
+    if len(matches) != 1:
+        listed = ", ".join(delegate.name for delegate in mandate.delegates) or "no one"
+        seat_label = f"{mandate.council_name} in {mandate.parent_name}"
+        raise Refused(
+            "delegate-unknown",
+            f"{query!r} does not represent {seat_label}, and would not take over. The delegates are: {listed}.",
+        )
+    return matches[0]
+
+
+# --- the term of a delegate -----------------------------------------------------------------------------
+
+
+def parse_mandate_end(since: int, duration: str | None, until: str | None) -> int | None:
+    """Return the end, in ms, that `--for` or `--until` gives a mandate that starts at `since`. None without either."""
+    if duration is not None:
+        return since + parse_mandate_duration(duration) * 1000
+    return None if until is None else parse_deadline(None, until, since)
+
+
+# --- deciding -----------------------------------------------------------------------------------------
+
+
+def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], params: dict[str, Any], **terms: Any) -> None:
+    """Open a ballot among all members on a change (`effect`), such as a new delegate, and print how to vote.
+
+    params: the options of the command.
+    terms: further options for `open_ballot`.
+    """
+    from node.cli.actions.ballots.ballot_opening import open_ballot
+
+    values = {
+        "options": (),
+        "rule": None,
+        "seats": 1,
+        "at": None,
+        **terms,
+        "within": params["within"],
+        "deadline": params["deadline"],
+    }
+    unset = dict.fromkeys(("proposal", "admit", "remove", "motion", "elect", "committee"))
+    empty: dict[str, Any] = {"settings": (), "weights": (), "classes": (), "shares": (), "need": ()}
+    flags = dict.fromkeys(("everybody", "adopt", "hidden"), False)
+    ballot = open_ballot(signer, title, params["reason"], {**values, **unset, **empty, **flags, "effect": effect})
+    answer = wait_for_ballot(
+        signer.client, signer.path, ballot, "accepted" if params["wait"] else None, params["seconds"]
+    )
+    if signer.caller.as_json:
+        return print_json(answer)
+    print_lines(f"Vote opened: {one_line(title, 200)}")
+    print_lines(
+        f"{pluralize(answer.people, 'member')} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
+    )
+    print_lines(f"  moot ballot cast {short_id(ballot)} {answer.question.how}")
+
+
+def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str, effect: dict[str, Any]) -> str | None:
+    """Return a sentence that says whether enough members support a delegate's recall to force a ballot on it.
+
+    Return None if the charter does not provide for this, or if the recall is already decided.
+
+    delegate_name: the delegate's name, for the suggested command.
+    effect: the recall, as plain data.
+    """
+    from node.api.messages.json_data import to_json_value as plain
+    from protocol.council.charter import Threshold
+
+    motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
+    matching = [
+        motion for motion in motions if motion.state == "open" and not motion.met and motion.effect == plain(effect)
+    ]
+    if mandate.limits is None or not matching:
+        return None
+    needed = msgspec.convert(mandate.limits["petition"], Threshold).needed(signer.council.members)
+    supporters = len({assent.member.membership for motion in matching for assent in motion.assents if assent.counts})
+    if supporters < needed:
+        return f"As a petition for a vote, this has {supporters} of the {needed} supporters needed."
+    return f"This has enough supporters for a vote. To start it: moot mandate recall {delegate_name} --in 1d"
+
+
+# --- showing ------------------------------------------------------------------------------------------
+
+
+def show_mandate(mandate: MandateAnswer) -> None:
+    """Print who represents a council in another one, until when, and the substitutes."""
+    child, parent = clean_text(mandate.council_name), clean_text(mandate.parent_name)
+    if mandate.state == "none" or mandate.since is None or mandate.until is None:
+        print_wrapped(f"No one represents {child} in {parent}.")
+        print_advice(
+            "  To offer to be the delegate: moot mandate give me. The council then decides with 'moot mandate give NAME' or 'moot mandate elect'."
+        )
+        return
+    first, *others = [clean_text(delegate.name) for delegate in mandate.delegates]
+    if mandate.state == "over":
+        print_wrapped(
+            f"No one represents {child} in {parent}: {first}'s mandate ended on {format_deadline(mandate.until)}."
+        )
+        return
+    if mandate.void:
+        print_wrapped(
+            f"No one represents {child} in {parent}: {first} was chosen with a key that had been used there before."
+        )
+        print_advice(f"  To be chosen again, {first} has to make a new offer: moot mandate give me")
+        return
+    print_wrapped(
+        f"{first} represents {child} in {parent}, from {format_time(mandate.since)} until {format_deadline(mandate.until)}."
+    )
+    if others:
+        print_wrapped(f"  If needed, the next to take over: {', then '.join(others)}.")
+    if mandate.limits is not None:
+        term, max_terms = mandate.delegates[0].terms, mandate.limits["terms"]
+        print_wrapped(f"  Consecutive terms, including this one: {term}. The charter allows {max_terms}.")
+    if mandate.heard is False:
+        print_wrapped(f"  {parent} has not received this yet.")
+
+
+def list_delegate_votes(client: Client, council: str | None, everything: bool) -> list[StandAnswer]:
+    """Return how the delegates of one council, or of all councils here, vote in the parent councils' ballots.
+
+    everything: whether to include ballots that ended more than a month ago.
+    """
+
+    lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
+    votes = [vote for line in lines for vote in client.get(f"/v1/councils/{line.council}/stands", list[StandAnswer])]
+    # Several member councils may lead to the same ballot; list it once.
+    unique = {(vote.council, vote.ballot.ballot): vote for vote in votes}
+    oldest = now_ms() - 31 * 86_400_000
+    return [vote for vote in unique.values() if everything or vote.ballot.deadline > oldest]
+
+
+def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
+    """Print, for each ballot of a parent council, whether a member council's delegate votes as that council decided.
+
+    The ballots are grouped under headings such as `Mill in Valley:`.
+    """
+    for group in separate_groups(lines, lambda line: (line.council, line.parent)):
+        prefix = start_group(f"{clean_text(group[0].council_name)} in {clean_text(group[0].parent_name)}:")
+        for line in group:
+            running = line.ballot.state in ("waiting", "open")
+            print_wrapped(
+                f"{prefix}{one_line(line.ballot.title or '(no title)')}, {'until ' + format_deadline(line.ballot.deadline) if running else 'over'}"
+            )
+            for remark in line.seat.words:
+                print_wrapped(f"    {clean_text(remark)}")
+            if line.seat.told or line.seat.later:
+                show_instruction_reason(client, line.council, line.ballot.ballot)

@@ -1,0 +1,65 @@
+"""Comment at home on a question of a council above, and pass the comment on to it."""
+
+from typing import Any
+
+import click
+
+from node.api.schemas.asked import AskedItem
+from node.cli.actions.federation.asked import find_asked
+from node.cli.actions.signing import Signer
+from node.cli.terminal.formatting import clean_text, short_id
+from node.errors import Refused
+from protocol.ids import parse_operation_id
+
+pass_option = click.option(
+    "--pass",
+    "passes",
+    is_flag=True,
+    help="Also tell the common council that asks, as a member of your council and without your name. Its other councils may read it too.",
+)
+
+
+def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedItem:
+    """Return the question from above that `query` names. Raise `Refused` if these words cannot be passed on to it."""
+    from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH
+
+    question = find_asked(signer.client, signer.council.council, query)
+    if question is None:
+        raise Refused(
+            "id-unknown",
+            f"--pass needs a proposal or a vote of a council above {signer.council.name}, but none was found for {query!r}.",
+        )
+    if not question.can_pass:
+        raise Refused(
+            "pass-rules",
+            f"Arguments only travel once all councils from {signer.council.name} to {question.council_name} use the rules folkmoot/7. Leave out --pass to tell your own council.",
+        )
+    if len(words) > MAX_ARGUMENT_LENGTH:
+        raise Refused(
+            "pass-size",
+            f"This is too long to pass on: it has {len(words)} characters, and the limit is {MAX_ARGUMENT_LENGTH}.",
+        )
+    return question
+
+
+def ensure_anchor(signer: Signer, question: AskedItem) -> str:
+    """Return the id of the anchor on which to comment about a question, signing one if there is none."""
+    return question.anchor or signer.sign("talk.about", **_name_subject(question))
+
+
+def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) -> list[str]:
+    """Sign the pass of the signer's comment, and return the lines that say who will read it."""
+    signer.sign("talk.pass", **_name_subject(question), source=comment, text=words)
+    return [
+        clean_text(
+            f"Your counting computer will pass this on to {question.council_name}, from 'A member of {signer.council.name}'."
+        ),
+        clean_text(f"It goes to: {', '.join(question.readers)}. Member councils there may read it too."),
+        *(["Anyone else can read it too, because one of these is public."] if question.public else []),
+        f"To take it back: moot erase {short_id(comment)}",
+    ]
+
+
+def _name_subject(question: AskedItem) -> dict[str, Any]:
+    # As text, these ids would become deps, but they are in another log.
+    return {"council": parse_operation_id(question.council), "on": parse_operation_id(question.on)}

@@ -1,0 +1,130 @@
+"""Invite other councils to become members of the user's council, submit their applications, and agree to them."""
+
+import sys
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from node.api.schemas import CharterAnswer
+from node.api.schemas.seats import ApplicationAnswer, ApplicationReceipt, SeatsAnswer
+from node.cli.actions.federation.seats import describe_dead_end, describe_outdated_council, get_seats, pick_application
+from node.cli.actions.members.invitation_reach import offer_open_port, warn_if_unreachable
+from node.cli.actions.motions.motions import confirm_and_sign
+from node.cli.actions.signing import Signer
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.dry_run import end_dry_run, is_dry_run
+from node.cli.terminal.formatting import clean_text, print_lines, short_id
+from node.client import Client
+from node.client.invitations import count_newer_versions, create_seat_invitation, list_contact_nodes
+from node.client.motions import MotionPlan
+from node.errors import Refused
+from node.support.name_matching import find_by_name
+from protocol.ids import digest, format_operation_id
+
+if TYPE_CHECKING:
+    from protocol.council.operations.seats import ApplicationParts
+
+NO_ENDORSEMENT: Final = (
+    "What the delegates decide here is in force at once: the member councils are not asked to approve it."
+)
+
+
+def show_seat_invitation(caller: CommandContext, client: Client, council: str, name: str) -> None:
+    """Print an invitation to the council with this id and name, and how to use it. A pipe gets only the invitation."""
+    offer_open_port(caller, client, council)
+    print_lines(create_seat_invitation(client, council, name))
+    click.echo(
+        "Send this text to the other councils. In each, the member who would be its delegate types: moot seat join TEXT --delegate me",
+        err=not sys.stdout.isatty(),
+    )
+    rules = client.get(f"/v1/councils/{council}/charter", CharterAnswer).charter["rules"]
+    if count_newer_versions({"rules": rules}):
+        version_note = f"The other councils need a version of Folkmoot that supports the rules {', '.join(rules)}. The latest one does."
+        click.echo(version_note, err=not sys.stdout.isatty())
+    warn_if_unreachable(client, list_contact_nodes(client, f"/v1/councils/{council}"))
+
+
+def list_resume_codes(parts: "ApplicationParts") -> list[str]:
+    """Return the codes of the epochs in an application that resume others."""
+    from node.api.messages.phrases import format_epoch_code
+    from protocol.council.federation.carried_epochs import unpack_epochs
+    from protocol.light_client.epoch_link import read_resumed_epochs
+    from protocol.light_client.epoch_record import read_record
+
+    records = (record for part in parts.epochs for record, _, _ in unpack_epochs(part))
+    return [format_epoch_code(digest(one)) for one in records if read_resumed_epochs(read_record(one).effects)]
+
+
+def hand_in_application(signer: Signer, data: bytes, parts: "ApplicationParts") -> ApplicationReceipt | None:
+    """Give the file of an application to the node, and return its receipt.
+
+    Return None in a dry run, and if the node refuses the file of a council without a seat. The log has its own checks
+    for those, and accepts an application before its council has decided to join.
+    """
+    from protocol.log.operation import decode_envelope
+
+    child = format_operation_id(decode_envelope(parts.founding).operation.id)
+    is_seated = any(seat.council == child for seat in get_seats(signer.client, signer.council.council).seats)
+    if is_seated:
+        end_dry_run("check whether that council has replaced its counting computer, and tell the delegates")
+    try:
+        return None if is_dry_run() else signer.client.send(f"{signer.path}/arrived", data, ApplicationReceipt)
+    except Refused:
+        if is_seated:
+            raise
+        return None
+
+
+def describe_rescue(signer: Signer, receipt: ApplicationReceipt) -> str:
+    """Say what to do next about a seated council whose members have replaced its tellers."""
+    news, here = f"{clean_text(receipt.name)} has a new counting computer", short_id(signer.council.council)
+    if receipt.state == "split":
+        return f"{news}, but has lost decisions that are known here. Its members can repair this once their computer reaches yours. Send them a new invitation: moot seat invite -c {here}"
+    return f"{news}. Ask its members for their code, and then accept it: moot seat believe {short_id(receipt.council)} -c {here} --code CODE"
+
+
+def pick_submitted_applications(signer: Signer, queries: Sequence[str]) -> list[ApplicationAnswer]:
+    """Show and return the applications of the councils to which the signer wants to give a seat.
+
+    If an applicant's node has only sent one to this node so far, submit it to the signer's council first.
+
+    queries: the applying councils' names or ids, as the user typed them.
+    """
+    from node.client.seat_motions import submit_arrived
+
+    answer: SeatsAnswer = get_seats(signer.client, signer.council.council)
+    picked = []
+    for query in queries:
+        arrived = find_by_name(answer.arrived, query, lambda entry: [entry.name], lambda entry: [entry.council])
+        submitted = find_by_name(answer.applications, query, lambda entry: [entry.name], lambda entry: [entry.council])
+        picked.append(arrived[0] if len(arrived) == 1 and not submitted else pick_application(answer, query))
+    signer.show_summary(*({"Agree to": f"give {one.name} ({short_id(one.council)}) a seat"} for one in picked))
+
+    by_council = {one.council: one for one in picked}
+    return [
+        one if isinstance(one, ApplicationAnswer) else submit_arrived(signer, council, end_dry_run)
+        for council, one in by_council.items()
+    ]
+
+
+def grant_seats(signer: Signer, applications: Sequence[ApplicationAnswer], reason: str | None) -> list[str]:
+    """Propose a seat for each applicant, or agree if someone has. Return the ids of the motions, in the same order.
+
+    Raise `Refused`, and agree to none, if one of them cannot get a seat.
+    """
+    return confirm_and_sign(signer, [_plan_with_advice(signer, one) for one in applications], reason)
+
+
+def _plan_with_advice(signer: Signer, application: ApplicationAnswer) -> MotionPlan:
+    from node.client.seat_motions import plan_seat
+
+    try:
+        return plan_seat(signer, application.application)
+    except Refused as refused:
+        if refused.rule == "seat-early" and application.ended_at is not None:
+            raise Refused("seat-early", describe_dead_end(application)) from refused
+        if refused.rule == "seat-program":
+            advice = "If that is not possible, found a council with older rules: moot council found --rules folkmoot/1"
+            raise Refused("seat-program", f"{describe_outdated_council(application)} {advice}") from refused
+        raise

@@ -1,0 +1,1 @@
+"""Steps of the commands about members, their devices, and joining."""

@@ -1,0 +1,1 @@
+"""Steps of the commands about motions, decisions and the charter."""

@@ -1,0 +1,72 @@
+"""The option `--voters-decide`, and the warnings before someone signs a charter that lets fewer members decide."""
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from node.api.schemas import CharterAnswer
+from node.cli.terminal.formatting import print_notes
+from node.errors import Refused
+
+if TYPE_CHECKING:
+    from node.client.signer import MemberSigner
+    from protocol.council.charter import Charter
+
+voters_decide_option = click.option(
+    "--voters-decide",
+    is_flag=True,
+    help="Let those who vote decide. This is meant for 12 or more members, of whom few take part. A vote then counts if a fifth of the members take part, and stays open for at least four days. A vote to recall a delegate can be shorter. More than half can remove a member or change the charter. Other options override these values.",
+)
+
+
+def add_voters_terms(terms: dict[str, dict[str, Any]], params: dict[str, Any]) -> None:
+    """Fill in what `--voters-decide` stands for in a command's parsed `terms` and its other options, `params`."""
+    from node.councils.voters_decide import build_voters_terms
+
+    chosen = build_voters_terms()
+    thresholds = [f"{matter}={sort}:{a}/{b}" for matter, (sort, a, b) in chosen.pop("thresholds").items()]
+    params["thresholds"] = (*thresholds, *params["thresholds"])
+    terms |= {part: values | terms[part] for part, values in chosen.items()}
+
+
+def check_voters_decide(charter: "Charter") -> None:
+    """Raise `Refused` if `--voters-decide` is not meant for a council with this charter."""
+    from node.councils.voters_decide import is_choice_suitable
+    from protocol.council.rules import NEWEST_RULES
+
+    if not charter.behaviour.one_door:
+        raise Refused("voters-decide", f"--voters-decide needs newer rules. Use --rules {NEWEST_RULES}.")
+    if not is_choice_suitable(charter):
+        raise Refused(
+            "voters-decide",
+            "--voters-decide is not for common councils, or councils with shares or classes. Use --quorum, --notice and --threshold instead.",
+        )
+
+
+def review_new_charter(charter: "Charter", people: int | None, *, voters_decide: bool) -> None:
+    """Print the warnings about a new council's charter, or raise as `check_voters_decide` does.
+
+    people: how many members are expected; None for as many as the charter allows.
+    """
+    from node.client.charters import build_new_charter
+
+    if voters_decide:
+        check_voters_decide(charter)
+    usual = build_new_charter("commune", charter.name, "", {})
+    print_notes(_list_warnings(usual.data(), charter.data(), people or charter.size.max))
+
+
+def fetch_effect_warnings(signer: "MemberSigner", effect: Mapping[str, Any]) -> list[str]:
+    """Return the warnings about an effect, given as plain data. Only a change of the charter has any."""
+    if effect.get("kind") != "charter":
+        return []
+    answer = signer.client.get(f"{signer.path}/charter", CharterAnswer)
+    return _list_warnings(answer.coming or answer.charter, effect.get("charter", {}), signer.council.members)
+
+
+def _list_warnings(before: Mapping[str, Any], after: Mapping[str, Any], members: int) -> list[str]:
+    from node.api.messages.motions.charter_prices import list_charter_warnings
+    from node.i18n.english import TERMINAL_LANGUAGE
+
+    return list_charter_warnings(before, after, members, TERMINAL_LANGUAGE)

@@ -1,0 +1,241 @@
+"""Motions and assents, with which members decide.
+
+A motion proposes an effect, which is a change such as a new member or a new rule. An assent is a member's signature
+under a motion. The effect takes place in an epoch: the next state of the council that its tellers sign.
+"""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from msgspec.structs import replace
+
+from node.api.messages.json_data import is_same_effect
+from node.api.messages.json_data import to_json_value as plain
+from node.api.messages.rule_versions import CHOICES_WARNING
+from node.api.schemas import MotionAnswer
+from node.cli.actions.members.consequences import (
+    confirm_removal,
+    describe_stray_teller,
+    warn_before_proposing,
+    warn_of_handover,
+)
+from node.cli.actions.motions.sole_decisions import check_not_alone, explain_missing_say
+from node.cli.actions.signing import Signer
+from node.cli.actions.wait_for_effect import describe_motion_status, wait_for_motion
+from node.cli.terminal.dry_run import end_dry_run, is_dry_run
+from node.cli.terminal.formatting import print_json, print_lines, print_notes
+from node.client.motions import MotionPlan, build_first_adoption, fetch_assent_steps, plan_motion, sign_plans
+from node.errors import Refused
+
+if TYPE_CHECKING:
+    from protocol.council.operations.kinds import Effect
+
+
+def propose_adoption(signer: Signer, proposal: str, matter: str = "") -> str:
+    """Move to adopt a proposal that the signer has just made, and return the motion's id."""
+    return sign_in_favour(signer, build_first_adoption(proposal, matter), [proposal], None)
+
+
+def confirm_and_sign(signer: Signer, plans: Sequence[MotionPlan], reason: str | None = None) -> list[str]:
+    """Warn and ask about the consequences of these plans, sign them, and return the id of a motion for each."""
+    plans = [_skip_given_assents(signer, plan) for plan in plans]
+    for plan in plans:
+        for effect in plan.list_unsupported():
+            check_not_alone(signer, effect)
+        if plan.steps.effect is not None:
+            warn_before_proposing(signer, plan.steps.effect)
+        elif plan.signs and plan.motions[0].kind == "recall":
+            warn_before_proposing(signer, plan.motions[0].effect)  # A vote on a further term may have begun since.
+        elif plan.signs:
+            warn_of_handover(signer, plan.motions[0].effect)
+        if plan.steps.choices:
+            print_notes([CHOICES_WARNING])
+        if plan.signs:
+            confirm_removal(signer, plan.steps.effect or plan.motions[0].effect)
+    return sign_plans(signer, plans, reason)
+
+
+def _skip_given_assents(signer: Signer, plan: MotionPlan) -> MotionPlan:
+    """Let a signer without a say agree only once. The node goes on asking, since that agreement does not count."""
+    given = {
+        one.motion for one in plan.motions if explain_missing_say(signer, one.effect) and list_own_assents(signer, one)
+    }
+    return plan._replace(steps=replace(plan.steps, assent=[id for id in plan.steps.assent if id not in given]))
+
+
+def identical_motions(signer: Signer, effect: Mapping[str, Any]) -> list[MotionAnswer]:
+    """Return the open motions that propose exactly this change.
+
+    effect: the change, in the form in which the API returns it.
+    """
+    motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
+    return [motion for motion in motions if motion.state == "open" and is_same_effect(motion.effect, effect)]
+
+
+def list_own_assents(signer: Signer, answer: MotionAnswer) -> list[str]:
+    """Return the ids of the signer's assents (signatures in favour) to a motion, without those that no longer count.
+
+    Those of a signer without a say are listed until they end. Signing again would not help, and they count once the
+    signer gets shares.
+    """
+    has_no_say = explain_missing_say(signer, answer.effect) is not None
+    return [
+        assent.assent
+        for assent in answer.assents
+        if assent.member.membership == signer.me.membership
+        and (assent.counts or (has_no_say and not (assent.withdrawn or assent.ended)))
+    ]
+
+
+def _needs_assent(signer: Signer, motion: str) -> bool:
+    try:
+        return motion in fetch_assent_steps(signer, motion).assent
+    except Refused as refused:
+        if refused.rule != "motion-lapsed":  # A duplicate can lapse at any moment.
+            raise
+        return False
+
+
+def wait_for_decision(
+    signer: Signer, motion: str, seconds: float | None, on_change: Callable[[], None] = lambda: None
+) -> MotionAnswer:
+    """Wait until a motion takes effect or lapses, and return it, or an identical motion that took effect instead.
+
+    Another member may have proposed the same change before seeing this motion. While waiting, this function signs in
+    favour of such duplicates as soon as they arrive.
+
+    on_change: called before each search for duplicates.
+    """
+    end_dry_run()
+    before = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
+
+    def assent_to_twins() -> None:
+        on_change()
+        for twin in identical_motions(signer, before.effect):
+            if not list_own_assents(signer, twin) and _needs_assent(signer, twin.motion):
+                signer.sign("motion.assent", motion=twin.motion)
+
+    answer = (
+        before
+        if before.state != "open"
+        else wait_for_motion(
+            signer.client, signer.path, motion, seconds, assent_to_twins, explain_missing_say(signer, before.effect)
+        )
+    )
+    if answer.state == "effective" or answer.epoch is not None:
+        return answer
+    # A motion can lapse just before the identical one, to which the signer assented while waiting, takes effect.
+    if replacements := [
+        twin.motion for twin in identical_motions(signer, answer.effect) if list_own_assents(signer, twin)
+    ]:
+        return wait_for_decision(signer, replacements[0], seconds, on_change)
+    motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
+    effective = [
+        motion
+        for motion in motions
+        if motion.state in ("effective", "waiting") and is_same_effect(motion.effect, answer.effect)
+    ]
+    return max(effective, key=lambda motion: motion.epoch or 0, default=answer)
+
+
+def propose_or_assent(
+    signer: Signer, effect: "Effect", needs: Iterable[str], params: Mapping[str, Any], next_step: str = ""
+) -> None:
+    """Propose a change (`effect`), or sign in favour if someone has proposed the same. Then print the motion's state.
+
+    needs: the ids of operations on which the change depends.
+    params: options of the command: reason, wait, seconds, as_json.
+    next_step: a sentence about the next step, which is printed at the end.
+    """
+    show_motion_status(signer, sign_in_favour(signer, effect, needs, params["reason"]), params, next_step)
+
+
+def sign_in_favour(signer: Signer, effect: "Effect", needs: Iterable[str], reason: str | None) -> str:
+    """Do what `propose_or_assent` does, without waiting or printing. Return the id of the motion."""
+    return confirm_and_sign(signer, [plan_motion(signer, effect, needs, dry_run=is_dry_run())], reason)[0]
+
+
+def show_earlier_decision(signer: Signer, effect: "Effect", params: Mapping[str, Any], message: str) -> None:
+    """Print the motion by which the council already decided this change (`effect`).
+
+    Raise `Refused` with the message `message` if there was no such motion.
+
+    params: the options of the command.
+    """
+    effect_json = {**plain(effect.data()), "replaces": None}
+    motions = signer.client.get(f"{signer.path}/motions", list[MotionAnswer])
+    matching = [
+        motion
+        for motion in motions
+        if motion.state == "effective" and is_same_effect({**motion.effect, "replaces": None}, effect_json)
+    ]
+    if not matching:
+        raise Refused("decided-before", message)
+    show_motion_status(signer, max(matching, key=lambda motion: motion.epoch or 0).motion, params)
+
+
+def fetch_motion_status(signer: Signer, motion: str, params: Mapping[str, Any]) -> MotionAnswer:
+    """Return the state of a motion that the signer has just signed. With `--wait`, first wait until it is decided.
+
+    params: the options of the command.
+    """
+    if params["wait"]:
+        answer = wait_for_decision(signer, motion, params["seconds"])
+    else:
+        answer = signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer)
+    withdraw_duplicate_assents(signer, answer)
+    return answer
+
+
+def show_motion_status(signer: Signer, motion: str, params: Mapping[str, Any], next_step: str = "") -> None:
+    """Print the state of a motion that the signer has just signed. With `--wait`, first wait until it is decided.
+
+    params: the options of the command.
+    next_step: a sentence about the next step.
+    """
+    answer = fetch_motion_status(signer, motion, params)
+    if signer.caller.as_json:
+        print_json(answer)
+    else:
+        print_lines(describe_motion_status(answer, explain_missing_say(signer, answer.effect)))
+        if next_step:
+            condition = (
+                "If the member councils agree"
+                if answer.state == "waiting" or answer.needs_councils
+                else "When it is decided"
+            )
+            print_lines(
+                next_step if answer.state == "effective" else f"{condition}: {next_step[:1].lower()}{next_step[1:]}"
+            )
+        if answer.kind == "remove" and answer.state == "effective":
+            print_lines(describe_stray_teller(signer))
+
+
+def withdraw_duplicate_assents(signer: Signer, answer: MotionAnswer) -> None:
+    """After the motion `answer` has taken effect, withdraw the signer's support for duplicates of it.
+
+    Otherwise one late signature under a duplicate could return an office to a former holder.
+    """
+    if answer.state not in ("effective", "waiting"):
+        return
+    for motion in signer.client.get(f"{signer.path}/motions", list[MotionAnswer]):
+        if motion.state == "lapsed" and motion.epoch is None and is_same_effect(motion.effect, answer.effect):
+            for assent in list_own_assents(signer, motion):
+                signer.sign("motion.withdraw", assent=assent)
+
+
+def withdraw_assents(signer: Signer, motions: Sequence[str]) -> str:
+    """Withdraw the signer's agreement to each of these motions that is still undecided.
+
+    Return the id of the first such motion. Raise `Refused` if there is nothing to withdraw.
+    """
+    answers = [signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer) for motion in motions]
+    undecided = [answer for answer in answers if answer.epoch is None and not answer.final]
+    if not undecided:
+        raise Refused("motion-settled", "That has been decided, so you can no longer withdraw your agreement.")
+    own_assents = [(answer.motion, assent) for answer in undecided for assent in list_own_assents(signer, answer)]
+    if not own_assents:
+        raise Refused("no-assent", "You have not agreed to that, or you have already withdrawn your agreement.")
+    for _, assent in own_assents:
+        signer.sign("motion.withdraw", assent=assent)
+    return own_assents[0][0]

@@ -1,0 +1,1 @@
+"""Steps of the commands about tellers and what they signed."""

@@ -1,0 +1,1 @@
+"""Parts of the pages about ballots, votes and results."""

@@ -1,0 +1,141 @@
+"""Forms for answering ballots, proposals and requests to join directly on the home page.
+
+An item gets such a form only if the home page can show everything that the reader would agree to.
+"""
+
+from typing import Final
+
+from node.api.messages.ballots.assembly_rules import describe_newcomer_shares
+from node.api.messages.ballots.opener_choices import describe_counting_choices
+from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.api.messages.discussion.attachments import list_ballot_files
+from node.api.queries import councils
+from node.api.queries.ballots import ballots
+from node.api.queries.discussion.alternatives import Wording
+from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.api.queries.federation.seats import is_common_council
+from node.hooks import AnswerForm
+from node.texts.invisible import reveal_controls
+from node.web.components.ballots.voted_texts import can_vote_yes, describe_voted_change
+from node.web.components.discussion.carried_change import build_carried_change, find_successor
+from node.web.components.discussion.change import build_quick_change
+from node.web.components.discussion.own_answer import (
+    build_own_answer,
+    describe_amendment,
+    find_shown_text,
+    get_shown_text,
+)
+from node.web.components.discussion.proposal_editing import get_version
+from node.web.components.discussion.voices import list_voices
+from node.web.components.pending_items import describe_silent_members, list_status_notes
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.discussion.proposals import Proposal
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id, parse_operation_id
+
+_MAX_TEXT: Final = 300
+"""The longest text that the home page shows in full, in characters."""
+_PLAIN_ANSWERS: Final = {"yes", "no", "abstain"}
+
+
+def build_answer_form(visit: Visit, id: str, page: str | None = None) -> AnswerForm | None:
+    """Return the form with which a vote, a proposal or a request to join is answered on the home page.
+
+    None if the item has to be answered on its own page, and for all other items.
+
+    page: the page that the item asks about. None if the reader has just answered it.
+    """
+    item_id = parse_operation_id(id)
+    if (ballot := visit.council.box.ballots.get(item_id)) is not None:
+        return _build_ballot_form(visit, ballot)
+    if (proposal := visit.council.talk.proposals.get(item_id)) is not None:
+        return _build_proposal_form(visit, proposal, page)
+    # In a common council, only the request's own page explains what it means to admit a person.
+    if is_common_council(visit.council):
+        return None
+    request = next(
+        (request for request in councils.list_join_requests(visit.service, visit.council) if request.request == id),
+        None,
+    )
+    if request is None or len(request.letter or "") > _MAX_TEXT:
+        return None
+    shares = describe_newcomer_shares(visit.council, get_reader(visit).language)
+    context = {"request": request, "unheard": describe_silent_members(visit, id), "shares": shares}
+    return AnswerForm("answer_join.html", context, request.name)
+
+
+def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
+    """Return the form for voting on the home page, if the ballot is a short yes/no question with public votes.
+
+    None for all other ballots, and for those with more to read than the home page shows. Also None for votes at an
+    assembly, since only their own page offers voting as a proxy. An amendment gets a card without answers.
+    """
+    if isinstance(ballot, ItemBallot):
+        return None
+    details, reader = (
+        ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=visit.me),
+        get_reader(visit),
+    )
+    texts = [build_quick_change(visit, ballot.adopts, ballot)] if ballot.adopts and details.texts else []
+    if headline := describe_voted_change(visit, texts):
+        return AnswerForm("answer_ballot.html", {"it": details, "changed": texts[0]}, headline, details.deadline)
+    has_more = (
+        details.texts or details.effect or details.touched or list_ballot_files(visit.service, visit.council, ballot.id)
+    )
+    if has_more or details.secret or details.hidden or details.question.options or len(details.text or "") > _MAX_TEXT:
+        return None
+    if details.notes or details.needs or describe_counting_choices(visit.names, ballot):
+        return None
+    if (
+        not details.question.answers
+        or not set(details.question.answers) <= _PLAIN_ANSWERS
+        or not can_vote_yes(visit, ballot, texts)
+    ):
+        return None
+    own_cast = next((vote.cast for vote in details.votes if vote.voter.membership == reader.me), None)
+    context = {
+        "it": details,
+        "voices": list_voices(visit, ballot.id),
+        "said": None if own_cast is None else format_choice(details.question, own_cast.choice, reader.language),
+        "answers": [(answer, reader.language.gettext(ANSWER_LABELS[answer])) for answer in details.question.answers],
+    }
+    return AnswerForm("answer_ballot.html", context, details.title, details.deadline)
+
+
+def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> AnswerForm | None:
+    """Return the card of the version that the reader is asked about, or has just answered.
+
+    It has buttons only if it shows every change. It loses them if an open page would get another version.
+    """
+    statuses, read = ProposalStatuses(visit.service, visit.council, visit.names), find_shown_text(visit, proposal)
+    wanted = page.partition("?text=")[2] if page else read.version if read else None
+    version = get_version(proposal, wanted) or statuses.find_asked(proposal).version
+    version = find_successor(statuses, proposal, version, decided=page is None)
+    carried = build_carried_change(visit, statuses, proposal, version)
+    wording = statuses.arrange(proposal).find(version.id) or Wording(version)
+    own = build_own_answer(visit, statuses, proposal, version, wording)
+    changed = carried.change if carried else build_quick_change(visit, version.id, also=wording.ids)
+    fresh = get_shown_text(visit, proposal, statuses.find_origin(proposal, version))
+    id, title = format_operation_id(proposal.id), changed.title
+    is_answered = own.state != "asked" or own.holds == own.version
+    if is_answered != (page is None) or not title or len(title) > _MAX_TEXT or reveal_controls(title) != title:
+        return None
+    has_new_files = changed.differences.added if changed.differences and not changed.needs_whole else changed.text.files
+    # Only the proposal's own page says to which communes a matter applies, warns for features, and opens apps.
+    has_more = own.matter or has_new_files or list_status_notes(visit, id)
+    is_short = changed.fits_now and (carried is None or (carried.settled.is_short and not carried.overlaps))
+    context = {
+        "proposal": id,
+        "address": f"{visit.path}/{page}",
+        "reads": read or fresh,
+        "own": own,
+        "changed": changed,
+        "carried": carried,
+        "has_buttons": is_short and read in (None, fresh) and not (has_more or changed.vote),
+        "headline": describe_amendment(visit, changed.author.name, changed.total)
+        if own.holds and not own.is_again
+        else None,
+    }
+    return AnswerForm("proposal_turn.html", context, title)

@@ -1,0 +1,84 @@
+"""What voters have to know about a ballot whatever its title says, such as the office that an election fills."""
+
+from collections.abc import Iterator, Mapping
+
+from node import hooks
+from node.api.messages.ballots.door_needs import list_ballot_needs
+from node.api.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
+from node.api.messages.ballots.vote_counts import ANSWER_LABELS
+from node.api.messages.motions.committees import format_committee_name
+from node.api.messages.motions.motion_details import list_motion_consequences
+from node.api.messages.phrases import format_task
+from node.api.queries.ballots.ballot_warnings import list_ballot_warnings
+from node.api.queries.ballots.proxies import find_present_member
+from node.i18n.languages import gettext_noop
+from node.web.visits import Visit
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange, Elect
+from protocol.council.voting.ballot import Ballot
+
+
+def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
+    """List the sentences that go with the form of a running ballot."""
+    notes = [
+        *list_ballot_warnings(visit.service, visit.council, ballot, visit.names.language),
+        *hooks.list_ballot_notes.collect(visit.service.faults, visit, ballot.id),
+        *_describe_voters(visit, ballot),
+        *describe_counting_choices(visit.names, ballot),
+        *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
+    ]
+    effect, language = read_effect(ballot.body.effect), visit.names.language
+    if isinstance(effect, CharterChange):
+        notes += list_motion_consequences(visit.council, visit.names, effect, language)
+    if not isinstance(effect, Elect):
+        return notes
+    if not isinstance(ballot, ItemBallot) and not (ballot.drawn and needs):
+        office = format_task(effect.office, language)
+        if holders := visit.council.head.offices.get(effect.office):
+            people = language.format_list([visit.names.person(holder).name for holder in holders])
+            notes.append(
+                language.gettext("The winners replace %(people)s as “%(office)s”.", people=people, office=office)
+            )
+        else:
+            notes.append(language.gettext("The winners get the role “%(office)s”.", office=office))
+    departed = [
+        visit.names.person(candidate).name
+        for candidate in effect.candidates
+        if candidate is not None and find_present_member(visit.council, candidate) is None
+    ]
+    if departed:
+        notes.append(
+            language.ngettext(
+                "%(people)s has left, and cannot get the role.",
+                "%(people)s have left, and cannot get the role.",
+                len(departed),
+                people=language.format_list(departed),
+            )
+        )
+    return notes
+
+
+def list_result_notes(visit: Visit, ballot: Ballot) -> list[str]:
+    """List the sentences that go with an ended ballot. The threshold of a question is stated beside its figures."""
+    counting = describe_counting_choices(visit.names, ballot) if "status_quo" in ballot.body.question.settings else []
+    return [*_describe_voters(visit, ballot), *counting]
+
+
+def _describe_voters(visit: Visit, ballot: Ballot) -> Iterator[str]:
+    if ballot.body.committee is not None:
+        yield visit.names.language.gettext(
+            "This vote is only for the members of %(committee)s.",
+            committee=format_committee_name(ballot.body.committee, visit.names.language),
+        )
+    yield from describe_people_choices(visit.names, ballot)
+
+
+def get_answer_labels(ballot: Ballot) -> Mapping[str, str]:
+    """Return the untranslated labels of the answers to a question. At an assembly, people abstain in the formal word."""
+    return {**ANSWER_LABELS, "abstain": gettext_noop("Abstention")} if isinstance(ballot, ItemBallot) else ANSWER_LABELS
+
+
+def find_assembly_path(visit: Visit, ballot: Ballot) -> str | None:
+    """Return the address of the assembly at which a ballot is held, or None for an ordinary ballot."""
+    return visit.get_page_path(ballot.body.call) if isinstance(ballot, ItemBallot) else None

@@ -1,0 +1,120 @@
+"""Prefill the form for a new ballot or proposal from an earlier one, such as last year's, if it can be repeated."""
+
+from typing import Final, NamedTuple
+
+from node import hooks
+from node.api.messages.discussion.attachments import (
+    attachment_text,
+    list_attached_files,
+    list_ballot_files,
+    proposal_title,
+)
+from node.api.messages.discussion.current_text import find_current_text
+from node.api.queries.ballots import ballots
+from node.api.schemas import FileAnswer, ProposalAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.hooks import FormDefaults
+from node.pending.ballots import list_allowed_openers
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id, parse_operation_id
+
+_FORM_RULES: Final = frozenset(
+    {
+        "majority-simple/1",
+        "approval/1",
+        "schulze-winning/1",
+        "score/1",
+        "equal-shares-cost/1",
+        "equal-shares-cost-add1-utilitarian/1",
+    }
+)
+"""The counting rules that the form for a new vote offers, or offered for budgets before it spent what is left."""
+
+
+class RepeatedFiles(NamedTuple):
+    """The files of an earlier ballot or proposal, to be attached again when a member repeats it.
+
+    version: the id of the ballot or proposal version to which they are attached.
+    """
+
+    version: str
+    files: list[FileAnswer]
+
+
+def find_ballot_repetition(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str | None:
+    """Return the path of a prefilled form that asks the question of an earlier ballot again.
+
+    None if the form cannot reproduce the ballot, because it had an automatic effect or used a counting rule that the
+    form lacks. Also None if the reader may not open ballots.
+    """
+    body, question = ballot.body, answer.question
+    if body.effect is not None or body.committee is not None or body.endorses is not None or question.round:
+        return None
+    if question.rule not in _FORM_RULES or question.seats > 1 or not answer.title:
+        return None
+    return (
+        f"{visit.path}/new?what=vote&again={answer.ballot}" if visit.me in list_allowed_openers(visit.council) else None
+    )
+
+
+def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule: bool) -> tuple[str, str] | None:
+    """Return a link to the form that proposes the same text again, as (label, path).
+
+    None for open proposals, rules in force, reports that close the accounts, and proposals with an app.
+
+    is_rule: whether the proposal sets a rule, as opposed to a one-off task.
+    """
+    language, faults = get_reader(visit).language, visit.service.faults
+    if (
+        proposal.state == "open"
+        or proposal.closes is not None
+        or not proposal.title
+        or (is_rule and proposal.adopted is not None)
+    ):
+        return None
+    version = find_current_text(
+        visit.council, visit.council.talk.proposals[parse_operation_id(proposal.proposal)]
+    ).version
+    link = hooks.find_repetition_link.find(faults, visit, version.id)
+    if link is not None:
+        return link[0], f"{visit.path}/{link[1]}"
+    if any(hooks.list_openable_files.collect(faults, visit, version.id)):
+        return None
+    return language.gettext("Propose the same again"), f"{visit.path}/new?what=proposal&again={proposal.proposal}"
+
+
+def prefill_again(visit: Visit, id: str) -> FormDefaults:
+    """Return the initial content of the form that repeats an earlier vote or proposal, whose id is `id`."""
+    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    if proposal is not None:
+        version = find_current_text(visit.council, proposal).version
+        title = proposal_title(visit.service, visit.council, proposal, version) or ""
+        text = attachment_text(visit.service, visit.council, version.id, version.body.text) or ""
+        return FormDefaults(title, "" if text == title else text)
+    ballot = ballots.get_ballot(visit.council, parse_operation_id(id))
+    answer = ballots.build_ballot_answer(visit.service, visit.council, ballot)
+    costs, budget = answer.question.settings.get("costs"), answer.question.settings.get("budget", "")
+    options = answer.question.options
+    lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
+    visibility = "secret" if answer.secret else "hidden" if answer.hidden else ""
+    return FormDefaults(
+        answer.title or "", answer.text or "", "\n".join(lines), answer.question.rule, str(budget), visibility
+    )
+
+
+def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
+    """Return the attachments of an earlier ballot or proposal, for the form with which a member repeats it.
+
+    For a proposal, they are those of its text.
+
+    id: the id of that ballot or proposal.
+    """
+    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    if proposal is None:
+        ballot = parse_operation_id(id)
+        return RepeatedFiles(id, list_ballot_files(visit.service, visit.council, ballot))
+    version = find_current_text(visit.council, proposal).version
+    files = list_attached_files(visit.service, visit.council, version.id, version.body.files or ())
+    return RepeatedFiles(format_operation_id(version.id), files)

@@ -1,0 +1,1 @@
+"""Parts of the pages about proposals, their versions, and comments."""

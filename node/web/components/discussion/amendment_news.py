@@ -1,0 +1,37 @@
+"""The news of amendments. The inbox has one item for each proposal, which can name only one of them at a time."""
+
+from collections.abc import Iterator
+
+from node.api.messages.discussion.attachments import proposal_title, signed_at
+from node.api.messages.motions.objections import list_objections
+from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.hooks import PastEvent
+from node.web.visits import Visit
+
+
+def list_amendment_news(visit: Visit, first: int) -> Iterator[PastEvent]:
+    """Yield the open changes to decided texts that the reader has not answered, and that were not put to a vote.
+
+    first: the position in the log from which they count as new.
+    """
+    service, council, talk = visit.service, visit.council, visit.council.talk
+    written = {id for id in council.dag.ids[first:] if id in talk.proposal_of and id not in talk.proposals}
+    amended = sorted({talk.proposal_of[id] for id in written} & council.head.adopted.keys())
+    if not amended:
+        return
+    statuses = ProposalStatuses(service, council, visit.names)
+    for proposal in map(talk.proposals.__getitem__, amended):
+        for wording in statuses.list_open_alternatives(proposal):
+            version, author = wording.version, statuses.find_origin(proposal, wording.version).author
+            informed = {author, *wording.yes, *list_objections(service, council, wording.ids)}
+            if (
+                version.id in written
+                and visit.me not in informed
+                and not any(map(council.box.adopting.get, wording.ids))
+            ):
+                name = visit.names.person(author).name
+                words = visit.names.language.gettext("%(name)s proposes a change to what we decided.", name=name)
+                title, address = proposal_title(service, council, proposal), visit.get_version_path(version.id)
+                yield PastEvent(
+                    signed_at(service, council, version.id), title or words, words if title else "", address
+                )

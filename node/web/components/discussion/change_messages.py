@@ -1,0 +1,57 @@
+"""Put their changes into the messages that are suggestions or new versions of a proposal."""
+
+from node.api.messages.discussion.current_text import is_version_erased
+from node.api.queries.discussion.proposal_status import ProposalStatuses
+from node.api.queries.discussion.suggestions import is_base_erased
+from node.api.queries.discussion.text_changes import compare_in_thread
+from node.web.components.discussion.discussion import Discussion
+from node.web.components.discussion.text_comparisons import Compared, compare_for_cards
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal, Version
+
+
+async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalStatuses, proposal: Proposal) -> None:
+    """Give each suggestion and version in `discussion` its differences, and its state with respect to the text."""
+    service, council, wanted = visit.service, visit.council, dict[bytes, Compared]()
+    text = statuses.arrange(proposal).current.version
+    waiting = {one.origin.id for one in statuses.list_carried(proposal) if one.wording is None}
+    adopted, lineage = council.head.adopted.get(proposal.id), _find_lineage(proposal, text)
+    for id, message in discussion.messages.items():
+        if message.kind not in ("suggestion", "version"):
+            continue
+        if (base := _find_base(council, proposal, id)) is None:
+            message.state = "erased"
+            continue
+        is_old = adopted is not None and council.dag.epoch[council.dag.rows[id]] < adopted.epoch
+        message.state = "history" if id in lineage else "old" if is_old and id not in waiting else "open"
+        if message.kind == "version" and not is_old and id not in lineage:
+            base = text.id  # It would replace the text, whichever version its author began with.
+        message.differences = await compare_in_thread(service, council, base, id)
+        if id not in lineage and text.body.text not in council.erased(text.id):
+            wanted[id] = Compared(base, text.id, id)
+    for ids, outcome in (await compare_for_cards(visit, wanted.values())).items():
+        message = discussion.messages[ids.changed]
+        message.paragraphs, message.has_conflict = outcome.places, outcome.has_conflict
+        if outcome.is_contained and message.kind == "suggestion" and message.differences is not None:
+            renames = (
+                message.differences.title and (await compare_in_thread(service, council, text.id, ids.changed)).title
+            )
+            message.state = message.state if renames else "contained"
+
+
+def _find_lineage(proposal: Proposal, text: Version) -> set[bytes]:
+    """Return the ids of a version and of those from which it was made."""
+    ids = set[bytes]([text.id])
+    while text.replaces is not None and text.replaces in proposal.versions:
+        text = proposal.versions[text.replaces]
+        ids.add(text.id)
+    return ids
+
+
+def _find_base(council: Council, proposal: Proposal, id: bytes) -> bytes | None:
+    """Return the version on which a suggestion or a version is based. None if its own words may no longer be shown."""
+    suggestion = council.beside.suggestion(id)
+    if suggestion is None:
+        return None if is_version_erased(council, id) else proposal.versions[id].replaces
+    return None if suggestion.text in council.erased(id) or is_base_erased(council, suggestion) else suggestion.on

@@ -1,0 +1,135 @@
+"""What the forms need with which members change a proposal, suggest a change, or delete a version."""
+
+from typing import Final, NamedTuple
+
+from node.api.messages.discussion.attachments import list_attached_files, proposal_title
+from node.api.messages.discussion.current_text import find_base_version
+from node.api.queries.discussion.alternatives import carries_data
+from node.api.queries.discussion.proposal_status import ProposalStatuses, is_reserved
+from node.api.schemas import FileAnswer
+from node.web.components.discussion.text_comparisons import read_text
+from node.web.visits import AccessDenied, Visit
+from protocol.council.discussion.proposals import Proposal, Version
+from protocol.council.operations.proposals import Amend
+from protocol.ids import format_operation_id, parse_operation_id
+
+_MAX_ERASED_COPIES: Final = 20
+"""The most copies that one press deletes, or asks the others to delete."""
+
+
+class Editing(NamedTuple):
+    """How the reader can change a proposal.
+
+    version: the id of the version on which a change is based. `title` and `files` are its own.
+    holds: the id of the adopted version, empty if there is none.
+    is_titled: whether its text also serves as its title.
+    is_proposer: whether a version by the reader becomes the text. Otherwise it is an alternative.
+    can_suggest: False if the text carries data, which a suggestion would leave behind.
+    is_reserved: whether only an assembly can adopt a new version.
+    """
+
+    proposal: str
+    version: str
+    holds: str
+    title: str
+    files: list[FileAnswer]
+    is_titled: bool
+    is_proposer: bool
+    can_suggest: bool
+    is_reserved: bool
+
+
+class Erasure(NamedTuple):
+    """The form with which members delete a version, and the copies of its text in suggestions.
+
+    attachments: the indexes of those that the reader can erase as its author, separated by spaces.
+    own, others: `id:index` for the copies by the reader and by others, separated by spaces.
+    """
+
+    attachments: str
+    copies: int
+    own: str
+    others: str
+
+
+def get_proposal(visit: Visit, id: str) -> Proposal:
+    """Return the proposal with this id. Raises `AccessDenied` if there is none."""
+    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    if proposal is None:
+        raise AccessDenied
+    return proposal
+
+
+def get_version(proposal: Proposal, id: str | None) -> Version | None:
+    """Return the version with this id, or None for no id.
+
+    Raises `AccessDenied` if the proposal has no such version, so that a link never shows another one in its place.
+    """
+    if not id:
+        return None
+    version = proposal.versions.get(parse_operation_id(id))
+    if version is None:
+        raise AccessDenied
+    return version
+
+
+def build_editing(visit: Visit, proposal: Proposal) -> Editing | None:
+    """Return how the reader can change a proposal. None if it was withdrawn."""
+    service, council = visit.service, visit.council
+    if council.withdrawn(proposal.id):
+        return None
+    base, adopted = find_base_version(council, proposal), council.head.adopted.get(proposal.id)
+    title = proposal_title(service, council, proposal, base) or ""
+    return Editing(
+        format_operation_id(proposal.id),
+        format_operation_id(base.id),
+        "" if adopted is None else format_operation_id(adopted.version),
+        title,
+        list_attached_files(service, council, base.id, base.body.files or ()),
+        read_text(visit, base.id) == title,
+        adopted is None and proposal.author == visit.me,
+        not carries_data(service, council, base.id),
+        is_reserved(council, proposal.id),
+    )
+
+
+def build_erasure(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, version: Version) -> Erasure | None:
+    """Return the form for deleting a version of the reader's, or the copies that are left of a deleted one, or None."""
+    council, body, erased = visit.council, version.body, visit.council.erased(version.id)
+    indexes = set[int]()
+    if isinstance(body, Amend) and version.author == visit.me and _is_erasable(visit, statuses, proposal, version):
+        indexes = {
+            index for index in (body.text, body.title, body.note, *(body.files or ())) if index is not None
+        } - erased
+    if not indexes and body.text not in erased:
+        return None
+    copies = [
+        (annotation, suggestion.text)
+        for annotation, suggestion in council.beside.suggestions(version.id)
+        if suggestion.text not in council.erased(annotation.id)
+    ]
+    effects = [motion.effect for motion in council.pending().motions.values()] if copies else []
+    moved = {getattr(effect, "operation", None) for effect in effects}
+    copies = [(annotation, index) for annotation, index in copies if annotation.id not in moved]
+    own, others = (
+        " ".join(
+            f"{format_operation_id(one.id)}:{index}"
+            for one, index in copies[:_MAX_ERASED_COPIES]
+            if (one.author == visit.me) == is_own
+        )
+        for is_own in (True, False)
+    )
+    return Erasure(" ".join(map(str, sorted(indexes))), len(copies), own, others) if indexes or copies else None
+
+
+def _is_erasable(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, version: Version) -> bool:
+    """Return whether no decision, vote or agenda needs a version."""
+    council = visit.council
+    decisions = (
+        council.adopted(proposal.id),
+        council.head.adopted.get(proposal.id),
+        council.head.in_force(proposal.id),
+    )
+    needed = {decision.version for decision in decisions if decision is not None}
+    needed |= {id for _, id in (*statuses.ballots.get(proposal.id, ()), *statuses.agendas.get(proposal.id, ())) if id}
+    return version.id not in needed

@@ -1,0 +1,128 @@
+"""Choose what a member hears from others before answering: the objections, or else the last message."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final, Literal, NamedTuple
+
+from node.api.messages.discussion.comment_texts import comment_text, is_editable
+from node.api.messages.motions.objections import list_objections, parse_objection
+from node.api.queries.ballots.strongly_affected import list_affected_by_ballot, list_affected_by_proposal
+from node.api.queries.ballots.text_votes import list_blocks, map_version_ballots, read_vote_reason
+from node.api.queries.discussion.alternatives import compute_wording_digest, list_bases
+from node.api.queries.discussion.discussion_news import read_words
+from node.api.queries.discussion.discussions import find_discussion, get_writer, list_contributions
+from node.api.queries.discussion.hidden_comments import is_hidden
+from node.api.queries.discussion.text_changes import list_assents, locate_version
+from node.api.schemas import PersonAnswer
+from node.web.components.discussion.discussion import MAX_COMMENTS
+from node.web.components.discussion.unread_comments import find_muted
+from node.web.visits import Visit
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_operation_id, parse_operation_id
+
+_MAX_SHOWN: Final = 3
+Kind = Literal["block", "disagree", "affected", "earlier", "message"]
+"""`earlier` is a disagreement with an earlier wording."""
+
+
+class Voice(NamedTuple):
+    """What one member said. words: empty if there are none, or if they are hidden or muted."""
+
+    member: PersonAnswer
+    kind: Kind
+    words: str
+    address: str
+
+
+class Voices(NamedTuple):
+    """The voices above the buttons, the further objections, and the number of messages in the discussion."""
+
+    shown: Sequence[Voice] = ()
+    more: Sequence[Voice] = ()
+    messages: int = 0
+
+
+def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, also: Sequence[bytes] = ()) -> Voices:
+    """Return the voices on a version or ballot, one for each member, blocks first.
+
+    ballot: the vote on that version, or its id.
+    also: further versions whose objections count.
+    """
+    council, remarks = visit.council, visit.council.talk.remarks
+    vote = ballot if isinstance(ballot, Ballot) else council.box.ballots.get(ballot or id)
+    subject = id if vote is None else vote.id
+    page = visit.get_version_path(id) if subject in council.talk.proposal_of else visit.get_page_path(subject)
+    messages = [one for one in list_contributions(council, find_discussion(council, subject)) if one in remarks]
+    found = dict[bytes, Voice]()
+
+    def add(member: bytes, kind: Kind, said: bytes, words: str | None) -> None:
+        words = "" if is_hidden(council, said) or find_muted(visit, [member]) else words
+        reason = parse_objection(words)
+        words = (words or "") if reason is None else reason
+        if (words or kind != "message") and member in council.head.members:
+            name = format_operation_id(said)
+            around = f"{'&' if '?' in page else '?'}around={name}" if len(messages) > MAX_COMMENTS else ""
+            other = None if vote and said in vote.casts else _find_vote_page(visit, said)
+            voice = Voice(visit.names.person(member), kind, words, f"{other or page + around}#{name}")
+            first = found.setdefault(member, voice)
+            found[member] = first if first.words or not words else voice._replace(kind=first.kind)
+
+    for objection in _list_objections(visit, (vote and vote.adopts) or id, vote, also):
+        add(*objection)
+    proposer = get_writer(council, subject)
+    for one in sorted(messages, key=council.dag.rows.__getitem__, reverse=True):
+        if found:
+            break
+        if remarks[one].author != proposer and is_editable(comment_text(visit.service, council, one)):
+            add(remarks[one].author, "message", one, read_words(visit.service, council, one))
+    voices = sorted(found.values(), key=lambda voice: (voice.kind != "block", not voice.words))
+    return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], len(messages))
+
+
+def _find_vote_page(visit: Visit, id: bytes) -> str | None:
+    """Return the address of the ballot in which the operation `id` is a vote. None if it is anything else."""
+    envelope = None if id in visit.council.talk.remarks else visit.service.find_envelope(visit.council.id, id)
+    if envelope is None or envelope.operation.kind != "ballot.cast":
+        return None
+    return visit.get_page_path(envelope.operation.body["ballot"])
+
+
+def _list_objections(
+    visit: Visit, id: bytes, ballot: Ballot | None, also: Sequence[bytes]
+) -> Iterator[tuple[bytes, Kind, bytes, str | None]]:
+    """Yield `(member, kind, operation, words)`. Secret votes never appear, and hidden ones not before the count."""
+    service, council = visit.service, visit.council
+    for cast in () if ballot is None else ballot.casts.values():
+        if ballot and cast.choice in ("block", "disagree") and cast in ballot.latest(Membership(cast.voter)):
+            yield ballot.now(Membership(cast.voter)), cast.choice, cast.id, read_vote_reason(service, council, cast.id)
+    statements = [] if ballot is None else list_affected_by_ballot(service, council, visit.names, ballot)
+    if id in council.talk.proposal_of:
+        proposal = locate_version(council, id)[0]
+        kinds = _map_related(visit, id) | dict.fromkeys(also, "disagree")
+        for block in list_blocks(council, id, [one for one in kinds if kinds[one] == "disagree"]):
+            yield block.member, "block", block.cast, read_vote_reason(service, council, block.cast)
+        for block in list_blocks(council, id, kinds) if "earlier" in kinds.values() else ():
+            yield block.member, "earlier", block.cast, read_vote_reason(service, council, block.cast)
+        agree = {member for member, _, basis in list_assents(council, proposal) if basis == (id, "agreed")}
+        for member, said in list_objections(service, council, kinds).items():
+            if member not in agree:
+                yield member, kinds[council.talk.remarks[said].on], said, comment_text(service, council, said)
+        statements = statements if ballot else list_affected_by_proposal(service, council, visit.names, proposal)
+    for one in statements:
+        touch = parse_operation_id(one.touch)
+        yield council.beside.said[touch].author, "affected", touch, one.text
+
+
+def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:
+    """Return the versions whose objections count for this one, so that neither a copy nor an edit gets rid of them."""
+    service, council, dag = visit.service, visit.council, visit.council.dag
+    proposal, version = locate_version(council, id)
+    adopted, bases = council.head.adopted.get(proposal.id), {one.id for one in list_bases(proposal, version)}
+    digest, kinds = compute_wording_digest(service, council, proposal, version), dict[bytes, Kind]()
+    for one in proposal.versions.values():
+        if one.id in council.talk.thread or one.id in map_version_ballots(council):
+            is_recent = adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch
+            if one is version or (digest and digest == compute_wording_digest(service, council, proposal, one)):
+                kinds[one.id] = "disagree"
+            elif is_recent and one.depth < version.depth and (one.id in bases or one.author == version.author):
+                kinds[one.id] = "earlier"
+    return kinds

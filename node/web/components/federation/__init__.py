@@ -1,0 +1,1 @@
+"""Parts of the pages about seats, delegates and endorsements."""

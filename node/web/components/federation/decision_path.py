@@ -1,0 +1,105 @@
+"""Trace how a parent council's question was answered.
+
+The trace starts with what one member wanted, continues with how the member's council voted, and ends with what the
+parent council decided.
+"""
+
+from typing import NamedTuple
+
+from node.api.messages.ballots.vote_counts import format_choice
+from node.api.messages.federation import parent_council as words
+from node.api.messages.federation.seat_status import translate_choice
+from node.api.queries.federation.requested_instructions import list_requested_instructions
+from node.api.schemas.ballots import BallotAnswer, VoterAnswer
+from node.api.schemas.mandates import WordAnswer
+from node.i18n.languages import Language
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.ids import parse_operation_id
+
+
+class PathStep(NamedTuple):
+    """One line in the summary of a parent council's ballot: the reader's choice, our council's vote, or the result.
+
+    words: the sentence to show.
+    address: the page with the details.
+    votes: how each voter voted at this step, by name.
+    """
+
+    words: str
+    address: str | None = None
+    votes: tuple[tuple[str, str], ...] = ()
+
+
+def build_decision_path(
+    visit: Visit, ballot: BallotAnswer, seat: VoterAnswer | None, result_text: str, parent: str
+) -> list[PathStep]:
+    """Return the steps that a page shows to explain how a parent council's ballot was decided.
+
+    They are, in order: the choice that the reader supported, how this council voted, and the overall result.
+
+    seat: this council's entry among the ballot's voters, None if it has none.
+    parent: the parent council's id.
+    """
+    language = get_reader(visit).language
+    proposed = list_requested_instructions(visit.service, visit.council, parse_operation_id(ballot.ballot), visit.me)
+    own_choice = next((choice for choice in proposed if choice.own == "yes"), None) or next(
+        (choice for choice in proposed if choice.own), None
+    )
+    adopted = next((choice for choice in proposed if choice.decided), None)
+    steps = [
+        PathStep(
+            _describe_own_instruction(own_choice, language),
+            None if own_choice is None else _get_item_path(visit, own_choice),
+        )
+    ]
+    if seat is not None and seat.seat is not None:
+        address = f"{visit.path}/federation/{parent}/delegate" if adopted is None else _get_item_path(visit, adopted)
+        steps.append(PathStep(words.describe_seat_vote(seat.seat, language), address))
+    if ballot.endorsement is not None:
+        return [*steps, PathStep(result_text, "#councils")]
+    return [
+        *steps,
+        PathStep(
+            f"{visit.names.council(parse_operation_id(parent))}: {result_text}",
+            None,
+            tuple(_list_votes(ballot, language)),
+        ),
+    ]
+
+
+def _get_item_path(visit: Visit, item: WordAnswer) -> str:
+    return f"{visit.path}/{'b' if item.sort == 'ballot' else 'm'}/{item.id}"
+
+
+def _describe_own_instruction(own_choice: WordAnswer | None, language: Language) -> str:
+    """Describe which choice the reader supported as this council's vote in a parent council.
+
+    own_choice: the proposed choice that the reader answered; None if they answered none.
+    """
+    if own_choice is None:
+        return language.gettext("You did not answer.")
+    choice_text = translate_choice(own_choice.words, language)
+    if own_choice.own != "yes":
+        return language.gettext("You did not want us to say: %(what)s.", what=choice_text)
+    if own_choice.decided:
+        return language.gettext("You said: %(what)s, and so did we.", what=choice_text)
+    return language.ngettext(
+        "You said: %(what)s. %(yes)s of the %(needed)s needed said the same.",
+        "You said: %(what)s. %(yes)s of the %(needed)s needed said the same.",
+        own_choice.yes,
+        what=choice_text,
+        yes=own_choice.yes,
+        needed=own_choice.needed,
+    )
+
+
+def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str]]:
+    """List the votes that were counted in a parent council's ballot: the voter's name, and the choice."""
+    votes = []
+    for entry in ballot.votes:
+        if entry.seat is not None and entry.seat.vote is not None:
+            votes.append((entry.voter.name, translate_choice(entry.seat.vote, language)))
+        elif entry.seat is None and entry.cast is not None and entry.cast.choice is not None and entry.cast.counted:
+            votes.append((entry.voter.name, format_choice(ballot.question, entry.cast.choice, language)))
+    return votes

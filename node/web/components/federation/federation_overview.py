@@ -1,0 +1,99 @@
+"""A federation's communes, computers and upper tier, as its page shows them.
+
+Nothing here reads what happens inside a commune, so a shared host shows what a separate computer would.
+"""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from node.api.messages.people import PeopleNames
+from node.api.queries.federation.federation_state import map_seat_tellers
+from node.api.queries.federation.quiet_seats import list_quiet_seats
+from node.api.queries.federation.seats import find_seat
+from node.web.components.federation.federation_picture import PictureCommune, UpperTier
+from node.web.components.tellers.tellers import TellerStatus, list_teller_status
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.ids import Membership, format_operation_id
+
+
+class SeatRow(NamedTuple):
+    """A member council. reviews: whether it only asks questions about decisions."""
+
+    commune: PictureCommune
+    is_suspended: bool
+    reviews: bool
+
+
+class Counting(NamedTuple):
+    """How many of a federation's tellers there are, and are needed, and those that this computer cannot reach."""
+
+    total: int
+    needed: int
+    absent: list[TellerStatus]
+
+
+class TierRow(NamedTuple):
+    """A council in which the federation has a seat.
+
+    sender: the name of the commune from which the federation's delegate comes; empty if from none.
+    until: the end of that delegate's term in ms; None if there is no delegate.
+    """
+
+    id: str
+    tier: UpperTier
+    sender: str
+    until: int | None
+
+
+def describe_counting(visit: Visit, parent: Council) -> Counting:
+    """Return the state of a federation's tellers, as seen from this computer."""
+    tellers = list_teller_status(visit.hall.local, parent, PeopleNames(visit.service, parent))
+    return Counting(len(tellers), parent.charter.profile().q, [one for one in tellers if not one.reached])
+
+
+def list_seat_rows(visit: Visit, parent: Council) -> list[SeatRow]:
+    """List a federation's member councils by name. Ours is the reader's council, or the one that she represents."""
+    names, quiet = PeopleNames(visit.service, parent), list_quiet_seats(parent, visit.service.clock())
+    ours = visit.me if parent is visit.council else find_seat(parent, visit.council.id)
+    tellers, rows = map_seat_tellers(visit.hall.local, parent), []
+    for seat, link in parent.head.seats.items():
+        commune = _describe_seat(visit, parent, names, seat)
+        status, check = parent.head.members[Membership(seat)].seat, parent.charter.check
+        rows.append(
+            SeatRow(
+                commune._replace(is_ours=seat == ours, is_quiet=seat in quiet, teller=tellers.get(seat)),
+                is_suspended=status is not None and status.suspended,
+                reviews=check is not None and check.id == link.council,
+            )
+        )
+    return sorted(rows, key=lambda row: row.commune.name.casefold())
+
+
+def _describe_seat(visit: Visit, parent: Council, names: PeopleNames, seat: bytes) -> PictureCommune:
+    link, member = parent.head.seats[seat], parent.head.members[Membership(seat)]
+    speaks = bool(member.devices) and member.seat is not None and member.seat.speaks(visit.service.clock())
+    return PictureCommune(names.council(link.council), link.people or 0, has_delegate=speaks)
+
+
+def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
+    """Yield the councils in which a federation has a seat, as far as their logs are on this node."""
+    service = visit.service
+    for id in sorted(parent.head.parents & service.councils.keys()):
+        top = service.councils[id]
+        if (own_seat := find_seat(top, parent.id)) is None:
+            continue
+        names = PeopleNames(service, top)
+        districts = {seat: _describe_seat(visit, top, names, seat) for seat in top.head.seats}
+        others = sorted((one for seat, one in districts.items() if seat != own_seat), key=lambda one: one.name)
+        tier = UpperTier(names.council(id), sum(one.people for one in districts.values()), others)
+        mandate = parent.head.mandates.get(id)
+        if mandate is None or not districts[own_seat].has_delegate:
+            yield TierRow(format_operation_id(id), tier, "", None)
+            continue
+        senders = (
+            PeopleNames(service, parent).council(link.council)
+            for link in parent.head.seats.values()
+            if parent.id in link.mandates and mandate.delegates[0][0] in dict(link.mandates[parent.id].delegates)
+        )
+        yield TierRow(format_operation_id(id), tier, next(senders, ""), mandate.until)

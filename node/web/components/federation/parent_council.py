@@ -1,0 +1,78 @@
+"""A parent council as the members of a member council see it: whether they belong to it, and their delegate."""
+
+from node.api.queries.federation.councils_above import list_questions
+from node.api.queries.federation.mandates import list_mandates
+from node.api.queries.federation.seats import build_seats
+from node.api.queries.federation.unheard_seats import list_unbelieving_parents
+from node.api.queries.federation.upward_proposals import list_upward_proposals
+from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
+from node.api.schemas.upward_proposals import UpwardProposalAnswer
+from node.web.rendering import get_reader
+from node.web.visits import AccessDenied, Visit
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+def describe_missing_vote(visit: Visit, id: bytes, parent: Council | None, name: str) -> str | None:
+    """Return a sentence that says why this council cannot vote in a parent council, or None if it can.
+
+    One such reason is that its application has not been accepted yet.
+
+    parent: the parent council, None if its log is not on this node.
+    id, name: those of the parent council.
+    """
+    language = get_reader(visit).language
+    if id in list_unbelieving_parents(visit.service, visit.council):
+        return language.gettext(
+            "%(words)s has to accept our new counting computers. Tell the delegates there.", words=name
+        )
+    if parent is None:
+        return language.gettext(
+            "We want to join %(council)s. This computer does not know yet whether we have been let in.", council=name
+        )
+    seats, own_id = build_seats(visit.service, parent), format_operation_id(visit.council.id)
+    seat = next((seat for seat in seats.seats if seat.council == own_id), None)
+    if seat is not None and (seat.reviews or seat.suspended):
+        return language.gettext("We can ask questions about what they decide, but have no vote there.")
+    if seat is not None:
+        return None
+    if any(application.council == own_id for application in seats.applications):
+        return language.gettext("%(council)s has our application, but has not let us in yet.", council=name)
+    return language.gettext(
+        "%(council)s has not let us in yet. Next, someone has to hand in our application.", council=name
+    )
+
+
+def find_sitting_delegate(mandate: MandateAnswer) -> DelegateAnswer | None:
+    """Return the delegate who can act under a mandate now, if there is one."""
+    return mandate.delegates[0] if mandate.state == "running" and mandate.delegates and not mandate.void else None
+
+
+def list_waiting_proposals(visit: Visit, parent: str) -> list[UpwardProposalAnswer]:
+    """List the texts that our members have proposed to a parent council, and that our delegate has not taken up."""
+    proposals = list_upward_proposals(visit.service, visit.council)
+    return [one for one in proposals if one.parent == parent and one.state == "waiting"]
+
+
+def get_mandate(visit: Visit, parent: str) -> MandateAnswer:
+    """Return this council's mandate in a parent council. Raises `AccessDenied` if that is none of its parents."""
+    mandate = next((entry for entry in list_mandates(visit.service, visit.council) if entry.parent == parent), None)
+    if mandate is None:
+        raise AccessDenied
+    return mandate
+
+
+def get_parent_ballot(visit: Visit, ballot_id: str) -> tuple[Council, Ballot]:
+    """Return a parent council and its ballot with the id `ballot_id`, if this council has a seat in that ballot.
+
+    Raises `AccessDenied` otherwise, since other ballots are only for the parent council's own members.
+    """
+    if (found := find_parent_ballot(visit, parse_operation_id(ballot_id))) is None:
+        raise AccessDenied
+    return found
+
+
+def find_parent_ballot(visit: Visit, id: bytes) -> tuple[Council, Ballot] | None:
+    """Return the result of `get_parent_ballot`, or None if that would refuse."""
+    return next((found for found in list_questions(visit.service, visit.council) if found[1].id == id), None)

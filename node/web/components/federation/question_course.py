@@ -1,0 +1,164 @@
+"""The course of a federation's question, for its page: the stages, the text, and the answers so far."""
+
+from dataclasses import replace
+from typing import Any, Literal, NamedTuple
+
+from node.api.messages.failure_reasons import describe_failure
+from node.api.messages.federation.parent_council import describe_seat_vote
+from node.api.messages.federation.waiting_details import describe_asked_effect
+from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet
+from node.api.messages.people import PeopleNames
+from node.api.queries.discussion.text_changes import compare_in_thread
+from node.api.queries.federation.councils_above import shares_debate
+from node.api.queries.federation.delegate_votes import asks_member_councils
+from node.api.queries.federation.endorsement_subjects import find_epoch_in_force
+from node.api.queries.federation.endorsements import get_endorsement
+from node.api.queries.federation.federation_questions import (
+    FederationQuestion,
+    find_delegate_assent,
+    find_question_title,
+)
+from node.api.queries.federation.seat_votes import build_seat_vote
+from node.api.schemas.endorsements import EndorsementAnswer
+from node.i18n.languages import Language
+from node.web.components.ballots.voted_texts import make_foreign
+from node.web.components.discussion.change import ChangeView, build_change
+from node.web.components.federation.commune_questions import describe_question
+from node.web.components.federation.question_rows import Mark, describe_stage, find_own_seat, list_marks
+from node.web.visits import Visit
+from protocol.council.council import Council
+
+
+class Step(NamedTuple):
+    """A stage on the way of a question. `stopped`: it got no further."""
+
+    name: str
+    words: str = ""
+    state: Literal["done", "current", "stopped", "ahead"] = "ahead"
+
+
+def describe_course(visit: Visit, parent: Council, question: FederationQuestion) -> dict[str, Any]:
+    """Return the template's values for a question of `parent`, which is the reader's council or one above it."""
+    service, language, vote = visit.service, visit.names.language, question.vote
+    endorsement, is_readable = (
+        _find_endorsement(visit, parent, question),
+        parent is visit.council or shares_debate(parent),
+    )
+    failure = question.referral.failure if question.referral and not question.is_open else None
+    # Inside the federation, the rows also say which answers are on their way or came too late.
+    detailed = [vote, question.asking if parent is visit.council else None] if is_readable else []
+    seat = None if vote is None or question.asking is None else find_own_seat(visit, vote)
+    return {
+        "question": question,
+        "title": find_question_title(service, parent, question),
+        "stage": describe_stage(visit, question),
+        "steps": list_steps(visit, parent, question),
+        "text": endorsement,
+        "marks": list_marks(visit, endorsement.councils) if endorsement and question.asking else [],
+        "consequences": _describe_effect(visit, parent, question) if endorsement is None else endorsement.text,
+        "failure": None if failure is None else describe_failure(failure, language),
+        "delegate_marks": _list_delegate_marks(visit, parent, question) if is_readable else [],
+        "assent": find_delegate_assent(service, parent, visit.council, question),
+        "earlier_vote": vote and seat and describe_seat_vote(build_seat_vote(service, parent, vote, seat), language),
+        "votes": [
+            describe_question(replace(visit, council=parent), one)
+            for one in detailed
+            if one and asks_member_councils(one)
+        ],
+    }
+
+
+def _list_delegate_marks(visit: Visit, parent: Council, question: FederationQuestion) -> list[Mark]:
+    names, ours = PeopleNames(visit.service, parent), (visit.me, *parent.branch.seats_of(visit.council.id))
+    marks = [
+        Mark(names.person(id).name, "yes" if id in question.assents else "deciding", None, id in ours)
+        for id, member in parent.head.members.items()
+        if member.seat is None or not member.seat.suspended
+    ]
+    return sorted(marks, key=lambda mark: (mark.state != "yes", mark.name.casefold()))
+
+
+def _find_endorsement(visit: Visit, parent: Council, question: FederationQuestion) -> EndorsementAnswer | None:
+    if question.asking is not None:
+        return get_endorsement(visit.service, parent, question.asking.id)
+    if question.referral is not None:
+        return get_endorsement(visit.service, parent, question.referral.reason)
+    return get_endorsement(visit.service, parent, question.id) if question.id in parent.head.waiting() else None
+
+
+def _describe_effect(visit: Visit, parent: Council, question: FederationQuestion) -> str | None:
+    if question.proposal is not None or question.effect is None or not question.needs_communes:
+        return None
+    sheet = build_sheet(visit.service, parent, question.effect.data())
+    return describe_asked_effect(AskedEffect(sheet), visit.names.language)
+
+
+async def build_question_text(visit: Visit, parent: Council, question: FederationQuestion) -> ChangeView:
+    """Return the version that a question is about. Once it is in force, it is compared with the one that it replaced."""
+    change = make_foreign(await build_change(replace(visit, council=parent), question.id))
+    if question.is_open or (link := find_epoch_in_force(parent, question.id)) is None:
+        return change
+    old = next(one["replaces"] for one in link.effects if one["kind"] == "in-force" and one["version"] == question.id)
+    found = None if old is None else await compare_in_thread(visit.service, parent, old, question.id)
+    return change._replace(differences=found, why=None, lookalike=None, discarded=None)
+
+
+def list_first_steps(language: Language, proposer: str, *, needs_communes: bool) -> list[Step]:
+    """List the stages of a commune's text that its delegate has not taken up yet."""
+    return [
+        Step(language.gettext("Proposed"), language.gettext("by %(name)s", name=proposer), "current"),
+        Step(language.gettext("Delegates"), language.gettext("not yet")),
+        *([Step(language.gettext("Communes"))] if needs_communes else []),
+        Step(language.gettext("In force")),
+    ]
+
+
+def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> list[Step]:
+    """List the stages of a question. Those of the communes are left out if the delegates decide alone."""
+    language, names = visit.names.language, PeopleNames(visit.service, parent)
+    proposer = names.council(question.relays.parent) if question.relays else names.person(question.proposer).name
+    steps = [
+        Step(language.gettext("Proposed"), language.gettext("by %(name)s", name=proposer), "done"),
+        _build_delegates_step(language, question),
+    ]
+    if not question.needs_communes:
+        return [*steps, Step(language.gettext("Decided"), "", "current" if question.stage == "decided" else "ahead")]
+    endorsement, last = _find_endorsement(visit, parent, question), Step(language.gettext("In force"))
+    if question.stage in ("in force", "replaced") and endorsement is not None and endorsement.since is not None:
+        date = language.date(endorsement.since, visit.service.clock())
+        last = Step(
+            last.name,
+            language.gettext("from %(date)s", date=date),
+            "current" if question.stage == "in force" else "done",
+        )
+    elif question.is_open:
+        last = Step(last.name, language.gettext("not yet"))
+    return [*steps, _build_communes_step(language, question, endorsement), last]
+
+
+def _build_delegates_step(language: Language, question: FederationQuestion) -> Step:
+    name, number = language.gettext("Delegates"), len(question.assents)
+    if question.stage in ("delegates", "voting"):
+        return Step(name, language.gettext("answer now"), "current")
+    if question.relays is not None:
+        return Step(name, language.gettext("passed on"), "done")
+    if question.entry is None and question.stage != "decided":
+        return Step(
+            name, language.gettext("no") if question.stage == "refused" else language.gettext("no result"), "stopped"
+        )
+    if question.entry is None or "assents" not in question.entry:
+        return Step(name, language.gettext("by a vote"), "done")
+    return Step(name, language.ngettext("%(number)s said yes", "%(number)s said yes", number, number=number), "done")
+
+
+def _build_communes_step(language: Language, question: FederationQuestion, answers: EndorsementAnswer | None) -> Step:
+    name = language.gettext("Communes")
+    if question.subject is None:
+        return Step(name)
+    if question.stage == "communes":
+        is_asked = answers is not None and answers.state == "asked"
+        return Step(name, language.gettext("answer now") if is_asked else language.gettext("are next"), "current")
+    if answers is None or question.stage == "lapsed":
+        return Step(name, language.gettext("no result"), "stopped")
+    words = language.ngettext("%(number)s said yes", "%(number)s said yes", answers.endorsed, number=answers.endorsed)
+    return Step(name, words, "stopped" if question.stage == "refused" else "done")

@@ -1,0 +1,51 @@
+"""What the pages offer a delegate who wants a decision about a seat, or about the time for answers."""
+
+from typing import Final, Literal, NamedTuple
+
+from node.api.messages.federation.referrals import find_waiting
+from node.api.queries.ballots.ballots import is_open
+from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, find_way
+from node.api.queries.motions.motion_drafts import build_motion_plan
+from node.web.visits import Visit
+from protocol.codec import encode
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
+from protocol.council.voting.ballot_terms import get_notice_period
+from protocol.ids import format_operation_id
+
+_EXTRA_DAYS: Final = 2
+"""Added to the notice, which only begins when the tellers get the ballot."""
+
+
+class SeatProposal(NamedTuple):
+    """The next step towards a decision, for seat_proposal.html.
+
+    step: `motion` or `ballot` to start one, `open` if one is at `page`, `waiting` if the communes are being asked.
+    effect: as hex CBOR.
+    days: how long a ballot lasts.
+    """
+
+    step: Literal["motion", "ballot", "open", "waiting"]
+    effect: str = ""
+    days: int = 0
+    page: str = ""
+
+
+def plan_seat_proposal(visit: Visit, margin: FederationMargin | None, effect: SeatDecision) -> SeatProposal | None:
+    """Return the next step for a member of a federation, or None if the decision could not pass.
+
+    margin: None if no seat has a vote, so that the members in person decide alone.
+    """
+    council, amendment = visit.council, visit.council.head.amendment
+    if (way := "motion" if margin is None else find_way(council, margin, effect)) is None:
+        return None
+    waiting_charter = None if amendment is None or amendment.returned else amendment.charter.data()
+    if find_waiting(council, effect) or (isinstance(effect, CharterChange) and effect.charter == waiting_charter):
+        return SeatProposal("waiting")
+    for ballot in council.box.running.values():
+        if read_effect(ballot.body.effect) == effect and is_open(visit.service, council, ballot):
+            return SeatProposal("open", page=f"b/{format_operation_id(ballot.id)}")
+    if way == "motion" and (motions := build_motion_plan(council, effect, visit.me, visit.service.clock()).motions):
+        return SeatProposal("open", page=f"m/{motions[0]}")
+    days = get_notice_period(effect, council.charter) // 86_400 + _EXTRA_DAYS
+    return SeatProposal(way, encode(effect.data()).hex(), days)

@@ -1,0 +1,1 @@
+"""Parts of the pages about members, their devices, and joining."""

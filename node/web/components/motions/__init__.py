@@ -1,0 +1,1 @@
+"""Parts of the pages about motions, decisions and the charter."""

@@ -1,0 +1,1 @@
+"""Parts of the pages about tellers and what they signed."""
