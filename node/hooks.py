@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from litestar.types import ControllerRouterHandler
     from trio_typing import TaskStatus
 
+    from node.api.pending.feature import Feature
     from node.api.schemas.news import NewsAnswer
     from node.api.schemas.nodes import CouncilLine
     from node.client import Client
@@ -42,7 +43,6 @@ if TYPE_CHECKING:
     from node.demo.people import Neighbour, OperationBatch
     from node.home.config import Config
     from node.i18n.languages import Language
-    from node.pending.feature import Feature
     from node.support.isolated_tasks import FaultCounter
     from node.transport.host import Host
     from node.web.components.guests import Guest, GuestLine

@@ -5,9 +5,9 @@ She can switch between these councils on the pages.
 
 from collections.abc import Iterator
 
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.federation.mandates import list_delegate_seats
 from node.api.schemas.pending import TurnAnswer
-from node.pending.inbox import list_inbox_items
 from node.web.visits import Visit
 
 

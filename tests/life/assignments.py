@@ -61,7 +61,7 @@ def call_task(c: Commune, who: str, on: bytes, how: int) -> None:
 class AssignmentsFeature(Feature):
     """The simulated assignments: members take on decided tasks, give them up, or report that they are done."""
 
-    of = ("node.pending.assignments",)
+    of = ("node.api.pending.assignments",)
     usual = (
         "Ada propose; Ada call_task 1; Ben agree 1; Cyd agree 1; Cyd take_on 1; Ada look_again 1; Ada a_day - 4; Cyd done 1",
         "Ada propose; Ben agree 1; Cyd agree 1; Cyd take_on 1; Ben call_rule 1; Ada a_day - 4",

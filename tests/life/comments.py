@@ -67,7 +67,7 @@ def untouch(c: Commune, who: str, on: bytes, _: int) -> None:
 class CommentsFeature(Feature):
     """The simulated discussions: members write, delete and hide comments, and say that a vote affects them strongly."""
 
-    of = ("node.pending.assignments", "node.pending.ballots")
+    of = ("node.api.pending.assignments", "node.api.pending.ballots")
     usual = (
         "Ada propose; Ben remark 1; Cyd fold 2; Ben unfold 2; Dov unfold 2",
         "Ada ask; Ben vote 1; Cyd touch 1; Ben vote 1 1",

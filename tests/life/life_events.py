@@ -139,7 +139,7 @@ def on(c: Commune, _: str, __: bytes, ___: int) -> None:
 class LifeEvents(Feature):
     """Simulated events in people's lives: they leave, are away, are offline, or lose a phone."""
 
-    of = ("node.pending.key_renewals",)
+    of = ("node.api.pending.key_renewals",)
     usual = (
         "Ada new_phone; Ben away; Ben back",
         "Ada second_phone; Ada propose; Ada other_phone; Ben agree 2; Ada disagree 2; Ada agree 2",

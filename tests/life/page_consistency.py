@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from node.api.messages.people import PeopleNames
+from node.api.pending.registry import list_debts, list_pending_items
 from node.api.queries.ballots.ballots import list_running_ballots
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.discussion.proposals import list_open_proposals
@@ -14,7 +15,6 @@ from node.api.queries.motions.motions import list_motions
 from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
 from node.features.till.queries import build_common_fund
-from node.pending.registry import list_debts, list_pending_items
 from protocol.council.units import MINUTES
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune

@@ -229,7 +229,7 @@ def let_guests_read(c: Commune, who: str, _: bytes, __: int) -> None:
 class SuggestionsFeature(Feature):
     """The simulated work on a text: members suggest changes, take them in, and propose and agree to other versions."""
 
-    of = ("node.pending.proposals",)
+    of = ("node.api.pending.proposals",)
     usual = (
         "Ada propose_fees; Ben agree 1; Dov part; Cyd suggest_change 1 1; Ada take_in 1; Dov suggest_change 1 2; Dov meet; Ada take_in 1; Ben still_agree 1; Dov agree 1",
         "Ada propose_fees; Ben suggest_change 1 1; Cyd like 2; Ada answer_suggestion 2; Cyd propose_suggestion 2; Ben withdraw_suggestion 2; Ben agree 5; Dov agree 5",

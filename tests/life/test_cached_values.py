@@ -11,6 +11,10 @@ import msgspec
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.api.pending import proposals as pending_proposals
+from node.api.pending.feature import CouncilSnapshot
+from node.api.pending.inbox import list_inbox_items
+from node.api.pending.registry import list_debts, list_pending_items
 from node.api.queries import cache
 from node.api.queries.ballots import ballots
 from node.api.queries.ballots.votes import map_own_votes
@@ -31,10 +35,6 @@ from node.features.till.queries import build_common_fund
 from node.features.till.surplus_queries import build_effort
 from node.features.year.queries import get_last_contributions, get_period_sums
 from node.i18n.languages import load_language
-from node.pending import proposals as pending_proposals
-from node.pending.feature import CouncilSnapshot
-from node.pending.inbox import list_inbox_items
-from node.pending.registry import list_debts, list_pending_items
 from node.support.hook_registry import feature_modules
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import WaitingOperation

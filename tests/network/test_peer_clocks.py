@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.pending.feature import CouncilSnapshot
+from node.api.pending.feature import CouncilSnapshot
 from node.run import read_clock
 from tests.attacks.councils import found_with_members
 from tests.small_councils import Teller, World, small_charter

@@ -7,10 +7,7 @@ from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple
 
 from node import hooks
-from node.features.accounts.amounts_messages import format_duration
-from node.features.accounts.corrected_entries_queries import find_reversed_entry
-from node.i18n.languages import gettext_noop
-from node.pending.feature import (
+from node.api.pending.feature import (
     ActionRequest,
     CouncilSnapshot,
     Feature,
@@ -19,6 +16,9 @@ from node.pending.feature import (
     QuickAnswer,
     Responsibility,
 )
+from node.features.accounts.amounts_messages import format_duration
+from node.features.accounts.corrected_entries_queries import find_reversed_entry
+from node.i18n.languages import gettext_noop
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.operations.accounts import Entry

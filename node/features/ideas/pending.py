@@ -8,10 +8,10 @@ from typing import Final
 
 from node import hooks
 from node.api.messages.discussion.attachments import title_text
+from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.ideas.messages import describe_number
 from node.features.ideas.queries import get_last_part, is_withdrawn, list_people, read_state
 from node.i18n.languages import gettext_noop
-from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id
 
 _DAY: Final = 86_400_000  # ms

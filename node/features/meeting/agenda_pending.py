@@ -7,12 +7,12 @@ from node.api.messages.discussion.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.messages.status import SHARES_NOTE
+from node.api.pending.feature import PendingItem
+from node.api.pending.registry import list_pending_items
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
-from node.pending.feature import PendingItem
-from node.pending.registry import list_pending_items
 from protocol.council.council import Council
 from protocol.council.operations.meetings import Point
 from protocol.ids import format_operation_id, parse_operation_id

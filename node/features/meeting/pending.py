@@ -4,6 +4,15 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
+from node.api.pending.feature import (
+    NO_MEMBERS,
+    ActionRequest,
+    CouncilSnapshot,
+    Feature,
+    ItemKind,
+    PendingItem,
+    Responsibility,
+)
 from node.features.meeting.messages import format_time_and_place
 from node.features.meeting.queries import (
     MAX_DELAY,
@@ -19,15 +28,6 @@ from node.features.meeting.queries import (
 from node.features.meeting.schemas import MeetingLine
 from node.i18n.languages import gettext_noop
 from node.parsing.dates import day_start, today
-from node.pending.feature import (
-    NO_MEMBERS,
-    ActionRequest,
-    CouncilSnapshot,
-    Feature,
-    ItemKind,
-    PendingItem,
-    Responsibility,
-)
 from protocol.council.household.meetings import Meeting
 from protocol.ids import format_operation_id
 

@@ -5,10 +5,7 @@ from typing import Final
 
 from node import hooks
 from node.api.messages.discussion.attachments import title_text
-from node.features.order.messages import TOO_LATE
-from node.features.order.queries import is_billed, list_active_orders, list_participants, list_unbilled_amounts
-from node.i18n.languages import gettext_noop
-from node.pending.feature import (
+from node.api.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -17,6 +14,9 @@ from node.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.features.order.messages import TOO_LATE
+from node.features.order.queries import is_billed, list_active_orders, list_participants, list_unbilled_amounts
+from node.i18n.languages import gettext_noop
 from protocol.council.household.orders import Order
 from protocol.ids import format_operation_id
 

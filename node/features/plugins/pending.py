@@ -6,8 +6,8 @@ from functools import partial
 from hashlib import sha256
 
 from node import hooks
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.plugins.queries import CouncilView
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.plugins.interface import Pending, PendingFunction, Plugin
 from node.plugins.loading import load_plugins, run_isolated
 from node.support.calendar_time import LAST_CALENDAR_TIME

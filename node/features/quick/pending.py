@@ -8,9 +8,9 @@ from typing import Final
 
 from node import hooks
 from node.api.messages.discussion.attachments import title_text
+from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.features.quick.queries import list_asked_members
 from node.i18n.languages import gettext_noop
-from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id
 
 

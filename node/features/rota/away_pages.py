@@ -6,9 +6,9 @@ from datetime import date
 from typing import NamedTuple
 
 from node import hooks
+from node.api.pending.registry import list_responsibilities
 from node.hooks import AnswerForm
 from node.parsing.dates import today
-from node.pending.registry import list_responsibilities
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import Membership, format_operation_id

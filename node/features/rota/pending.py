@@ -6,16 +6,7 @@ from typing import Final
 
 from node import hooks
 from node.api.messages.discussion.attachments import proposal_title
-from node.features.rota.queries import (
-    count_needed_shifts,
-    list_changed_shifts,
-    list_possible_shifts,
-    list_proposed_lists,
-    list_requested_shifts,
-)
-from node.i18n.languages import gettext_noop
-from node.parsing.dates import day_start
-from node.pending.feature import (
+from node.api.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -25,6 +16,15 @@ from node.pending.feature import (
     QuickAnswer,
     Responsibility,
 )
+from node.features.rota.queries import (
+    count_needed_shifts,
+    list_changed_shifts,
+    list_possible_shifts,
+    list_proposed_lists,
+    list_requested_shifts,
+)
+from node.i18n.languages import gettext_noop
+from node.parsing.dates import day_start
 from protocol.council.household.rota import RotaOperation, Shift
 from protocol.council.household.rota_lists import get_shift_list_period, list_shifts
 from protocol.council.operations.rota import ShiftList

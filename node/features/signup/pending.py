@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from typing import Final
 
 from node import hooks
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
 from node.api.queries.motions.redundant_actions import list_absent_members
 from node.features.signup.messages import name_slot
 from node.features.signup.offer import LoadedSignupList
 from node.features.signup.queries import get_end, list_coming_offers
 from node.i18n.languages import gettext_noop
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
 
 _PAGE: Final = "signup/{id}"
 _ORGANISER_LEFT: Final = gettext_noop("This is cancelled, because %(name)s has left. It was planned for %(words)s.")

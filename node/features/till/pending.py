@@ -8,11 +8,7 @@ from functools import partial
 from typing import Final
 
 from node import hooks
-from node.features.accounts.common_fund import find_movement
-from node.features.accounts.entries_pending import list_unconfirmed_entries
-from node.features.till.queries import list_unpaid_claims
-from node.i18n.languages import gettext_noop
-from node.pending.feature import (
+from node.api.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -22,6 +18,10 @@ from node.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.features.accounts.common_fund import find_movement
+from node.features.accounts.entries_pending import list_unconfirmed_entries
+from node.features.till.queries import list_unpaid_claims
+from node.i18n.languages import gettext_noop
 from protocol.council.accounting.permissions import TREASURER, is_treasurer_office
 from protocol.council.units import is_money
 from protocol.ids import parse_operation_id
@@ -87,7 +87,7 @@ def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     """Yield a reminder that the council's founder is its treasurer, if it has money entries and has chosen no other.
 
-    `node/pending/motions.py` covers treasurers who were chosen.
+    `node/api/pending/motions.py` covers treasurers who were chosen.
     """
     book, head = snapshot.council.book, snapshot.council.head
     has_treasurer = any(is_treasurer_office(office) and holders for office, holders in head.offices.items())

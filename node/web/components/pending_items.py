@@ -7,13 +7,13 @@ from node.api.messages import status
 from node.api.messages.motions.motion_details import format_short_question
 from node.api.messages.overview import format_inbox_headline
 from node.api.messages.reader_context import Reader, StatusText
+from node.api.pending.registry import list_pending_items, load_item_kinds
 from node.api.queries.federation.federation_start import can_start
 from node.api.queries.federation.seats import list_missing_rules
 from node.api.queries.members.margin import list_quiet_members
 from node.api.queries.motions.lost_assents import list_lost_assents
 from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.pending import TurnAnswer
-from node.pending.registry import list_pending_items, load_item_kinds
 from node.web.delegate_roles import list_all_pending, list_group_visits, list_parent_visits
 from node.web.opened_pages import get_page_key
 from node.web.rendering import get_reader

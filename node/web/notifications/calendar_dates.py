@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 from node import hooks
 from node.api.messages.discussion.attachments import proposal_title
+from node.api.pending.inbox import list_votes_to_cast
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.federation.mandates import list_delegate_seats
 from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
-from node.pending.inbox import list_votes_to_cast
 from protocol.council.council import Council
 from protocol.council.operations.annotations import Undertake
 from protocol.ids import Membership, parse_operation_id

@@ -3,7 +3,7 @@
 from litestar import Response, get
 
 from node.api.messages.members.consequences import list_leaving_consequences
-from node.pending.leaving import list_forfeited_votes, list_unsettled_items
+from node.api.pending.leaving import list_forfeited_votes, list_unsettled_items
 from node.web.auth.key_export import find_export_command
 from node.web.delegate_roles import list_group_visits
 from node.web.rendering import get_reader, render_page, render_public_page

@@ -12,15 +12,15 @@ from litestar.params import FromPath
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.discussion.attachments import list_ballot_files
 from node.api.messages.motions.motion_details import describe_open_motion
+from node.api.pending.ballots import build_vote_requests
+from node.api.pending.inbox import list_inbox_items
+from node.api.pending.leaving import list_unsettled_items
 from node.api.queries.ballots import ballots
 from node.api.queries.ballots.proxies import is_barred
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.schemas import FileAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.pending import TurnAnswer
-from node.pending.ballots import build_vote_requests
-from node.pending.inbox import list_inbox_items
-from node.pending.leaving import list_unsettled_items
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballots.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
 from node.web.components.ballots.voted_texts import (

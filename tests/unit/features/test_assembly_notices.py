@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.api.messages.reader_context import Reader
-from node.pending.inbox import list_inbox_items
+from node.api.pending.inbox import list_inbox_items
 from node.web.notifications import chat_messages, email_digests
 from node.web.notifications.chat_rooms import ChatRoom
 from protocol.ids import format_operation_id

@@ -8,12 +8,12 @@ import pytest
 from msgspec.structs import replace
 
 from node.api.messages.people import short_key
+from node.api.pending.registry import list_pending_items
 from node.api.queries.ballots.ballots import is_open
 from node.api.queries.discussion.proposals import build_proposal_answer
 from node.api.queries.motions.assent_operations import build_assent_plan
 from node.cli.actions.discussion.proposals import check_not_reserved
 from node.errors import Refused
-from node.pending.registry import list_pending_items
 from protocol.codec import decode
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.assembly.elections import build_election_choice, build_election_terms

@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.api.pending.inbox import list_inbox_items
+from node.api.pending.registry import get_member_actions
 from node.features.money.queries import build_money
 from node.features.money.schemas import MoneyAnswer, PartAnswer
 from node.features.year.messages import format_report
 from node.features.year.queries import get_period_sums
 from node.i18n.languages import Language
-from node.pending.inbox import list_inbox_items
-from node.pending.registry import get_member_actions
 from protocol.ids import format_operation_id
 from tests.account_entries import confirm_entries, record_bill, write_entry
 from tests.attacks.councils import membership

@@ -6,10 +6,10 @@ import pytest
 import trio
 import trio.testing
 
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.federation.seats import build_seats
 from node.councils.council_service import CouncilService
 from node.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
-from node.pending.inbox import list_inbox_items
 from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application, read_application
 from node.storage.store import Store

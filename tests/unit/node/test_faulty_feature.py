@@ -10,11 +10,11 @@ import pytest
 
 from node import hooks
 from node.api.messages import status
+from node.api.pending import inbox, registry
 from node.api.queries import news
 from node.api.queries.motions import decisions
 from node.api.queries.news import list_news
 from node.hooks import AnswerForm
-from node.pending import inbox, registry
 from node.support.hook_registry import ListHook
 from protocol.ids import format_operation_id
 from tests.life.stories import commune_after

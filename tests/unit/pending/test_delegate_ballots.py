@@ -9,8 +9,8 @@ import pytest
 
 from node.api.messages import status
 from node.api.messages.reader_context import Reader
+from node.api.pending.inbox import list_votes_to_cast
 from node.api.queries.ballots.ballots import build_ballot_answer
-from node.pending.inbox import list_votes_to_cast
 from protocol.ids import format_operation_id
 from tests.federation_ballots import YES, FederationBallot
 from tests.federations import build_mandate, decide

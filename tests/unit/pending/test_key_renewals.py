@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from node.api.pending.inbox import list_inbox_items
+from node.api.pending.registry import get_member_actions
 from node.i18n.languages import Language
-from node.pending.inbox import list_inbox_items
-from node.pending.registry import get_member_actions
 from node.web.auth.new_phones import NewPhone
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest

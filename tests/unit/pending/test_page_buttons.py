@@ -1,4 +1,4 @@
-"""Tests: a page offers exactly the actions that `node/pending/` and the features declare: to do something, and to
+"""Tests: a page offers exactly the actions that `node/api/pending/` and the features declare: to do something, and to
 withdraw it.
 """
 
@@ -9,9 +9,9 @@ from typing import Final, NamedTuple
 
 import pytest
 
+from node.api.pending.registry import get_member_actions, load_features, load_item_kinds
+from node.api.pending.registry import list_pending_items as all_open
 from node.features.meeting.queries import get_stage
-from node.pending.registry import get_member_actions, load_features, load_item_kinds
-from node.pending.registry import list_pending_items as all_open
 from protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.life.feature_registry import USUAL

@@ -4,13 +4,13 @@ from itertools import count
 
 import pytest
 
+from node.api.pending.inbox import list_inbox_items
+from node.api.pending.registry import get_member_actions
 from node.api.queries.federation.seat_repair import QUIET_MS, build_repair
 from node.api.queries.federation.seats import build_seats
 from node.api.queries.federation.unheard_seats import list_believable_epochs
 from node.councils.lost_epochs import list_lost_epochs
 from node.federation.seat_applications import build_application
-from node.pending.inbox import list_inbox_items
-from node.pending.registry import get_member_actions
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers

@@ -10,11 +10,11 @@ from node.api.messages.discussion.attachments import (
     proposal_title,
 )
 from node.api.messages.discussion.current_text import find_current_text
+from node.api.pending.ballots import list_allowed_openers
 from node.api.queries.ballots import ballots
 from node.api.schemas import FileAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.hooks import FormDefaults
-from node.pending.ballots import list_allowed_openers
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.voting.ballot import Ballot

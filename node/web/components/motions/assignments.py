@@ -6,10 +6,10 @@ from node.api.messages import status
 from node.api.messages.motions.assignments import describe_assignment, describe_review
 from node.api.messages.motions.frozen_labels import find_rule_label
 from node.api.messages.reader_context import StatusText
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.motions.rules_and_tasks import find_subject, get_author
 from node.api.schemas.annotations import UndertakingAnswer
 from node.parsing.dates import today
-from node.pending.inbox import list_inbox_items
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import format_operation_id

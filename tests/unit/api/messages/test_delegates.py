@@ -4,8 +4,8 @@ from node.api.messages import status
 from node.api.messages.motions.motion_details import format_motion_question, list_motion_consequences
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.pending.inbox import list_inbox_items
 from node.i18n.languages import load_language
-from node.pending.inbox import list_inbox_items
 from protocol.council.epoch.transition import leave_message
 from protocol.council.operations.seats import Mandated
 from protocol.keys import LEAVE_DOMAIN, sign

@@ -5,7 +5,7 @@ import pytest
 from node.api.messages import status
 from node.api.messages.ballots.strongly_affected import describe_affected, describe_affected_votes
 from node.api.messages.reader_context import Reader
-from node.pending.inbox import list_inbox_items
+from node.api.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode

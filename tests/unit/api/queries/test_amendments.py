@@ -4,13 +4,13 @@ import pytest
 
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import Reader
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.discussion.drafts import is_draft
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.discussion.proposals import build_proposal_answer
 from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
 from node.cli.actions.motions.text_assents import ChosenVersion, present_version
 from node.i18n.languages import Language
-from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.life.commune import MemoryService

@@ -6,10 +6,10 @@ import pytest
 
 from node.api.messages.motions.assignments import describe_assignment
 from node.api.messages.reader_context import Reader
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.motions.decisions import list_decisions
 from node.api.schemas.annotations import UndertakingAnswer
 from node.parsing.dates import day_start, today
-from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall

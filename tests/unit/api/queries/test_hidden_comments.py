@@ -5,8 +5,8 @@ Summaries and file names are shown with the proposal.
 
 import pytest
 
+from node.api.pending.inbox import list_inbox_items
 from node.api.schemas import CommentAnswer
-from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall

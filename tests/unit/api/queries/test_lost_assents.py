@@ -9,13 +9,13 @@ from node.api.messages import status
 from node.api.messages.json_data import effect_data
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import Reader
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries import councils
 from node.api.queries.discussion.proposals import list_proposals
 from node.api.queries.motions.assent_operations import build_assent_plan
 from node.api.queries.motions.committees import build_coming_state, list_committees
 from node.api.queries.motions.motions import build_motion_answer as shown
 from node.api.queries.motions.related_items import list_related_items
-from node.pending.inbox import list_inbox_items
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from tests.small_councils import Person

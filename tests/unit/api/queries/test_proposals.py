@@ -8,6 +8,7 @@ import pytest
 from node.api.messages import status
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import Reader
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.discussion import proposals
 from node.api.queries.members.signed_operations import build_signed_operations
 from node.api.queries.motions.assent_operations import build_assent_plan, build_version_plan
@@ -18,7 +19,6 @@ from node.api.schemas import ProposalAnswer
 from node.councils.council_service import CouncilService
 from node.councils.visitor_view import VisitorView
 from node.errors import Refused
-from node.pending.inbox import list_inbox_items
 from node.storage.store import Store
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id

@@ -4,9 +4,9 @@ import pytest
 
 from node.api.messages.audience_language import audience_language
 from node.api.messages.federation.repeated_endorsements import describe_repetition
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.federation.binding_decisions import list_endorsement_results
 from node.api.queries.federation.endorsements import build_endorsements, get_endorsement
-from node.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
 from tests.endorsing_federations import found_commune, found_federation
 from tests.page_client import open_pages

@@ -8,9 +8,9 @@ import pytest
 
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
+from node.api.pending.inbox import list_inbox_items
 from node.api.queries.news import list_news
 from node.councils.scheduled_returns import find_return_time, schedule_return
-from node.pending.inbox import list_inbox_items
 from node.web.pages import paper_votes
 from node.web.search_index import SearchIndex
 from protocol.ids import format_operation_id

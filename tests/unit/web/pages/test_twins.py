@@ -7,12 +7,12 @@ import pytest
 from node.api.messages.json_data import is_same_effect
 from node.api.messages.people import PeopleNames
 from node.api.messages.status import SHARES_NOTE
+from node.api.pending.registry import list_pending_items
 from node.api.queries.federation.instructions import list_proposed_instructions
 from node.api.queries.motions.assent_operations import build_assent_plan
 from node.api.queries.motions.motions import list_motions
 from node.api.queries.motions.twins import group_twins
 from node.home.keystore import NodeKeys
-from node.pending.registry import list_pending_items
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.delegate_federations import read_part

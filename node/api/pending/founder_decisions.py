@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.api.queries.federation.founder_decisions import describe_lone_decisions, list_lone_decisions
 from node.api.queries.federation.seats import find_seat
 from node.i18n.languages import gettext_noop
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
 

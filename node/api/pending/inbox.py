@@ -9,11 +9,11 @@ from datetime import tzinfo
 from typing import Final
 
 from node.api.messages.people import PeopleNames
+from node.api.pending.feature import ActionRequest, PendingItem
+from node.api.pending.registry import find_open_requests, load_item_kinds
 from node.api.schemas import PersonAnswer
 from node.api.schemas.pending import TurnAnswer
 from node.councils.visitor_view import CouncilSource
-from node.pending.feature import ActionRequest, PendingItem
-from node.pending.registry import find_open_requests, load_item_kinds
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.ballots.old_assemblies import find_alarm_end, map_outdated_results
 from node.i18n.languages import gettext_noop
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import format_operation_id
 
 _ALARM: Final = gettext_noop("An assembly voted on “%(words)s” under rules that we had given up.")

@@ -13,12 +13,12 @@ from pkgutil import iter_modules
 from typing import Any, Literal, NamedTuple
 from weakref import WeakKeyDictionary
 
-import node.pending
+import node.api.pending
 from node import hooks
 from node.api.messages.audience_language import audience_language
+from node.api.pending.feature import CouncilSnapshot, Debt, Feature, ItemKind, PendingItem, Responsibility
 from node.api.schemas.pending import TurnAnswer
 from node.councils.visitor_view import CouncilSource
-from node.pending.feature import CouncilSnapshot, Debt, Feature, ItemKind, PendingItem, Responsibility
 from protocol.council.council import Council
 from protocol.ids import Membership
 
@@ -79,10 +79,11 @@ _ITEM_CACHE: "WeakKeyDictionary[object, dict[tuple[object, ...], _CachedItems]]"
 def load_features() -> Mapping[str, Feature]:
     """Import the modules that supply members' open votes, questions and tasks, and return module name -> `FEATURE`.
 
-    These are the modules in `node/pending/`, and each feature's `pending.py`.
+    These are the modules in `node/api/pending/`, and each feature's `pending.py`.
     """
     core_modules = [
-        import_module(f"{node.pending.__name__}.{module.name}") for module in iter_modules(node.pending.__path__)
+        import_module(f"{node.api.pending.__name__}.{module.name}")
+        for module in iter_modules(node.api.pending.__path__)
     ]
     core = {module.__name__: module.FEATURE for module in core_modules if hasattr(module, "FEATURE")}
     return {**core, **hooks.pending_items.by_module}

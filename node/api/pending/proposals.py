@@ -11,6 +11,16 @@ from weakref import WeakKeyDictionary
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.discussion.comment_texts import comment_text
 from node.api.messages.motions.objections import list_objected_proposals, list_objections, parse_objection
+from node.api.pending.ballots import list_allowed_openers
+from node.api.pending.feature import (
+    NO_MEMBERS,
+    ActionRequest,
+    CouncilSnapshot,
+    Feature,
+    ItemKind,
+    MemberSet,
+    PendingItem,
+)
 from node.api.queries.ballots.text_votes import MAX_VOTE_WAIT_MS, find_deciding_vote, list_open_votes
 from node.api.queries.discussion.alternatives import Wording, list_bases
 from node.api.queries.discussion.amendments import Carried
@@ -18,8 +28,6 @@ from node.api.queries.discussion.drafts import is_draft
 from node.api.queries.discussion.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.api.queries.discussion.suggestions import list_unanswered_suggestions
 from node.i18n.languages import gettext_noop
-from node.pending.ballots import list_allowed_openers
-from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, MemberSet, PendingItem
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from node.api.messages.people import PeopleNames
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.api.queries.federation.federation_margin import FederationMargin
 from node.api.queries.federation.federation_warnings import describe_shortage, list_federations
 from node.api.queries.federation.mandates import list_delegate_seats
@@ -17,7 +18,6 @@ from node.api.queries.federation.unheard_seats import (
     list_unbelieving_parents,
 )
 from node.i18n.languages import gettext_noop
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.council.operations.seats import Believe
 from protocol.ids import format_operation_id
 

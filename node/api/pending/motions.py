@@ -11,14 +11,7 @@ from node import hooks
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.motions.objections import list_objections
 from node.api.messages.phrases import format_task
-from node.api.queries.ballots.already_voted import PriorVotes
-from node.api.queries.federation.parent_membership import find_prior_join_motion, get_shared_page
-from node.api.queries.federation.seat_repair import find_repair
-from node.api.queries.members.margin import find_return, list_outdated_signers
-from node.api.queries.motions.obsolete_motions import find_superseded_reason
-from node.api.queries.motions.twins import group_twins, list_own_assents
-from node.i18n.languages import gettext_noop
-from node.pending.feature import (
+from node.api.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
@@ -28,6 +21,13 @@ from node.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.api.queries.ballots.already_voted import PriorVotes
+from node.api.queries.federation.parent_membership import find_prior_join_motion, get_shared_page
+from node.api.queries.federation.seat_repair import find_repair
+from node.api.queries.members.margin import find_return, list_outdated_signers
+from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.twins import group_twins, list_own_assents
+from node.i18n.languages import gettext_noop
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt, Rekey, Remove

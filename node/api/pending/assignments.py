@@ -8,13 +8,13 @@ from datetime import date, timedelta
 from typing import Final
 
 from node.api.messages.discussion.attachments import proposal_title
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.discussion.hidden_comments import list_appeals
 from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions, list_contributors_since
 from node.api.queries.motions.rules_and_tasks import find_subject, is_rule
 from node.i18n.languages import gettext_noop
 from node.parsing.dates import day_start
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem, Responsibility
 from protocol.council.operations.annotations import Undertake
 from protocol.ids import format_operation_id
 

@@ -5,12 +5,12 @@ from typing import Final
 
 from node.api.messages.motions.motion_details import preview_assent_count
 from node.api.messages.motions.objections import list_objections
+from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.api.queries import councils
 from node.api.queries.ballots.already_voted import PriorVotes
 from node.api.queries.federation.federation_start import can_start
 from node.api.schemas import PersonAnswer
 from node.i18n.languages import gettext_noop
-from node.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.council.operations.kinds import Admit
 from protocol.ids import format_operation_id, parse_operation_id
 

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.api.queries.federation.mandates import list_delegate_seats
 from node.api.queries.federation.upward_proposals import list_upward_proposals
 from node.i18n.languages import gettext_noop
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.ids import parse_operation_id
 
 _ASKING_PERIOD: Final = 30 * 86_400_000

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.i18n.languages import gettext_noop
-from node.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from protocol.council.operations.kinds import Rekey
 from protocol.ids import format_operation_id
 

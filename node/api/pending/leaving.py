@@ -4,10 +4,10 @@ from datetime import tzinfo
 from typing import NamedTuple
 
 from node.api.messages.people import PeopleNames
+from node.api.pending.feature import Debt, QuickAnswer
+from node.api.pending.registry import list_debts, list_pending_items, list_responsibilities
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
-from node.pending.feature import Debt, QuickAnswer
-from node.pending.registry import list_debts, list_pending_items, list_responsibilities
 from protocol.council.council import Council
 from protocol.ids import Membership
 
