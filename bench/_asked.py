@@ -21,7 +21,7 @@ from protocol.council.operations.annotations import SayInApp
 from protocol.council.operations.orders import OpenOrder
 from protocol.council.units import MINUTES
 from protocol.ids import format_operation_id
-from tests.page_client import PageClient
+from tests.support.pages.page_client import PageClient
 
 __all__ = ["MeasuredRequest", "find_revised_proposal", "list_requests", "send_get"]
 

@@ -11,9 +11,9 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import OPERATION_KINDS, Effect, node_message
 from protocol.council.operations.members import program_message, revocation_message
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
-from tests.assembly_evenings import RULES
-from tests.federations import make_delegate
-from tests.small_councils import Person, Teller, seed
+from tests.support.assemblies.assembly_evenings import RULES
+from tests.support.councils.small_councils import Person, Teller, seed
+from tests.support.federations.federations import make_delegate
 
 _Body = Callable[[Repeater], Fields]
 _ID: Final = bytes(32)

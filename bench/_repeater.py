@@ -12,9 +12,15 @@ from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, R
 from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import PART, VERSION, Content, Envelope, decode_header
-from tests.assembly_evenings import RULES, SHARED_RULES
-from tests.federations import build_application, decide, epochs_from, found_test_commune, pack_epochs
-from tests.small_councils import Person, World, attachment
+from tests.support.assemblies.assembly_evenings import RULES, SHARED_RULES
+from tests.support.councils.small_councils import Person, World, attachment
+from tests.support.federations.federations import (
+    build_application,
+    decide,
+    epochs_from,
+    found_test_commune,
+    pack_epochs,
+)
 from tests.vectors.council_histories import PunctualWitness
 
 Fields = dict[str, Any]

@@ -4,7 +4,7 @@ import gc
 from time import process_time
 from typing import Any
 
-from tests.concurrent_logs import CASES, Reader, simultaneous_admissions
+from tests.support.councils.concurrent_logs import CASES, Reader, simultaneous_admissions
 
 
 def run(quick: bool) -> dict[str, Any]:

@@ -30,7 +30,7 @@ from node.features.accounts.common_fund import TILL, make_entry_lines
 from node.storage.store import Store
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.units import MINUTES
-from tests.page_client import PageClient, open_pages
+from tests.support.pages.page_client import PageClient, open_pages
 
 __all__ = ["run", "table"]
 

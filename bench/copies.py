@@ -21,7 +21,7 @@ from bench._presses import time_votes
 from bench._years import Commune
 from node.web.static_files import load_static_text
 from protocol.ids import format_operation_id
-from tests.phone_copies import LogInMemory, Server, serve
+from tests.support.pages.phone_copies import LogInMemory, Server, serve
 
 __all__ = ["ONLY_BY_NAME", "run", "table"]
 

@@ -21,11 +21,11 @@ from time import perf_counter
 from typing import Any, Final
 
 from node.demo.village import free_ports
-from tests.node_processes import NodeProcess
 from tests.pages.gateways import NAME, PROGRAM, moot, offer_name, run_gateway
 from tests.pages.halls import BEN, SETTINGS, RunningHall, run_hall
 from tests.pages.raw_requests import open_connection, sign_in_headers
-from tests.tls_certificates import create_certificate
+from tests.support.nodes.node_processes import NodeProcess
+from tests.support.services.tls_certificates import create_certificate
 
 __all__ = ["run", "table"]
 

@@ -19,8 +19,8 @@ from typing import Any
 import psutil
 import trio
 
-from tests.large_votes import LargeVote
-from tests.page_client import open_pages
+from tests.support.councils.large_votes import LargeVote
+from tests.support.pages.page_client import open_pages
 
 __all__ = ["run", "table"]
 

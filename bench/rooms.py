@@ -18,8 +18,8 @@ from typing import Any, Final
 import trio
 
 from protocol.ids import parse_operation_id
-from tests.hosts import HostHome, host_council, load_ballot, make_voting_council
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.hosts import HostHome, host_council, load_ballot, make_voting_council
 
 __all__ = ["run", "table"]
 

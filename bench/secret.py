@@ -28,8 +28,8 @@ from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, de
 from protocol.log.operation import Content, Draft, Envelope
 from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
-from tests.node_processes import NodeProcess
-from tests.secret_ballots import MemoryKeys
+from tests.support.councils.secret_ballots import MemoryKeys
+from tests.support.nodes.node_processes import NodeProcess
 
 __all__ = ["run", "table"]
 

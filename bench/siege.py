@@ -23,8 +23,8 @@ from node.transport import Host, HostSettings, open_host
 from protocol.ids import format_node_key
 from tests.network.councils import HALL, all_envelopes, keys_of, make_people
 from tests.network.hostile_peers import BESIEGERS, AttackTarget
-from tests.node_processes import NodeProcess
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
+from tests.support.nodes.node_processes import NodeProcess
 
 __all__ = ["run", "table"]
 

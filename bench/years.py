@@ -40,7 +40,7 @@ from protocol.errors import Refusal
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
-from tests.page_client import PageClient, open_pages
+from tests.support.pages.page_client import PageClient, open_pages
 
 __all__ = ["ONLY_BY_NAME", "run", "table"]
 

@@ -4,8 +4,8 @@ from typing import Any
 
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.log.operation import Content
-from tests.federations import build_application, build_mandate, epochs_from, pack_epochs
-from tests.small_councils import Person, Teller, attachment, small_charter
+from tests.support.councils.small_councils import Person, Teller, attachment, small_charter
+from tests.support.federations.federations import build_application, build_mandate, epochs_from, pack_epochs
 from tests.vectors.council_histories import replace_tellers
 
 from .logs import Log

@@ -8,7 +8,7 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SECRET_RULES, SHARES_RULES, Charter, create_charter
 from protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 from .communes import apply_for_seat, ask_communes, instruct, list_seats
 from .events import agree, join, leave, lose_phone, use_paper

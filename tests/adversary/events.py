@@ -5,7 +5,7 @@ from typing import Any
 from protocol.council.operations.members import leave_message, revocation_message
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.attacks.councils import new_tellers
-from tests.federations import build_mandate
+from tests.support.federations.federations import build_mandate
 
 from .communes import decide_below, list_seats
 from .plots import PAPER, move

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from random import Random
 
-from tests.operation_delivery import deliver
+from tests.support.councils.operation_delivery import deliver
 
 from .councils import endorse_all
 from .events import lose_phone

@@ -11,8 +11,8 @@ from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.log.operation import Content, Draft
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import new_tellers
-from tests.secret_ballots import encrypt_vote
-from tests.small_councils import Person, attachment, build_epoch_operation, public_key
+from tests.support.councils.secret_ballots import encrypt_vote
+from tests.support.councils.small_councils import Person, attachment, build_epoch_operation, public_key
 
 from .communes import choose_answers, instruct
 from .logs import Log

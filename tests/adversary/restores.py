@@ -10,10 +10,10 @@ from typing import Any, NamedTuple
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import copy_council, new_tellers
-from tests.federations import build_mandate, submit_application
-from tests.operation_delivery import deliver
-from tests.restored_councils import carry_all, sign_effects
-from tests.small_councils import Person, Teller, small_charter
+from tests.support.councils.operation_delivery import deliver
+from tests.support.councils.restored_councils import carry_all, sign_effects
+from tests.support.councils.small_councils import Person, Teller, small_charter
+from tests.support.federations.federations import build_mandate, submit_application
 from tests.vectors.council_histories import replace_tellers
 from tests.vectors.door_cases import MAJORITIES, DoorCases
 from tests.vectors.rule_cases import ADA, BEN

@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 from protocol.codec import decode, encode
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
 from protocol.log.operation import Content, Envelope
-from tests.secret_ballots import MemoryKeys
-from tests.small_councils import Person, Teller
+from tests.support.councils.secret_ballots import MemoryKeys
+from tests.support.councils.small_councils import Person, Teller
 from tests.vectors.council_histories import accept_anyway
 
 from .diary import Diary

@@ -7,7 +7,7 @@ import pytest
 
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.council.rules import NEWEST_RULES
-from tests.repetitions import repetitions
+from tests.support.harness.repetitions import repetitions
 
 from .councils import Setting, prepare
 from .plots import plot_anything, plot_choice, plot_election, plot_motion, plot_replacement

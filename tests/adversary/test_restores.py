@@ -9,7 +9,7 @@ from protocol.council.federation.carried_epochs import CarriedEpochPool, _is_sig
 from protocol.council.federation.seat_votes import Standpoints
 from protocol.council.federation.seats import absorb_carried_epochs
 from protocol.light_client.epoch_link import read_resumed_epochs
-from tests.repetitions import repetitions
+from tests.support.harness.repetitions import repetitions
 
 from .restores import play_restores
 

@@ -14,8 +14,8 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 from protocol.log.operation import PART, Content
 from tests.attacks.councils import new_tellers
-from tests.federations import make_delegate
-from tests.small_councils import Invitation, attachment, public_key, seed
+from tests.support.councils.small_councils import Invitation, attachment, public_key, seed
+from tests.support.federations.federations import make_delegate
 
 from .communes import apply_for_seat, list_seats, lose_teller
 from .logs import Log

@@ -11,7 +11,7 @@ from inspect import signature
 import pytest
 
 from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION, Rules
-from tests.small_councils import default_rules
+from tests.support.councils.small_councils import default_rules
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

@@ -15,8 +15,8 @@ from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.ids import Membership
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Envelope
-from tests.operation_delivery import build_replica, comparable_state
-from tests.small_councils import Person, Teller, World, build_epoch_operation, small_charter
+from tests.support.councils.operation_delivery import build_replica, comparable_state
+from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, small_charter
 
 __all__ = [
     "QuorumWorld",

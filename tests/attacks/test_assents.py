@@ -11,7 +11,7 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
 from protocol.council.rules import Rules
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import decide
 
 from .councils import found_with_members, leave, membership, remove, revoke

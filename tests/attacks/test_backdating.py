@@ -5,8 +5,16 @@ from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
 from protocol.council.rules import Rules
 from protocol.keys import derive_public_key
-from tests.operation_delivery import deliver
-from tests.small_councils import Invitation, Person, Teller, World, broken_rule, build_epoch_operation, seed
+from tests.support.councils.operation_delivery import deliver
+from tests.support.councils.small_councils import (
+    Invitation,
+    Person,
+    Teller,
+    World,
+    broken_rule,
+    build_epoch_operation,
+    seed,
+)
 
 from .councils import copy_council, forge_epoch, found_with_members, membership, new_tellers, remove
 

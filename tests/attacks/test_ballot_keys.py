@@ -3,8 +3,8 @@
 import pytest
 
 from protocol.council.charter import SECRET_RULES
-from tests.real_charters import DAY, PLAIN
-from tests.secret_ballots import SecretCouncil
+from tests.support.councils.real_charters import DAY, PLAIN
+from tests.support.councils.secret_ballots import SecretCouncil
 
 
 @pytest.fixture

@@ -10,11 +10,11 @@ from protocol.council.federation.adopted_texts import EndorsementReply
 from protocol.council.operations.seats import Instruct, Suspend
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import membership
-from tests.delegate_federations import DELEGATE_DEVICE, DelegateFederation
-from tests.endorsing_federations import TieredWorld, found_commune, found_federation
-from tests.federations import VALLEY, build_mandate, found_parent
-from tests.former_tellers import copy_world
-from tests.real_charters import EarlyWitness
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.real_charters import EarlyWitness
+from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation
+from tests.support.federations.federations import VALLEY, build_mandate, found_parent
 from tests.vectors.council_histories import accept_anyway, cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.versions("folkmoot/7")

@@ -20,7 +20,7 @@ from protocol.light_client.survey_sums import read_certified_sums
 from protocol.light_client.trace_leg import read_traced_council
 from protocol.log.operation import MAX_PARTS, Content, Draft, Envelope, decode_envelope
 from protocol.tellers.signatures import pack_signatures
-from tests.small_councils import World, attachment
+from tests.support.councils.small_councils import World, attachment
 from tests.unit.councils.test_branch_evidence import start_service
 from tests.unit.light_client.test_survey_sums import CHOICES, SURVEY, run_survey
 

@@ -8,10 +8,10 @@ from protocol.council.rules import NEWEST_RULES
 from protocol.council.teller_tasks.accepting_lots import find_lot_fault
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.ballot import Ballot
-from tests.federation_ballots import FederationBallot
-from tests.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
-from tests.small_assemblies import CYD, DOV, MINUTE, AssemblyCouncil, build_item
-from tests.step_counter import count_instructions
+from tests.support.assemblies.small_assemblies import CYD, DOV, MINUTE, AssemblyCouncil, build_item
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
+from tests.support.federations.federation_ballots import FederationBallot
+from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot
 
 

@@ -8,8 +8,9 @@ from protocol.ids import digest
 from protocol.log.operation import MAX_DEPS
 from protocol.tellers.agreement import NIL_VALUE
 from protocol.tellers.agreement_steps import PREVOTE, Timeouts
-from tests.federation_ballots import NODE, SIMPLE, YES
-from tests.federations import (
+from tests.support.councils.four_tellers import DAY, DELAY, HALLS, HOUR, MINUTE, Network, use_up_rounds
+from tests.support.federations.federation_ballots import NODE, SIMPLE, YES
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -19,7 +20,6 @@ from tests.federations import (
     found_test_commune,
     seat_council,
 )
-from tests.four_tellers import DAY, DELAY, HALLS, HOUR, MINUTE, Network, use_up_rounds
 
 from .councils import found_with_members, membership
 

@@ -13,8 +13,8 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Malformed
 from protocol.keys import OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Content
-from tests.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
+from tests.support.harness.table_tests import for_each_row
 
 from .councils import found_with_members
 

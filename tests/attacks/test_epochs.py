@@ -18,8 +18,8 @@ from protocol.council.membership.roll import Member
 from protocol.council.operation_outcomes import EpochEntered, InsertedOperation, RefusedOperation, WaitingOperation
 from protocol.ids import Membership
 from protocol.log.operation import Content, Draft, Envelope
-from tests.operation_delivery import comparable_state, deliver
-from tests.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
+from tests.support.councils.operation_delivery import comparable_state, deliver
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
 
 from .councils import copy_council, forge_epoch, found_with_members, insert_signed_epoch, remove
 

@@ -10,8 +10,8 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.log.operation import Content
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import found_with_members
-from tests.four_tellers import DELAY, HALLS, HOUR, MINUTE, Network
-from tests.small_councils import seed
+from tests.support.councils.four_tellers import DELAY, HALLS, HOUR, MINUTE, Network
+from tests.support.councils.small_councils import seed
 from tests.vectors.council_histories import cast_in_ballot
 
 EARLY, CHOSEN = seed("early"), seed("chosen")

@@ -11,8 +11,8 @@ from protocol.council.rules import Rules
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
 from protocol.log.operation import MAX_DEPS, Content, Envelope
-from tests.small_councils import Person, Teller, World
-from tests.step_counter import count_instructions
+from tests.support.councils.small_councils import Person, Teller, World
+from tests.support.harness.step_counter import count_instructions
 
 from .councils import copy_council, found_with_members, leave, membership
 

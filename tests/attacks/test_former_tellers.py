@@ -8,10 +8,10 @@ from protocol.council.teller_tasks.withheld_epochs import is_next_epoch_withheld
 from protocol.log.operation import Content
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import copy_council, new_tellers, revoke
-from tests.former_tellers import LAST_WITHOUT_DOOR, GrownStreet, copy_world
-from tests.operation_delivery import comparable_state
-from tests.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN
-from tests.small_councils import Person, Teller
+from tests.support.councils.former_tellers import LAST_WITHOUT_DOOR, GrownStreet, copy_world
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN
+from tests.support.councils.small_councils import Person, Teller
 from tests.vectors.council_histories import charter_change, decide, replace_tellers, run_tellers
 
 ONE_OF_FOUR = (None, *FOUR_TELLERS[1:])

@@ -4,11 +4,19 @@ import pytest
 
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES, TELLER_PROFILES
 from tests.attacks.councils import new_tellers
-from tests.former_tellers import copy_world
-from tests.real_charters import DAY, HOUR, PLAIN, Street, build_adoption, build_hosted_charter, build_setup_charter
-from tests.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
-from tests.small_councils import Person, Teller
-from tests.unseen_decisions import accept_choice, vote_unseen
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.real_charters import (
+    DAY,
+    HOUR,
+    PLAIN,
+    Street,
+    build_adoption,
+    build_hosted_charter,
+    build_setup_charter,
+)
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.councils.unseen_decisions import accept_choice, vote_unseen
 from tests.vectors.council_histories import cast_in_ballot, charter_change
 
 pytestmark = [pytest.mark.slow, pytest.mark.versions(NEWEST_RULES)]

@@ -5,10 +5,10 @@ import pytest
 from protocol.council.charter import NEWEST_RULES
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import Valley
-from tests.federations import decide as decide_at_once
-from tests.real_charters import DAY, HOUR
-from tests.restored_councils import back_up, build_resume
-from tests.small_councils import Teller
+from tests.support.councils.real_charters import DAY, HOUR
+from tests.support.councils.restored_councils import back_up, build_resume
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federations import decide as decide_at_once
 from tests.vectors.council_histories import charter_change
 
 pytestmark = [pytest.mark.slow, pytest.mark.versions(NEWEST_RULES)]

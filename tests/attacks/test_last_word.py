@@ -5,10 +5,10 @@ import pytest
 from protocol.council.charter import UnknownRules
 from protocol.council.operations.seats import Join, Suspend
 from tests.attacks.councils import leave, membership, new_tellers
-from tests.delegate_federations import DelegateFederation
-from tests.endorsing_federations import found_commune, found_federation
-from tests.federations import VALLEY, build_mandate, submit_application
-from tests.small_councils import Person, Teller
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.federations import VALLEY, build_mandate, submit_application
 from tests.vectors.council_histories import open_ballot, run_tellers
 
 pytestmark = pytest.mark.versions("folkmoot/7")

@@ -8,9 +8,9 @@ from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks import accepting_ballots
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, new_tellers
-from tests.real_charters import DAY, HOUR, PLAIN, Street, build_adoption, build_setup_charter
-from tests.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
-from tests.small_councils import Person, Teller
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_adoption, build_setup_charter
+from tests.support.councils.small_councils import Person, Teller
 from tests.vectors.council_histories import cast_in_ballot, charter_change, decide
 
 pytestmark = pytest.mark.versions(NEWEST_RULES)

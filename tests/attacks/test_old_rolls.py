@@ -9,12 +9,20 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.council.voting.roll_changes import RollChanges
 from tests.attacks.councils import copy_council, leave, membership, revoke
-from tests.councils_v4 import readmit
-from tests.former_tellers import BARN, LAST_WITHOUT_DOOR, GrownStreet, copy_world
-from tests.operation_delivery import comparable_state
-from tests.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN, Street, build_adoption, build_hosted_charter
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.changing_rolls import readmit
+from tests.support.councils.former_tellers import BARN, LAST_WITHOUT_DOOR, GrownStreet, copy_world
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.real_charters import (
+    DAY,
+    FOUR_TELLERS,
+    HOUR,
+    PLAIN,
+    Street,
+    build_adoption,
+    build_hosted_charter,
+)
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.vectors.chosen_people import choose, sign_acceptance
 from tests.vectors.council_histories import _enrol, charter_change, decide, run_tellers
 

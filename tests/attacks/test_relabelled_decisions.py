@@ -4,7 +4,7 @@ import pytest
 
 from node.api.messages.motions.frozen_labels import find_file_naming
 from node.api.queries.motions.rules_and_tasks import is_rule
-from tests.real_charters import PLAIN, Street, build_setup_charter
+from tests.support.councils.real_charters import PLAIN, Street, build_setup_charter
 
 
 class Offer:

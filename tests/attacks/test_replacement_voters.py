@@ -9,8 +9,8 @@ from protocol.council.epoch.signatures import count_needed_signers
 from protocol.council.membership.roll import SeatStatus
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
 from tests.attacks.councils import sign_new_teller
-from tests.former_tellers import LAST_WITHOUT_DOOR
-from tests.small_councils import broken_rule
+from tests.support.councils.former_tellers import LAST_WITHOUT_DOOR
+from tests.support.councils.small_councils import broken_rule
 from tests.vectors.door_cases import SIX, DoorCases, found_with_four_voters
 
 

@@ -6,8 +6,8 @@ from itertools import permutations
 
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.operation import Envelope
-from tests.operation_delivery import build_replica, comparable_state
-from tests.small_councils import Person, World
+from tests.support.councils.operation_delivery import build_replica, comparable_state
+from tests.support.councils.small_councils import Person, World
 
 from .councils import found_with_members, remove, revoke
 from .test_assents import second_device

@@ -10,8 +10,8 @@ from protocol.council.epoch.signatures import sign_epoch, sign_replacement
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, WaitingOperation
 from protocol.ids import Digest
 from protocol.log.operation import Envelope
-from tests.operation_delivery import comparable_state, deliver
-from tests.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
+from tests.support.councils.operation_delivery import comparable_state, deliver
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
 
 from .councils import copy_council, found_with_members, membership, new_tellers, remove
 from .test_assents import second_device

@@ -9,7 +9,7 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message, node_message
 from protocol.council.rules import Rules
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, derive_public_key, sign
-from tests.small_councils import Person, Teller, World, attachment, broken_rule, seed
+from tests.support.councils.small_councils import Person, Teller, World, attachment, broken_rule, seed
 
 from .councils import found_with_members, leave, membership, new_tellers, remove, revoke
 

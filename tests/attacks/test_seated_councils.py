@@ -12,7 +12,8 @@ from protocol.light_client.mandate import MAX_DELEGATES
 from protocol.light_client.roll import MAX_PEOPLE, read_roll
 from protocol.log.operation import MAX_PARTS
 from tests.attacks.councils import forge_epoch
-from tests.federations import (
+from tests.support.councils.small_councils import Person, World, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_application,
     build_mandate,
@@ -28,7 +29,6 @@ from tests.federations import (
     roll_bytes,
     seat_council,
 )
-from tests.small_councils import Person, World, seed
 
 NODE = seed("node", "mill 0")
 Epoch = tuple[bytes, bytes, bytes | None]

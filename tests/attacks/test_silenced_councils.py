@@ -3,9 +3,9 @@
 import pytest
 
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from tests.delegate_federations import DelegateFederation
-from tests.federation_ballots import SIMPLE, YES, FederationBallot
-from tests.federations import VALLEY, decide
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
+from tests.support.federations.federations import VALLEY, decide
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = pytest.mark.versions("folkmoot/7")

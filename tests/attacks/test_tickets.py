@@ -8,7 +8,7 @@ from protocol.council.operation_outcomes import InsertedOperation, KnownOperatio
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Draft, Envelope
-from tests.small_councils import Invitation, Person, World, broken_rule, seed
+from tests.support.councils.small_councils import Invitation, Person, World, broken_rule, seed
 
 from .councils import copy_council, found_with_members, leave, remove
 

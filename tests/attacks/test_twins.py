@@ -4,8 +4,8 @@ import pytest
 
 from protocol.council.rules import Rules
 from tests.attacks.councils import found_with_members, membership, revoke
-from tests.councils_v3 import V3World, cashier_effect
-from tests.federations import build_mandate, decide, found_parent, found_test_commune
+from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune
 from tests.vectors.council_histories import cast_in_ballot
 
 

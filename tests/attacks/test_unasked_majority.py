@@ -4,8 +4,8 @@ import pytest
 
 from protocol.council.operations import kinds
 from tests.attacks.councils import copy_council, leave
-from tests.real_charters import DAY, HOUR, PLAIN, Street
-from tests.small_councils import small_charter
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street
+from tests.support.councils.small_councils import small_charter
 
 LOT = {"rule": "sortition/1", "options": ["Oak", "Elm"]}
 

@@ -65,7 +65,7 @@ from tests.network.libp2p_hosts import (
     request_echo,
     run_hosts,
 )
-from tests.small_councils import World, seed, small_charter
+from tests.support.councils.small_councils import World, seed, small_charter
 
 from . import samples
 from .target import Target, Try

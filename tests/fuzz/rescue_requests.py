@@ -9,9 +9,9 @@ from typing import Any
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from tests.network.councils import HALL, keys_of
-from tests.page_client import PageClient, open_pages
-from tests.rescues import ask_directly, begin_rescue, open_empty, replace_teller
-from tests.small_councils import Person, wire
+from tests.support.councils.small_councils import Person, wire
+from tests.support.pages.page_client import PageClient, open_pages
+from tests.support.pages.rescues import ask_directly, begin_rescue, open_empty, replace_teller
 
 from . import samples
 from .target import Target, Try

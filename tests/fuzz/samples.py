@@ -7,7 +7,7 @@ from typing import Any
 
 from protocol.errors import Malformed
 from protocol.log.operation import decode_envelope
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
 
 __all__ = [
     "ADA",

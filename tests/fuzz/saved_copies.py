@@ -5,8 +5,8 @@ from contextlib import asynccontextmanager
 from functools import cache
 from pathlib import Path
 
-from tests.phone_copies import PhoneFailure, run_phones
-from tests.saved_copies import build_council, pack_copy, read_copy
+from tests.support.pages.phone_copies import PhoneFailure, run_phones
+from tests.support.pages.saved_copies import build_council, pack_copy, read_copy
 
 from .target import Target, Try
 

@@ -19,9 +19,9 @@ from protocol.keys import OPERATION_DOMAIN, derive_public_key, sign
 from protocol.light_client.epoch_link import EpochLink, follow_epoch
 from protocol.log.operation import Envelope, decode_envelope
 from tests.attacks.councils import copy_council, forge_epoch
-from tests.federations import VALLEY, build_mandate, epochs_of, pack_seals
-from tests.reviewed_federations import ReviewedFederation
-from tests.small_councils import Person, Teller, World, seed
+from tests.support.councils.small_councils import Person, Teller, World, seed
+from tests.support.federations.federations import VALLEY, build_mandate, epochs_of, pack_seals
+from tests.support.federations.reviewed_federations import ReviewedFederation
 
 from . import samples
 from .target import Target, Try

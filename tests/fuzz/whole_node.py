@@ -26,7 +26,7 @@ from protocol.ids import format_node_key
 from protocol.keys import NODE_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Content, Draft
 from tests.network.councils import HALL, keys_of
-from tests.small_councils import Person, World, seed
+from tests.support.councils.small_councils import Person, World, seed
 
 from . import samples
 from .signed_operations import _signed, _value

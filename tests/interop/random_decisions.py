@@ -4,7 +4,7 @@ from random import Random
 from typing import Any, Final
 
 from protocol.council.voting.ballot import Ballot
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.vectors.door_cases import SIX, DoorCases
 from tests.vectors.rule_cases import ADA, adoption_effect, office_effect
 from tests.vectors.waiting_cases import PARENT, WaitingCases, build_upward

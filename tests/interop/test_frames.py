@@ -15,7 +15,7 @@ from node.transport import HostSettings, open_host
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from tests.network.councils import GUARD, run_node_of, submit, wait_until_in_sync
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 ROOT = Path(__file__).parents[2]
 VECTOR = json.loads((ROOT / "tests/vectors/frames.json").read_text("utf-8"))

@@ -18,14 +18,14 @@ from node.serialization.log_export import LogHead, pack_content, pack_log
 from protocol.council.council import Council
 from protocol.council.rules import RULES_BY_VERSION
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
-from tests.assembly_evenings import AssemblyEvening
-from tests.conflicting_decisions import RIVALS
-from tests.convened_evenings import ConvenedEvening
-from tests.council_steps import STEPS, play_steps
 from tests.interop.random_decisions import play_council, play_federation
-from tests.operation_delivery import build_replica
 from tests.property.test_assembly_rounds import random_rounds
-from tests.repetitions import repetitions
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
+from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.councils.conflicting_decisions import RIVALS
+from tests.support.councils.council_steps import STEPS, play_steps
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.harness.repetitions import repetitions
 from tests.unit.council.assembly.test_random_evenings import random_events
 from tests.vectors.annotations import annotations_history
 from tests.vectors.chosen_people import group_history

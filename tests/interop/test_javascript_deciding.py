@@ -11,7 +11,7 @@ from folkmoot.testing import people
 
 from node.demo.village import Home
 from scripts.npm import assemble
-from tests.example_programs import QUICK, export_key, run_program
+from tests.support.nodes.example_programs import QUICK, export_key, run_program
 
 pytestmark = [
     pytest.mark.long,

@@ -33,7 +33,7 @@ from tests.network.councils import (
     write_operation,
 )
 from tests.network.libp2p_hosts import ECHO, echo, host_settings, request_echo, run_hosts, wait_for_peer_event
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
 
 # A second worker would use js-libp2p while the first is still installing it.
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.oracle, pytest.mark.xdist_group("js-libp2p")]

@@ -16,7 +16,7 @@ from node.api.schemas import OperationAnswer
 from node.serialization.key_offers import DeviceOffer
 from scripts.npm import assemble, pack
 from scripts.typescript_types import TOOLS, run_tool
-from tests.example_programs import EXAMPLES, check_delegate_app
+from tests.support.nodes.example_programs import EXAMPLES, check_delegate_app
 from tests.vectors.make import FOLDER
 
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")

@@ -13,8 +13,8 @@ from tests.attacks.councils import new_tellers
 from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction
 from tests.life.life_events import enrol, has_phone
-from tests.operation_delivery import build_replica
-from tests.small_councils import Person, Teller, build_epoch_operation, public_key
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.small_councils import Person, Teller, build_epoch_operation, public_key
 
 __all__ = ["TellerEvents"]
 

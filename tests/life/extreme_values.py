@@ -12,7 +12,7 @@ from protocol.council.operations.base import LATEST
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.log.operation import MAX_CONTENTS, Content
 from tests.life.commune import Commune, ImpossibleAction
-from tests.small_councils import attachment
+from tests.support.councils.small_councils import attachment
 
 __all__ = ["SIGNING_TIMES", "Author"]
 

@@ -21,7 +21,7 @@ from tests.life.life_events import LifeEvents
 from tests.life.motions import MotionsFeature
 from tests.life.phone_checks import PhoneObserver, list_results
 from tests.life.stories import Start, Step, _choose, _do, format_steps, parse_steps
-from tests.phone_copies import Phone, run_phones
+from tests.support.pages.phone_copies import Phone, run_phones
 
 __all__ = ["follow_commune"]
 

@@ -8,7 +8,7 @@ from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, LEAVE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 __all__ = ["LifeEvents"]
 

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from protocol.ids import format_operation_id
 from tests.life.commune import Commune
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.pages.page_client import PageClient, open_pages
 
 __all__ = ["find_broken_pages", "serve_pages"]
 

@@ -32,7 +32,7 @@ from tests.life.proposal_model import (
 )
 from tests.life.signed_texts import CALLED_DECIDED, is_decided, list_lines, list_plan_versions
 from tests.life.text_signing import list_signed
-from tests.page_client import PageClient
+from tests.support.pages.page_client import PageClient
 
 __all__ = ["find_misleading_pages"]
 

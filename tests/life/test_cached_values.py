@@ -43,7 +43,7 @@ from protocol.log.operation import decode_envelope
 from tests.life.commune import DAY, Commune, MemoryService, TranslatedService
 from tests.life.page_links import serve_pages
 from tests.life.stories import Start, _choose, _do, parse_steps
-from tests.operation_delivery import assert_consistent, build_replica
+from tests.support.councils.operation_delivery import assert_consistent, build_replica
 from tests.vectors.make import FOLDER
 
 

@@ -9,7 +9,7 @@ from protocol.council.federation import waiting_effects
 from tests.life.door_model import count_verdicts, find_wrong_verdicts
 from tests.life.parent_council import list_wrong_waits
 from tests.life.stories import commune_after, usual_start
-from tests.log_replays import assert_replays_agree
+from tests.support.councils.log_replays import assert_replays_agree
 
 REMOVAL = "Ada ask_out Dov; Ada most_vote 1"
 NEW_TELLER = "Ada let_count; Ben agree 3; Cyd agree 3"

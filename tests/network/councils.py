@@ -14,7 +14,7 @@ from node.support.peer_addresses import parse_address
 from node.testing import address, node_at, settled
 from protocol.council.council import Council
 from protocol.log.operation import Content, Draft, select_inline_contents
-from tests.small_councils import Person, Teller, World, attachment, seed, wire
+from tests.support.councils.small_councils import Person, Teller, World, attachment, seed, wire
 
 __all__ = [
     "GUARD",

@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home
-from tests.node_processes import ROOT, NodeProcess
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home
+from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 from .councils import GUARD

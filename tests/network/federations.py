@@ -8,9 +8,9 @@ from typing import Any
 from node.run import Node, read_clock
 from node.testing import settled
 from protocol.council.council import Council
-from tests.endorsing_federations import TieredWorld
-from tests.federations import VALLEY
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.endorsing_federations import TieredWorld
+from tests.support.federations.federations import VALLEY
 
 from .councils import all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
 

@@ -13,9 +13,9 @@ from typing import Any
 
 from node.serialization.log_export import check_log
 from node.storage.store import Store
-from tests.homes import Home
 from tests.network.killed_nodes import signer_of, start_node, write_until_stopped
 from tests.network.read_only_disk import run_on_worn_disk
+from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 

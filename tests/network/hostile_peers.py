@@ -21,7 +21,7 @@ from node.transport import Host, HostError, HostSettings, Stream, StreamError, o
 from protocol.ids import format_node_key
 from protocol.keys import OPERATION_DOMAIN, sign
 from protocol.log.operation import Draft, Envelope, decode_header
-from tests.small_councils import Person, seed
+from tests.support.councils.small_councils import Person, seed
 
 from .libp2p_hosts import connect_intruder, encode_multistream, open_tcp
 from .test_gossipsub import gossip_as, signed_nonsense

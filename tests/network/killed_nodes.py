@@ -29,7 +29,7 @@ from node.serialization.log_export import check_log
 from node.storage.store import Store
 from protocol.council.operations.kinds import Comment
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.homes import CHEAP, PASSPHRASE, Home, MemberPair, RunningNode, found_together, run_in_thread
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, MemberPair, RunningNode, found_together, run_in_thread
 from tests.warm_moot import PreloadedMoot
 
 __all__ = ["KillReport", "main", "signer_of", "start_node", "write_until_stopped"]

@@ -14,8 +14,8 @@ from node.run import Node
 from node.testing import address
 from node.transport import HostSettings, Stream, open_host
 from protocol.codec import decode, encode
-from tests.node_processes import ROOT
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
+from tests.support.nodes.node_processes import ROOT
 
 __all__ = ["send_envelopes"]
 

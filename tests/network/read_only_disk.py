@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from node.client import process_of
-from tests.homes import Home
 from tests.network.killed_nodes import start_node
+from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot
 
 __all__ = ["run_on_worn_disk"]

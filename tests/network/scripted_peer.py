@@ -12,7 +12,7 @@ from node.run import Node
 from node.testing import connected
 from node.transport import Host, HostSettings, Stream, open_host
 from protocol.council.charter import Charter
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
 
 from .councils import GUARD, HALL, all_envelopes, make_people, run_node_of, submit
 

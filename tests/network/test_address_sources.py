@@ -8,7 +8,7 @@ import trio
 from node.api.queries.councils import list_invitation_addresses
 from node.p2p.peer_dialler import list_dial_targets
 from node.testing import connected
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
 
 from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_of, submit, wait_until_in_sync
 from .libp2p_hosts import host_settings, run_hosts

@@ -16,7 +16,7 @@ from node.storage.store import Store
 from node.testing import QUICK, settled
 from node.transport import HostSettings, Stream, StreamReset
 from protocol.log.operation import Content
-from tests.small_councils import Person, World, attachment, wire
+from tests.support.councils.small_councils import Person, World, attachment, wire
 
 from .councils import GUARD, all_envelopes, connect_pairs, make_people, run_node_of, submit
 from .libp2p_hosts import LOOPBACK, run_hosts

@@ -31,8 +31,16 @@ from protocol.ids import format_did_key, format_node_key, format_operation_id, p
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
 from protocol.tellers.agreement import order_proposers
-from tests.clocks import Clock
-from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, seed, small_charter
+from tests.support.councils.small_councils import (
+    Person,
+    Teller,
+    World,
+    attachment,
+    build_epoch_operation,
+    seed,
+    small_charter,
+)
+from tests.support.harness.clocks import Clock
 
 ROOT = Path(__file__).resolve().parents[2]
 GUARD = 60.0

@@ -9,8 +9,8 @@ import ifaddr
 import pytest
 import trio
 
-from tests.node_processes import ROOT
 from tests.soak.network_links import can_use_namespaces, create_namespaces
+from tests.support.nodes.node_processes import ROOT
 
 from .libp2p_hosts import host_settings, run_hosts
 

@@ -22,7 +22,7 @@ from node.transport import (
 )
 from node.transport.listeners import describe_error
 from protocol.errors import Malformed
-from tests.clocks import use_clock
+from tests.support.harness.clocks import use_clock
 
 from .libp2p_hosts import (
     ECHO,

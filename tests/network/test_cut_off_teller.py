@@ -19,7 +19,7 @@ from node.transport.identify import IDENTIFY
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
 
 from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
 

@@ -11,9 +11,9 @@ from node.federation.decision_delivery import DecisionCarrier
 from node.storage.store import Store
 from node.testing import settled
 from protocol.light_client.trace import VerifiedTrace, verify_trace
-from tests.federations import decide
-from tests.small_councils import Teller
-from tests.traced_decisions import ChainLevel, CouncilChain
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federations import decide
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
 
 from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_of, submit
 

@@ -15,9 +15,9 @@ from node.storage import database
 from protocol.council.charter import parse_charter
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_node_key, format_operation_id
-from tests.homes import PATIENCE
-from tests.node_processes import ROOT, NodeProcess
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
+from tests.support.nodes.homes import PATIENCE
+from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.vectors.council_histories import charter_change
 
 from .councils import GUARD, HALL, all_envelopes, keys_of, make_people

@@ -14,10 +14,10 @@ import pytest
 from node.demo.village import free_ports
 from node.home.keystore import Keystore
 from protocol.keys import derive_public_key
-from tests.certificate_authority import run_authority
-from tests.homes import PASSPHRASE, PATIENCE, SETTINGS
 from tests.pages.gateways import NAME, PROGRAM, offer_name, run_gateway
 from tests.pages.raw_requests import send_request, sign_in_headers
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, SETTINGS
+from tests.support.services.certificate_authority import run_authority
 
 from .earlier_releases import FIRST, SECOND, WAIT, Installation, extract_release, found_mill, wait_until_in_sync
 

@@ -9,9 +9,9 @@ import trio
 from node.api.queries.federation.endorsements import find_proposal_endorsement
 from node.run import read_clock
 from node.testing import settled
-from tests.clocks import HASTE, Clock
-from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
-from tests.federations import VALLEY, found_parent
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
+from tests.support.federations.federations import VALLEY, found_parent
+from tests.support.harness.clocks import HASTE, Clock
 
 from .councils import GUARD, council_at
 from .federations import decide_answer, list_answered_seats, open_endorsement, run_federation_nodes

@@ -14,8 +14,8 @@ from node.serialization.key_offers import CouncilAddress
 from node.testing import QUICK, connected, settled
 from protocol.council.federation.carried_epochs import MAX_CARRIED
 from protocol.council.federation.epochs_to_carry import count_missing_epochs
-from tests.clocks import Clock
-from tests.federations import (
+from tests.support.councils.small_councils import Person, Teller, World
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -24,7 +24,7 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.small_councils import Person, Teller, World
+from tests.support.harness.clocks import Clock
 
 from .councils import (
     GUARD,

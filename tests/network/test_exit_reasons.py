@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from node.home.config import load_config
-from tests.node_processes import InvariantError, NodeProcess
+from tests.support.nodes.node_processes import InvariantError, NodeProcess
 from tests.warm_moot import PreloadedMoot
 
 from .councils import HALL, keys_of

@@ -12,9 +12,9 @@ from node.client.person import Person
 from node.client.teller_offers import set_stays_on
 from node.client.waiting import require, retry
 from node.home.keystore import NodeKeys
-from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
-from tests.node_processes import NodeProcess
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.support.nodes.node_processes import NodeProcess
 from tests.walkthroughs.terminal import Step, Terminal
 
 from .earlier_releases import WAIT, WITHOUT_OUTBOX, Installation, extract_release

@@ -15,10 +15,10 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.clocks import use_clock
-from tests.homes import run_in_thread
-from tests.local_browser import Browser
-from tests.small_councils import Person, attachment, seed
+from tests.support.councils.small_councils import Person, attachment, seed
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.homes import run_in_thread
+from tests.support.pages.local_browser import Browser
 
 ANA, BEN, CLEO, DAN = map(Person, ("Ana", "Ben", "Cleo", "Dan"))
 LINK = seed("link")

@@ -30,7 +30,7 @@ from node.transport.gateway_dial import request_node
 from node.transport.public_dial import Connect
 from node.web.server.address import load_certificate
 from protocol.codec import encode
-from tests.tls_certificates import create_certificate
+from tests.support.services.tls_certificates import create_certificate
 
 from .libp2p_hosts import host_settings, run_hosts
 from .loopback_gates import lead_names_here, run_gateway

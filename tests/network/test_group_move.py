@@ -9,7 +9,7 @@ from node.p2p.group_move import FOLLOW_PROTOCOL, answer_server, ask_to_follow, s
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, verify
 from tests.network.councils import all_envelopes, connect_pairs, make_people, run_node_of, submit
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 
 pytestmark = pytest.mark.trio
 

@@ -14,8 +14,8 @@ from node.demo.people import Neighbour
 from node.hosting.room_registry import RoomRegistry
 from node.storage.store import Store
 from protocol.ids import format_operation_id
-from tests.hosts import HostHome, host_council
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.usefixtures("village_clock")  # earlier tests may have moved the hosts' clock

@@ -12,12 +12,12 @@ from node.storage.store import Store
 from protocol.council.council import Council
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
-from tests.clocks import Clock
-from tests.federations import VALLEY, decide, found_parent, found_test_commune, submit_application
-from tests.hosts import HostHome, host_council
 from tests.network.councils import keys_of
 from tests.network.test_hosted_rooms import LANE, MILL, find_sleep
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
+from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, submit_application
+from tests.support.harness.clocks import Clock
+from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot import PreloadedMoot
 
 

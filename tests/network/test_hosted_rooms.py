@@ -10,10 +10,10 @@ import pytest
 from node.hosting.wake_record import WakeRecord, load_wake_record
 from node.testing import node_at
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.clocks import Clock
-from tests.hosts import HostHome, host_council, load_ballot, make_voting_council
-from tests.small_assemblies import AssemblyCouncil
-from tests.small_councils import Person, World
+from tests.support.assemblies.small_assemblies import AssemblyCouncil
+from tests.support.councils.small_councils import Person, World
+from tests.support.harness.clocks import Clock
+from tests.support.nodes.hosts import HostHome, host_council, load_ballot, make_voting_council
 from tests.warm_moot import PreloadedMoot
 
 ADA, BEN = Person("Ada"), Person("Ben")

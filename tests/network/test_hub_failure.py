@@ -7,8 +7,8 @@ import trio
 
 from node.run import Node
 from node.testing import settled
-from tests.endorsing_federations import TieredWorld, found_commune
-from tests.federations import VALLEY, found_parent
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune
+from tests.support.federations.federations import VALLEY, found_parent
 
 from .councils import GUARD, council_at, wait_until_in_sync
 from .federations import run_federation_nodes

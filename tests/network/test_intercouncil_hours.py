@@ -10,7 +10,7 @@ import pytest
 from protocol.codec import encode
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT
 from tests.attacks.councils import found_with_members, membership
-from tests.two_computers import SPANS, WAIT, join_federation, start_two_computers, wait_until
+from tests.support.nodes.two_computers import SPANS, WAIT, join_federation, start_two_computers, wait_until
 
 from .earlier_releases import extract_release
 

@@ -12,7 +12,7 @@ import trio
 
 from node.support.isolated_tasks import IsolatedNursery
 from node.testing import settled
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
 from tests.unit.test_house import find_files, parse_file
 
 from .councils import GUARD, HALL, all_envelopes, make_people, run_node_of, submit, wait_until_in_sync, write_operation

@@ -23,8 +23,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft, Envelope
 from scripts.npm import assemble
-from tests.repetitions import repetitions
-from tests.small_councils import attachment
+from tests.support.councils.small_councils import attachment
+from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
 
 GUIDE = Path(__file__).parents[2] / "docs" / "guides" / "programs.md"

@@ -11,7 +11,7 @@ from node.p2p.sync_messages import Frame, MissingIds, NewIds, NewOperations, Spr
 from node.testing import settled
 from node.transport import Stream
 from protocol.log.operation import decode_envelope
-from tests.small_councils import Person, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
 
 from .councils import HALL, all_envelopes, council_at, submit
 from .scripted_peer import ADA, BEN, LIMIT, PeerSetup, run_scripted_peer

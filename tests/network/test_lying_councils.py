@@ -19,7 +19,8 @@ from protocol.log.operation import Content, Draft
 from tests.attacks.councils import forge_epoch
 from tests.attacks.test_seated_councils import encode_claimed_roll
 from tests.attacks.test_seated_councils import forge_child_epoch as made_up
-from tests.federations import (
+from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -31,7 +32,6 @@ from tests.federations import (
     pack_seals,
     seat_council,
 )
-from tests.small_councils import Person, Teller, World, build_epoch_operation, seed
 
 from .councils import (
     GUARD,

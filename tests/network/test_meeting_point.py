@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from tests.hosts import HostHome
+from tests.support.nodes.hosts import HostHome
 
 from .lab import LAB_MARKS, Lab, run_together
 from .lab_councils import (

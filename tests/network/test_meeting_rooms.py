@@ -21,7 +21,7 @@ from protocol.ids import Membership
 from protocol.keys import ROOM_DOMAIN as DOMAIN
 from protocol.keys import sign
 from tests.attacks.councils import revoke
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
 
 from .councils import GUARD, all_envelopes, connect_pairs, make_people, run_node_of, submit
 from .scripted_peer import run_scripted_peer

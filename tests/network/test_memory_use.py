@@ -6,8 +6,8 @@ from signal import SIGKILL
 import pytest
 import trio
 
-from tests.node_processes import NodeProcess
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
+from tests.support.nodes.node_processes import NodeProcess
 
 from .councils import HALL, all_envelopes, keys_of, make_people
 from .hostile_peers import BESIEGERS, AttackTarget

@@ -19,15 +19,15 @@ from node.demo.village import free_ports
 from node.home.keystore import NodeKeys
 from node.storage.store import Store
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.clocks import use_clock
-from tests.hosts import HostHome, Phone, host_council
-from tests.local_browser import Browser
 from tests.network.test_hosted_rooms import MILL, find_process
-from tests.node_processes import NodeProcess
 from tests.pages.gateways import moot as run_moot
 from tests.pages.gateways import start_warm_moot
-from tests.small_councils import Person, World, seed, small_charter
-from tests.tls_certificates import create_certificate
+from tests.support.councils.small_councils import Person, World, seed, small_charter
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.hosts import HostHome, Phone, host_council
+from tests.support.nodes.node_processes import NodeProcess
+from tests.support.pages.local_browser import Browser
+from tests.support.services.tls_certificates import create_certificate
 from tests.warm_moot import PreloadedMoot
 
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")

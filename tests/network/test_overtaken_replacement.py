@@ -4,7 +4,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.homes import PATIENCE, admit_all, run_in_thread, wait_until_in_sync
+from tests.support.nodes.homes import PATIENCE, admit_all, run_in_thread, wait_until_in_sync
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 

@@ -13,7 +13,7 @@ from node.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
 from node.run import Node
 from node.testing import QUICK, connected
 from node.transport import HostError, Stream
-from tests.small_councils import Teller, World
+from tests.support.councils.small_councils import Teller, World
 
 from .councils import GUARD, all_envelopes, connect_pairs, run_node_of, submit, wait_until_in_sync
 from .libp2p_hosts import host_settings, run_hosts

@@ -9,7 +9,7 @@ import trio
 from node.api.pending.feature import CouncilSnapshot
 from node.run import read_clock
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Teller, World, small_charter
+from tests.support.councils.small_councils import Teller, World, small_charter
 
 from .councils import GUARD, all_envelopes, connect_pairs, run_node_of, submit
 

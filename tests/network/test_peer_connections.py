@@ -16,7 +16,7 @@ from node.transport import DialTarget, Discovered, Host
 from protocol.council.operations.kinds import node_message
 from protocol.ids import format_node_key
 from protocol.keys import NODE_DOMAIN, sign
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 from .councils import (
     GUARD,

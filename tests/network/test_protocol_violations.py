@@ -34,7 +34,7 @@ from protocol.ids import format_node_key
 from protocol.log.operation import decode_envelope, decode_header
 from protocol.log.reconciliation import Reconciliation
 from protocol.log.sorted_items import SortedItems
-from tests.small_councils import Teller, World
+from tests.support.councils.small_councils import Teller, World
 
 from .councils import GUARD, all_envelopes, council_at, make_people, run_node_of, submit, write_operation
 from .scripted_peer import LIMIT, run_scripted_peer

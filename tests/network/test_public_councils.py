@@ -10,7 +10,7 @@ from node.p2p.gossip import format_topic
 from node.p2p.retry_interval import RetryIntervals
 from node.run import Node
 from node.testing import settled
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
 
 from .councils import (
     GUARD,

@@ -33,9 +33,9 @@ from node.transport import Host, HostSettings, ProtocolUnsupported, Stream, Stre
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
 from protocol.log.reconciliation import Reconciliation
-from tests.federations import decide
-from tests.node_processes import NodeProcess
-from tests.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.federations.federations import decide
+from tests.support.nodes.node_processes import NodeProcess
 from tests.warm_moot import PreloadedMoot
 
 from .councils import GUARD, HALL, all_envelopes, connect_pairs, council_at, keys_of, make_people, run_node_of, submit

@@ -16,7 +16,7 @@ from node.testing import LOOPBACK
 from node.transport import HostSettings, ProtocolUnsupported, Stream, Unreachable, open_host
 from protocol.codec import encode
 from protocol.ids import format_node_key
-from tests.small_councils import World, seed
+from tests.support.councils.small_councils import World, seed
 
 from .councils import (
     GUARD,

@@ -15,16 +15,34 @@ from node.serialization.key_offers import CouncilAddress
 from node.testing import LOOPBACK, QUICK, give_keys
 from protocol.codec import decode, encode
 from protocol.log.operation import Content
-from tests.federations import VALLEY, build_mandate, decide, deliver_epochs, epochs_from, found_parent, seat_council
-from tests.homes import Home
-from tests.hosts import HostHome
-from tests.local_browser import Browser
-from tests.page_client import open_pages
-from tests.phone_copies import PhoneFailure, run_phones
-from tests.rescues import Member, RemotePages, adopt, begin_rescue, comment, found, get_council, open_empty, visit
-from tests.restored_councils import back_up
-from tests.small_councils import Teller, wire
-from tests.tls_certificates import create_certificate
+from tests.support.councils.restored_councils import back_up
+from tests.support.councils.small_councils import Teller, wire
+from tests.support.federations.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    seat_council,
+)
+from tests.support.nodes.homes import Home
+from tests.support.nodes.hosts import HostHome
+from tests.support.pages.local_browser import Browser
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.phone_copies import PhoneFailure, run_phones
+from tests.support.pages.rescues import (
+    Member,
+    RemotePages,
+    adopt,
+    begin_rescue,
+    comment,
+    found,
+    get_council,
+    open_empty,
+    visit,
+)
+from tests.support.services.tls_certificates import create_certificate
 
 from .councils import keys_of
 from .libp2p_hosts import host_settings, run_hosts

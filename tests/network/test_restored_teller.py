@@ -16,8 +16,8 @@ from node.testing import QUICK, address, settled
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import sign_replacement
 from tests.attacks.councils import new_tellers
-from tests.homes import PATIENCE, Home, MemberPair, found_together, run_in_thread
-from tests.small_councils import Person, Teller, World, build_epoch_operation
+from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation
+from tests.support.nodes.homes import PATIENCE, Home, MemberPair, found_together, run_in_thread
 
 from .councils import (
     GUARD,

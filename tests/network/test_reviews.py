@@ -14,9 +14,9 @@ from node.testing import settled
 from protocol.council.federation.reviews import list_open_questions
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id
-from tests.clocks import HASTE, Clock
-from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
-from tests.federations import VALLEY, found_parent
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
+from tests.support.federations.federations import VALLEY, found_parent
+from tests.support.harness.clocks import HASTE, Clock
 
 from .councils import GUARD, council_at
 from .federations import decide, decide_answer, list_answered_seats, open_endorsement, run_federation_nodes

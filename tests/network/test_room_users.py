@@ -17,8 +17,8 @@ import pytest
 import trio
 
 from node.hosting.privileges import become_user, is_room_user
-from tests.hosts import HostHome, host_council
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
+from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot.launcher import ROOT
 
 MILL, LANE = "abcdefghjk", "mnpqrstuvw"

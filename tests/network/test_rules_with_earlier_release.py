@@ -6,9 +6,16 @@ from typing import Any
 import pytest
 
 from node.serialization.log_export import LogHead, pack_log
-from tests.federations import build_mandate, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
-from tests.homes import CommandResult
-from tests.small_councils import Teller, World
+from tests.support.councils.small_councils import Teller, World
+from tests.support.federations.federations import (
+    build_mandate,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
+from tests.support.nodes.homes import CommandResult
 from tests.vectors.council_histories import charter_change, decide
 from tests.vectors.share_rules import build_rekey
 

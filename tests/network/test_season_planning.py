@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.two_computers import SECONDS, SPANS, WAIT, join_federation, start_two_computers, wait_until
+from tests.support.nodes.two_computers import SECONDS, SPANS, WAIT, join_federation, start_two_computers, wait_until
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 

@@ -27,10 +27,10 @@ from protocol.log.operation import Content, Draft, decode_envelope
 from protocol.secret_ballots.threshold_encryption import seal_vote
 from protocol.tellers.ballot_question import BallotQuestion, check_question, tally_votes
 from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format, get_choice_type
-from tests.clocks import Clock
 from tests.network.test_ballots import FourTellerWorld, NodeCluster
-from tests.secret_ballots import RULES as ALLOWED
-from tests.small_councils import Person, Teller, seed, small_charter
+from tests.support.councils.secret_ballots import RULES as ALLOWED
+from tests.support.councils.small_councils import Person, Teller, seed, small_charter
+from tests.support.harness.clocks import Clock
 
 TELLERS = tuple(Teller(name) for name in ("north", "east", "south"))
 PEOPLE = tuple(Person(f"voter {number}") for number in range(30))

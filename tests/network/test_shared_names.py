@@ -23,7 +23,7 @@ from node.testing import LOOPBACK, QUICK, give_keys
 from node.transport import HostSettings
 from node.transport.errors import StreamReset
 from protocol.codec import encode
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 
 from .councils import GUARD, HALL, all_envelopes, keys_of, make_people, submit
 from .libp2p_hosts import host_settings, run_hosts

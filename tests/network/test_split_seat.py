@@ -8,9 +8,9 @@ from node.api.messages.phrases import format_epoch_code
 from node.federation.seat_applications import build_application
 from node.serialization.seat_application import pack_application
 from protocol.ids import parse_operation_id
-from tests.federations import decide, found_test_commune
-from tests.homes import PASSPHRASE, PATIENCE, Home, open_service, run_in_thread
-from tests.restored_councils import replace_teller
+from tests.support.councils.restored_councils import replace_teller
+from tests.support.federations.federations import decide, found_test_commune
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, open_service, run_in_thread
 
 pytestmark = pytest.mark.long
 

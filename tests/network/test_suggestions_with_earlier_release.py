@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from protocol.ids import format_node_key, format_operation_id
-from tests.node_processes import NodeProcess
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.node_processes import NodeProcess
 
 from .councils import HALL, all_envelopes, keys_of, make_people
 from .earlier_releases import WITHOUT_DOOR, WITHOUT_SUGGESTIONS, extract_release, wait_for_agreement

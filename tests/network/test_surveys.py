@@ -20,9 +20,9 @@ from node.testing import settled
 from protocol.council.council import Council
 from protocol.light_client.survey_sums import SumProof, build_survey_question
 from protocol.log.operation import Content
-from tests.clocks import HASTE, Clock
-from tests.endorsing_federations import TieredWorld, found_commune
-from tests.federations import VALLEY, found_parent
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune
+from tests.support.federations.federations import VALLEY, found_parent
+from tests.support.harness.clocks import HASTE, Clock
 
 from .councils import GUARD, council_at, write_operation
 from .federations import OPEN_FOR, run_federation_nodes

@@ -22,7 +22,7 @@ from protocol.council.charter import KNOWN_RULES, Charter
 from protocol.errors import Refusal
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
-from tests.small_councils import Invitation, Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Invitation, Person, Teller, World, small_charter
 
 from .councils import (
     GUARD,

@@ -12,8 +12,9 @@ from node.api.queries.tellers.teller_exchange import plan_own_change, plan_telle
 from node.i18n.languages import Language
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from protocol.council.operations.kinds import TellerKeys, TellersChange
-from tests.clocks import use_clock
-from tests.federations import (
+from tests.network.councils import connect_pairs, keys_of
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federations import (
     VALLEY,
     decide,
     deliver_epochs,
@@ -23,10 +24,9 @@ from tests.federations import (
     roll_bytes,
     seat_council,
 )
-from tests.homes import PATIENCE, run_in_thread
-from tests.network.councils import connect_pairs, keys_of
-from tests.page_client import open_pages
-from tests.small_councils import Teller
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.homes import PATIENCE, run_in_thread
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.slow
 DAY = 86_400_000

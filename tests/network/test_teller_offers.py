@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from node.testing import address
-from tests.homes import PATIENCE, run_in_thread
+from tests.support.nodes.homes import PATIENCE, run_in_thread
 
 
 def test_offered_teller_fetches_the_log_once_it_is_chosen(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from node.demo.federation_councils import run_in_parallel
 from node.demo.village import DemoNetwork
-from tests.clocks import Clock
+from tests.support.harness.clocks import Clock
 
 PEOPLE = {"Mill": ("Ana", "Ben"), "Barn": ("Cleo", "Dan"), "Coast": ("Eva", "Finn")}
 QUICK = ("--reason", "few", "--notice", "0", "--discussion", "0", "--grace", "1s")

@@ -8,7 +8,7 @@ import pytest
 from node.api.schemas import CouncilLine
 from node.api.schemas.maintenance import HeadsAnswer
 from node.features.accounts.schemas import ClosingAnswer, YearAnswer
-from tests.homes import PATIENCE, Home, two_members
+from tests.support.nodes.homes import PATIENCE, Home, two_members
 
 pytestmark = [pytest.mark.long]
 

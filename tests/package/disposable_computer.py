@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from tests.child_processes import run_child
+from tests.support.harness.child_processes import run_child
 
 __all__ = ["Computer", "create_computer"]
 

@@ -19,7 +19,7 @@ from typing import TypeVar
 
 import pytest
 
-from tests.child_processes import run_child
+from tests.support.harness.child_processes import run_child
 
 __all__ = ["SystemdComputer"]
 

@@ -17,9 +17,9 @@ import pytest
 
 from node.demo.hosted_phone import HostedPhone
 from node.demo.people import Neighbour
-from tests.child_processes import run_child
 from tests.package.disposable_computer import ROOT, Computer, create_computer
 from tests.package.systemd_computer import SystemdComputer
+from tests.support.harness.child_processes import run_child
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(bool(os.geteuid()), reason="only root installs a package")]
 DATA_DIR = "/var/lib/folkmoot"

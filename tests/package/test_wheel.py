@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.example_programs import EXAMPLES, check_delegate_app, run_program
 from tests.package.disposable_computer import ROOT
 from tests.package.repositories import git
+from tests.support.nodes.example_programs import EXAMPLES, check_delegate_app, run_program
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check"]

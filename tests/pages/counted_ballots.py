@@ -5,7 +5,7 @@ from typing import Any
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import OperationId
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 __all__ = ["hold_vote", "write_history"]

@@ -15,11 +15,11 @@ import pytest
 
 from node.demo.village import free_ports
 from node.home.keystore import NodeKeys
-from tests.certificate_authority import run_authority
-from tests.node_processes import ROOT, NodeProcess
 from tests.pages.halls import SETTINGS, RunningHall, run_hall
 from tests.pages.other_councils import found_kiln_lane
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
+from tests.support.nodes.node_processes import ROOT, NodeProcess
+from tests.support.services.certificate_authority import run_authority
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 PROGRAM = f"{ROOT / 'tests' / 'loopback_dns'}:{ROOT}"

@@ -10,7 +10,7 @@ from pathlib import Path
 from playwright.sync_api import Page
 
 from node.home.recovery_words import seed_to_words
-from tests.homes import PASSPHRASE, Home
+from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.warm_moot import PreloadedMoot
 
 

@@ -20,10 +20,10 @@ from protocol.council.voting.certificate import read_certificate, verify_certifi
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.clocks import Clock
-from tests.node_processes import NodeProcess
 from tests.pages.halls import ADA, BEN, CLEO, SETTINGS
-from tests.small_councils import Person, World, attachment, seed, template_charter, wire
+from tests.support.councils.small_councils import Person, World, attachment, seed, template_charter, wire
+from tests.support.harness.clocks import Clock
+from tests.support.nodes.node_processes import NodeProcess
 from tests.warm_moot import PreloadedMoot
 
 __all__ = ["COUNCIL", "DORA", "GRACE", "HANS", "NOOR", "OTHERS", "Computer", "MonthScenario", "run_month"]

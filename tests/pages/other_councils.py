@@ -7,11 +7,11 @@ import time
 from typing import Any
 
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld
-from tests.federations import VALLEY, build_mandate, decide, found_parent
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member, request_to_join
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld
+from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 __all__ = [

@@ -14,7 +14,7 @@ from protocol.codec import encode
 from protocol.ids import format_did_key, parse_operation_id
 from protocol.keys import OPERATION_DOMAIN, SESSION_DOMAIN, sign
 from tests.pages.halls import RunningHall
-from tests.small_councils import Person, attachment
+from tests.support.councils.small_councils import Person, attachment
 
 SALT = bytes(16)
 _TLS_CONTEXT = create_unverified_context()  # halls of tests use self-signed certificates

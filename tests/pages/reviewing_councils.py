@@ -13,10 +13,10 @@ from protocol.ids import format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from protocol.light_client.mandate import Delegate, delegate_message
 from tests.attacks.councils import membership
-from tests.endorsing_federations import MORE_THAN_HALF
-from tests.federations import decide, submit_application
 from tests.pages.halls import admit_member, request_to_join
-from tests.small_councils import Person, World, small_charter, template_charter
+from tests.support.councils.small_councils import Person, World, small_charter, template_charter
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF
+from tests.support.federations.federations import decide, submit_application
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 __all__ = ["OLA", "PAM", "PIA", "QUIN", "RAE", "SAM", "TESS", "found_review_councils"]

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.test_sign_in import create_invitation
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 

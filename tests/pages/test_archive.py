@@ -7,9 +7,9 @@ from zipfile import ZipFile
 import pytest
 from playwright.sync_api import expect
 
-from tests.loomio_exports import write_export
-from tests.office_documents import build_docx
 from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
+from tests.support.files.loomio_exports import write_export
+from tests.support.files.office_documents import build_docx
 
 
 @pytest.mark.long

@@ -10,11 +10,11 @@ from node.api.schemas import CouncilAnswer
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, wait_until_idle, wait_until_interactive
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
-from tests.small_assemblies import DAY
+from tests.support.assemblies.small_assemblies import DAY
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

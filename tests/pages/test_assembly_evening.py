@@ -16,10 +16,10 @@ from node.home.recovery_words import seed_to_words
 from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
-from tests.clocks import use_clock
 from tests.pages.halls import SETTINGS, find_barriers, wait_until_idle
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

@@ -12,9 +12,9 @@ from protocol.council.voting.certificate import read_certificate
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
-from tests.page_client import open_pages
 from tests.pages.halls import find_barriers
-from tests.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.slow

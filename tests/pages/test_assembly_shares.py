@@ -7,10 +7,10 @@ from playwright.sync_api import Browser, expect
 
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
-from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, wait_until_done
 from tests.pages.valleys import follow_links, press_button, run_commune
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

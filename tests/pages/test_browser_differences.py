@@ -8,7 +8,7 @@ from playwright.sync_api import Route, expect
 
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, RunningHall, find_barriers, intercept_next, set_page_hidden
 from tests.pages.test_sign_in import create_invitation
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 

@@ -7,7 +7,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
 from tests.pages.messages import find_message, suggest
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 

@@ -13,7 +13,7 @@ from protocol.codec import encode
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, set_page_hidden
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.small_councils import World, wire
+from tests.support.councils.small_councils import World, wire
 
 pytestmark = pytest.mark.long
 

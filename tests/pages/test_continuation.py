@@ -11,8 +11,6 @@ from playwright.sync_api import Locator, expect
 from node.home.recovery_words import seed_to_words
 from protocol.council.charter import NEWEST_RULES, create_charter
 from tests.attacks.councils import leave
-from tests.federation_starts import ENDORSEMENT
-from tests.federations import build_mandate, decide, submit_application
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.valleys import (
     LEA,
@@ -25,9 +23,11 @@ from tests.pages.valleys import (
     propose_joining,
     run_hall,
 )
-from tests.real_charters import build_adoption
-from tests.restored_councils import carry_all, replace_teller
-from tests.small_councils import Person, World
+from tests.support.councils.real_charters import build_adoption
+from tests.support.councils.restored_councils import carry_all, replace_teller
+from tests.support.councils.small_councils import Person, World
+from tests.support.federations.federation_starts import ENDORSEMENT
+from tests.support.federations.federations import build_mandate, decide, submit_application
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 

@@ -17,13 +17,13 @@ from node.serialization.key_offers import CouncilAddress
 from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
 from protocol.ids import format_node_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import QuorumWorld, leave, new_tellers
-from tests.federations import build_mandate, decide, submit_application
 from tests.network.councils import keys_of
-from tests.node_processes import NodeProcess
 from tests.pages.halls import Phones, admit_member, expect, find_barriers, open_pending_item, wait_until_done
-from tests.real_charters import DAY, build_adoption
-from tests.repetitions import repetitions
-from tests.small_councils import Person, Teller, World, wire
+from tests.support.councils.real_charters import DAY, build_adoption
+from tests.support.councils.small_councils import Person, Teller, World, wire
+from tests.support.federations.federations import build_mandate, decide, submit_application
+from tests.support.harness.repetitions import repetitions
+from tests.support.nodes.node_processes import NodeProcess
 
 pytestmark = pytest.mark.long
 

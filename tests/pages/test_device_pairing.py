@@ -10,8 +10,8 @@ import pytest
 from playwright.sync_api import Route, expect
 
 from protocol.ids import format_did_key
-from tests.child_processes import run_child
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, intercept_next, store_keys
+from tests.support.harness.child_processes import run_child
 
 
 def replace_device(route: Route) -> None:

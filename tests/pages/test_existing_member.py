@@ -6,11 +6,11 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.local_browser import Browser as Here
 from tests.pages.halls import find_barriers
 from tests.pages.test_first_council import ANA, open_browsers
-from tests.recovery_words import reveals_key
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.files.recovery_words import reveals_key
+from tests.support.pages.local_browser import Browser as Here
 
 pytestmark = pytest.mark.long
 

@@ -11,10 +11,10 @@ from node.web.components.federation.federation_picture import PictureCommune, Up
 from node.web.rendering import _build_environment
 from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
-from tests.delegate_federations import DelegateFederation
-from tests.endorsing_federations import found_federation, found_named_commune
-from tests.federations import build_mandate
 from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.federations import build_mandate
 
 pytestmark = pytest.mark.long
 DAY = 86_400_000

@@ -9,12 +9,12 @@ import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
 from node.home.recovery_words import words_to_seed
-from tests.local_browser import Browser as Here
-from tests.local_browser import run_empty_node
 from tests.pages.editor import propose_text
 from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
-from tests.recovery_words import reveals_key
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.files.recovery_words import reveals_key
+from tests.support.pages.local_browser import Browser as Here
+from tests.support.pages.local_browser import run_empty_node
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")

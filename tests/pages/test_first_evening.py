@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.hosts import DOMAIN, HostHome
 from tests.pages.halls import Phones, find_barriers, wait_until_idle
+from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
 
 FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"

@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.federation_starts import ADA, enter, found_commune, found_valley, join, sign_steps
 from tests.pages.halls import Phones, find_barriers, run_hall
-from tests.real_charters import build_adoption
+from tests.support.councils.real_charters import build_adoption
+from tests.support.federations.federation_starts import ADA, enter, found_commune, found_valley, join, sign_steps
 from tests.vectors.council_histories import charter_change
 
 pytestmark = pytest.mark.long

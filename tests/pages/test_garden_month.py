@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.hosts import DOMAIN, HostHome
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import Phones, wait_until_idle, wait_until_interactive
 from tests.pages.test_first_evening import ask_to_join, create_phone, share_link, start_group
+from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long

@@ -11,7 +11,7 @@ from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import Phones, RunningHall, admit_member, find_barriers, run_hall, wait_until_interactive
 from tests.pages.messages import suggest
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long

@@ -14,11 +14,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.node_processes import NodeProcess
 from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_hall
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FINN
 from tests.pages.raw_requests import open_connection, post_json
+from tests.support.nodes.node_processes import NodeProcess
 
 pytestmark = [pytest.mark.long]
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.chat_server import HOOK, TOKEN, ChatServer, change_status, run_chat_server
 from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall
+from tests.support.services.chat_server import HOOK, TOKEN, ChatServer, change_status, run_chat_server
 
 
 @pytest.fixture(scope="module")

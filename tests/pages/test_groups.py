@@ -8,7 +8,7 @@ from playwright.sync_api import Browser, Page, expect
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
 from tests.pages.test_device_changes import add_phone_with_words, open_confirmation
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 DOV = Person("Dov")
 

@@ -12,8 +12,6 @@ from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
 from node.storage.store import Store
-from tests.clocks import Clock, use_clock
-from tests.hosts import HostHome, host_council
 from tests.pages.editor import propose_text
 from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import PhonePool, Phones, admit_member, open_pending_item, wait_until_done
@@ -35,7 +33,9 @@ from tests.pages.valleys import (
     run_commune,
     says_yes,
 )
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
+from tests.support.harness.clocks import Clock, use_clock
+from tests.support.nodes.hosts import HostHome, host_council
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 DAY = 86_400

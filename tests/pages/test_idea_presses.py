@@ -10,7 +10,6 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
 from protocol.ids import format_operation_id
-from tests.idea_villages import found_village, hold_discussion
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -24,7 +23,8 @@ from tests.pages.halls import (
 )
 from tests.pages.test_offline import wait_until_cached
 from tests.pages.test_week_in_a_house import OTHERS, CountingPhone
-from tests.small_councils import World
+from tests.support.councils.idea_villages import found_village, hold_discussion
+from tests.support.councils.small_councils import World
 
 QUESTION: Final = "What do we do about the noise?"
 PHONE: Final = {"width": 360, "height": 740}

@@ -11,7 +11,7 @@ from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall
 from tests.pages.other_councils import EVE
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 MAL = Person("Mal")
 

@@ -15,8 +15,6 @@ from node.home.config import Config
 from node.home.recovery_words import words_to_seed
 from node.testing import LOOPBACK
 from protocol.council.charter import NEWEST_RULES
-from tests.hosts import HostHome, host_council
-from tests.local_browser import run_empty_node
 from tests.pages.gateways import run_gateway_and_hall, start_warm_moot
 from tests.pages.halls import BEN, Phones
 from tests.pages.laptops import open_laptop
@@ -30,6 +28,8 @@ from tests.pages.valleys import (
     press_button,
     run_commune,
 )
+from tests.support.nodes.hosts import HostHome, host_council
+from tests.support.pages.local_browser import run_empty_node
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long

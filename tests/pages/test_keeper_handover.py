@@ -6,10 +6,10 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.local_browser import run_empty_node
 from tests.pages.halls import Phones, find_barriers, wait_until_done
 from tests.pages.test_restored_backup import ask_to_join, create_invitation, leave_council
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.pages.local_browser import run_empty_node
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")

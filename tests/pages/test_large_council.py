@@ -12,11 +12,11 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.home.recovery_words import seed_to_words
 from node.i18n.languages import load_language
-from tests.clocks import use_clock
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item, wait_until_interactive
 from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
 from tests.pages.messages import open_more
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import start_preloaded_moot
 
 TOUCHED, HOW = "Does this strongly affect you?", "How, and what would help?"

@@ -13,7 +13,6 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.parsing.dates import today
 from protocol.ids import format_operation_id
-from tests.node_processes import ROOT
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -29,7 +28,8 @@ from tests.pages.halls import (
 )
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.test_offline import KEPT, restart_node
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.node_processes import ROOT
 
 pytestmark = pytest.mark.long
 

@@ -30,7 +30,7 @@ from tests.pages.halls import (
     run_hall,
     wait_until_interactive,
 )
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 from tests.vectors.council_histories import charter_change, decide
 
 pytestmark = pytest.mark.long

@@ -9,11 +9,11 @@ from playwright.sync_api import Browser, Page, expect
 from node.api.schemas import CouncilLine, MemberAnswer
 from node.features.month.schemas import MonthPlanAnswer
 from node.parsing.dates import day_start
-from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.test_pledge_rounds import PEOPLE, QUICK, ROY, SUE, TED, wait_for_count
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

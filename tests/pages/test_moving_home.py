@@ -7,14 +7,14 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import parse_operation_id
-from tests.clocks import use_clock
-from tests.hosts import DOMAIN
 from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import Phones, admit_member, find_barriers, open_pending_item, wait_until_done
 from tests.pages.test_groups import start_group
-from tests.small_councils import Teller, World, small_charter
+from tests.support.councils.small_councils import Teller, World, small_charter
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.hosts import DOMAIN
 
 pytestmark = pytest.mark.long
 NARROW = {"width": 360, "height": 740}

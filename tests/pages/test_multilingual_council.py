@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.local_browser import run_empty_node
-from tests.node_processes import ROOT, NodeProcess
 from tests.pages.halls import Phones, find_barriers
 from tests.pages.test_first_council import submit_founding_form
 from tests.pages.test_offline import nothing_waits, wait_until_cached
+from tests.support.nodes.node_processes import ROOT, NodeProcess
+from tests.support.pages.local_browser import run_empty_node
 
 PEOPLE = {"Clara": "de", "Diego": "es", "عمر": "ar", "Finn": "fr", "Gül": "tr"}
 ADVANCE_CLOCK = """

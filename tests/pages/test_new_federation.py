@@ -12,7 +12,6 @@ from playwright.sync_api import Browser, Locator, expect
 
 from node.api.schemas import CouncilAnswer, CouncilLine
 from protocol.council.charter import NEWEST_RULES
-from tests.clocks import Clock, use_clock
 from tests.pages.editor import sign_text
 from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
 from tests.pages.valleys import (
@@ -29,6 +28,7 @@ from tests.pages.valleys import (
     press_button,
     run_commune,
 )
+from tests.support.harness.clocks import Clock, use_clock
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

@@ -12,7 +12,6 @@ from node.i18n.languages import load_language
 from node.maintenance.doctor import examine_home
 from node.web.admin.doctor_messages import build_doctor_messages
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.notification_services import FakeMailServer
 from tests.pages.halls import (
     BEN,
     CLEO,
@@ -25,6 +24,7 @@ from tests.pages.halls import (
     wait_until_interactive,
 )
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
+from tests.support.services.notification_services import FakeMailServer
 
 HOSTILE = "Bins\r\nBcc: all@evil.example? <script> https://evil.example/x,y;z\\ BEGIN:VEVENT"
 

@@ -23,7 +23,7 @@ from tests.pages.halls import (
     open_pending_item,
     run_hall,
 )
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 

@@ -5,7 +5,7 @@ import re
 from protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall
 from tests.pages.raw_requests import send_request, sign_in_headers
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 
 def fetch_html(

@@ -10,12 +10,12 @@ from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.federations import VALLEY, make_delegate
-from tests.local_browser import sign_founding as founding_of
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item, wait_until_interactive
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
+from tests.support.federations.federations import VALLEY, make_delegate
+from tests.support.pages.local_browser import sign_founding as founding_of
 
 pytestmark = pytest.mark.long
 

@@ -8,12 +8,12 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.votes import SecrecyAnswer
-from tests.clocks import use_clock
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, store_keys
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
-from tests.secret_ballots import RULES
-from tests.small_councils import Person
+from tests.support.councils.secret_ballots import RULES
+from tests.support.councils.small_councils import Person
+from tests.support.harness.clocks import use_clock
 from tests.walkthroughs.terminal import Step, Terminal
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip
 from tests.pages.halls import BEN, CLEO, Phones, find_barriers, open_pending_item, run_hall, wait_until_interactive
+from tests.support.nodes.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip
 
 
 def open_library(phone: Page) -> None:

@@ -12,7 +12,7 @@ from node.home.config import load_config
 from node.maintenance.margin_doctor import fetch_margin
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, run_hall
-from tests.quiet_councils import PEOPLE, found_cedar
+from tests.support.councils.quiet_councils import PEOPLE, found_cedar
 
 
 @pytest.mark.long

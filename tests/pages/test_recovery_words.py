@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
-from tests.recovery_words import RIGHT, SEED, WRONG
+from tests.support.files.recovery_words import RIGHT, SEED, WRONG
 
 _PARSE_WORDS = """async (texts) => {
   const { seedOf } = await import(STATIC + '/recovery_words.js');

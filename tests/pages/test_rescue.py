@@ -17,9 +17,6 @@ from node.home.recovery_words import seed_to_words
 from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
-from tests.hosts import HostHome, host_council
-from tests.local_browser import run_empty_node
-from tests.node_processes import NodeProcess
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -39,8 +36,11 @@ from tests.pages.other_councils import found_council_of_three
 from tests.pages.test_phone_copies import wait_until
 from tests.pages.test_restored_backup import download_backup, restore_backup
 from tests.pages.webkit import Page as WebKitPage
-from tests.rescues import enrol_device, replace_teller
-from tests.small_councils import Person, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
+from tests.support.nodes.hosts import HostHome, host_council
+from tests.support.nodes.node_processes import NodeProcess
+from tests.support.pages.local_browser import run_empty_node
+from tests.support.pages.rescues import enrol_device, replace_teller
 
 pytestmark = pytest.mark.long
 

@@ -12,9 +12,9 @@ from node.client import Client
 from node.demo.village import free_ports
 from node.home.config import load_config
 from node.maintenance.backup_encryption import EncryptingWriter
-from tests.local_browser import run_empty_node
 from tests.pages.halls import Phones, find_barriers, go_away, wait_until_done
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.pages.local_browser import run_empty_node
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")

@@ -5,8 +5,8 @@ import time
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.discussions import DAY, Street
 from tests.pages.halls import ADA, BEN, CLEO, Phones, expect, find_barriers, run_hall
+from tests.support.pages.discussions import DAY, Street
 
 RULES = """# 1. Quiet
 

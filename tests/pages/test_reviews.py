@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from protocol.ids import parse_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 MINE = "You agree. Now it is up to the others."
 

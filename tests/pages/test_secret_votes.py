@@ -27,7 +27,7 @@ from tests.pages.test_counting_rules import (
     tick_options,
 )
 from tests.pages.test_voting import MONEY, NAMES, TASKS, send_vote
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 KEPT = """async () => {
   const { names, kept } = await import(STATIC + '/browser_storage.js');

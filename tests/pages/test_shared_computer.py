@@ -16,7 +16,7 @@ from tests.pages.halls import (
     intercept_next,
     wait_until_interactive,
 )
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 

@@ -14,7 +14,6 @@ from node.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
 from protocol.ids import OperationId, format_operation_id
 from protocol.log.operation import Draft
-from tests.child_processes import run_child
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -30,7 +29,8 @@ from tests.pages.halls import (
 )
 from tests.pages.other_councils import EVE, FINN, GUL
 from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_in_headers
-from tests.small_councils import Person, attachment
+from tests.support.councils.small_councils import Person, attachment
+from tests.support.harness.child_processes import run_child
 
 
 @pytest.mark.long

@@ -9,9 +9,9 @@ from node.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id
-from tests.busy_communes import AskedCommunes
-from tests.endorsing_federations import found_federation, found_named_commune
 from tests.pages.halls import Phones, run_hall, wait_until_interactive
+from tests.support.federations.busy_communes import AskedCommunes
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 
 pytestmark = pytest.mark.long
 REPLY_WITH = """(plan) => {

@@ -5,10 +5,10 @@ from playwright.sync_api import expect
 
 from node.api.messages.phrases import format_epoch_code
 from node.serialization.key_offers import CouncilAddress
-from tests.federation_ballots import FederationBallot
-from tests.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
 from tests.pages.halls import Phones, find_barriers, run_hall
-from tests.restored_councils import back_up, build_resume, carry_all, replace_teller
+from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller
+from tests.support.federations.federation_ballots import FederationBallot
+from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
 
 pytestmark = pytest.mark.long
 

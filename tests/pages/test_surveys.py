@@ -10,12 +10,12 @@ from node.api.schemas.ballots import BallotAnswer
 from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.clocks import use_clock
-from tests.endorsing_federations import TieredWorld
-from tests.federations import VALLEY, build_mandate, decide, found_parent
 from tests.pages.halls import Phones, admit_member, find_barriers, run_hall, wait_until_idle
 from tests.pages.test_parent_council import KEEP
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.federations.endorsing_federations import TieredWorld
+from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import start_preloaded_moot
 
 FAY, GUS, *OTHERS = PEOPLE = [Person(name) for name in ("Fay", "Gus", "Hal", "Ida", "Jon")]

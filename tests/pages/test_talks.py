@@ -19,7 +19,7 @@ from tests.pages.halls import (
     wait_until_interactive,
 )
 from tests.pages.test_main_pages import open_tab
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
 from tests.unit.web.pages.test_decided import adopt_text
 
 

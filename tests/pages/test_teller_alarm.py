@@ -14,10 +14,10 @@ from node.client import Client
 from node.home.config import load_config
 from node.home.keystore import NodeKeys
 from protocol.ids import format_operation_id
-from tests.former_tellers import BARN, GrownStreet
-from tests.node_processes import NodeProcess
 from tests.pages.halls import SETTINGS, Phones, RunningHall, find_barriers, run_adas_node, store_keys
-from tests.small_councils import seed, wire
+from tests.support.councils.former_tellers import BARN, GrownStreet
+from tests.support.councils.small_councils import seed, wire
+from tests.support.nodes.node_processes import NodeProcess
 from tests.vectors.council_histories import decide
 
 ON_HOLD = "Our decisions are on hold"

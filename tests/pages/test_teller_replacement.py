@@ -7,7 +7,6 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.api.schemas import CouncilAnswer, CouncilLine
-from tests.clocks import use_clock
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
 from tests.pages.valleys import (
@@ -28,6 +27,7 @@ from tests.pages.valleys import (
     run_commune,
     says_yes,
 )
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

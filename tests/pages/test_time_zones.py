@@ -10,7 +10,7 @@ from protocol.log.operation import Draft
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_motions import away_and_back
-from tests.small_councils import attachment
+from tests.support.councils.small_councils import attachment
 
 FAR_ZONE = "Etc/GMT-14" if time.localtime().tm_gmtoff < 7 * 3600 else "Etc/GMT+12"
 """A time zone far from that of this computer: when it is 6 a.m. here, it is another date there."""

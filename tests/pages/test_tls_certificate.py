@@ -14,7 +14,7 @@ from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from tests.pages.halls import ADA, BEN, Phones, RunningHall
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 

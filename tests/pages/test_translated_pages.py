@@ -14,7 +14,7 @@ from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import ADA, BEN, CLEO, Phones, run_hall, wait_until_idle
 from tests.pages.other_councils import HAL, found_valley
 from tests.pages.translators import ANNOTATE, TRANSLATE, write_noise
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.long

@@ -12,11 +12,11 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.clocks import use_clock
 from tests.pages.halls import find_barriers, intercept_next
 from tests.pages.test_restored_backup import leave_council
 from tests.pages.valleys import DAY, Commune, press_button, run_commune
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot, start_preloaded_moot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]

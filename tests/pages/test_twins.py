@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, expect
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, request_to_join, run_hall
 from tests.pages.valleys import press_button
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import decide
 from tests.vectors.share_rules import build_owners_charter, build_rekey, build_shares
 from tests.warm_moot import PreloadedMoot

@@ -8,9 +8,9 @@ from playwright.sync_api import Browser, Playwright
 
 from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
-from tests.hosts import DOMAIN, HostHome, host_council
 from tests.pages.halls import PATIENCE, SIGN_IN, launch_firefox
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.hosts import DOMAIN, HostHome, host_council
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long

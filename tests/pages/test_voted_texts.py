@@ -13,7 +13,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
 from tests.pages.test_meeting import call_meeting, join_meeting
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, charter_change, decide, run_tellers
 
 pytestmark = pytest.mark.long

@@ -22,7 +22,7 @@ from tests.pages.halls import (
     wait_until_idle,
     wait_until_interactive,
 )
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 DORA, EMIL, FINN, GUL, HUGO = OTHERS = [Person(name) for name in ("Dora", "Emil", "Finn", "Gül", "Hugo")]
 DAY: Final = 86_400_000

@@ -24,7 +24,7 @@ from tests.pages.halls import (
     wait_until_done,
 )
 from tests.pages.large_council import Computer
-from tests.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.warm_moot import PreloadedMoot
 
 LEA, MAX, UMA = Person("Lea"), Person("Max"), Person("Uma")

@@ -26,9 +26,9 @@ from protocol.council.operations.accounts import Entry
 from protocol.council.units import MINUTES
 from protocol.ids import Membership
 from tests.attacks.councils import found_with_members, leave, membership, revoke
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.small_councils import Person
-from tests.strategies import limit_examples, orders, versions
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.small_councils import Person
+from tests.support.harness.strategies import limit_examples, orders, versions
 
 _number = st.integers(0, 30)
 _ACTS = (

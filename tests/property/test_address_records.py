@@ -17,7 +17,7 @@ from node.p2p.address_record import (
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.keys import derive_public_key
-from tests.strategies import letters
+from tests.support.harness.strategies import letters
 
 KEYS = st.binary(min_size=32, max_size=32)
 COUNTERS = st.integers(0, MAX_COUNTER)

@@ -12,9 +12,9 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.batch_decoding import restore_operations
 from protocol.log.operation import Envelope
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.random_councils import RandomCouncil
-from tests.strategies import orders, villages
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.harness.strategies import orders, villages
 
 
 def stored_columns(council: Council) -> list[object]:

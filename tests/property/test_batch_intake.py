@@ -11,10 +11,10 @@ from hypothesis import given
 from node.councils.council_service import CouncilService
 from node.councils.submission_result import Outcome
 from node.storage.store import Store
-from tests.operation_delivery import comparable_state
-from tests.random_councils import RandomCouncil
-from tests.small_councils import wire
-from tests.strategies import orders, villages
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.councils.small_councils import wire
+from tests.support.harness.strategies import orders, villages
 
 PEER = bytes(32)
 

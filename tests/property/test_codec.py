@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.log.operation import decode_envelope, decode_header
-from tests.random_councils import RandomCouncil
-from tests.strategies import values
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.harness.strategies import values
 
 LIMIT = 1 << 20
 

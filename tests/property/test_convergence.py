@@ -7,10 +7,10 @@ from hypothesis import given
 
 from protocol.council.operation_outcomes import InsertOutcome, RefusedOperation, RivalEpoch
 from protocol.log.operation import Envelope
-from tests.council_steps import STEPS, play_steps
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.random_councils import RandomCouncil
-from tests.strategies import orders, villages
+from tests.support.councils.council_steps import STEPS, play_steps
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.harness.strategies import orders, villages
 
 pytestmark = pytest.mark.slow
 

@@ -10,7 +10,7 @@ from protocol.counting.irv import instant_run_off
 from protocol.counting.sortition import Pool, sortition
 from protocol.counting.stv import stv_scottish
 from protocol.counting.ties import RandomStream
-from tests.strategies import letters
+from tests.support.harness.strategies import letters
 
 from .election_strategies import ranked_elections
 

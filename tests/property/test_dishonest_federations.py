@@ -14,9 +14,9 @@ from hypothesis import strategies as st
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import CastVote
-from tests.dishonest_federations import ACTS, WEIR, DishonestFederation, play_federation
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.federations.dishonest_federations import ACTS, WEIR, DishonestFederation, play_federation
+from tests.support.harness.strategies import limit_examples, orders
 
 _number = st.integers(0, 255)
 quarrels = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _number), max_size=14).map(

@@ -17,8 +17,8 @@ from node.parsing.counting_rules import find_rule
 from node.support.text_files import load_bytes, split_lines
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
-from tests.strategies import letters
-from tests.table_tests import for_each_row
+from tests.support.harness.strategies import letters
+from tests.support.harness.table_tests import for_each_row
 
 Reader = Callable[[list[str]], ElectionFile]
 

@@ -9,13 +9,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.account_entries import write_entry
 from tests.attacks.councils import found_with_members, membership
-from tests.councils_v3 import V3World
-from tests.councils_v4 import RULES, assert_converges
 from tests.simulation.changing_membership import simulate_evening
-from tests.small_councils import Person, World
-from tests.strategies import limit_examples
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.changing_rolls import RULES, assert_converges
+from tests.support.councils.deciding_councils import V3World
+from tests.support.councils.small_councils import Person, World
+from tests.support.harness.strategies import limit_examples
 from tests.vectors.council_histories import decide, run_tellers
 
 pytestmark = pytest.mark.slow

@@ -12,11 +12,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from protocol.council.charter import parse_charter
-from tests.endorsing_federations import TieredWorld, found_commune, found_federation
-from tests.federations import VALLEY
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.random_councils import pick
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.random_councils import pick
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation
+from tests.support.federations.federations import VALLEY
+from tests.support.harness.strategies import limit_examples, orders
 
 Act = tuple[int, int, int, int]
 HALF = ["more_than", 1, 2]

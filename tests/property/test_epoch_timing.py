@@ -12,9 +12,9 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.rules import RULES_BY_VERSION
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.attacks.test_roll import enrol
-from tests.councils_v3 import V3World, cashier_effect
-from tests.small_councils import Person
-from tests.strategies import limit_examples
+from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.small_councils import Person
+from tests.support.harness.strategies import limit_examples
 from tests.vectors.council_histories import cast_in_ballot, decide, run_tellers
 
 PARENT = bytes([7]) * 32

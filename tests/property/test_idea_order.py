@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from node.features.ideas.order import compute_resistance, count_exclusive_likes, order_ideas, weigh_objections
 from protocol.ids import Membership
 from tests.property.idea_groups import Marks, random_answers
-from tests.strategies import orders
+from tests.support.harness.strategies import orders
 
 WORDS = ("yes", "if need be", "no")
 PEOPLE = [Membership(bytes([who])) for who in range(40)]

@@ -14,9 +14,9 @@ from protocol.council.council import Council
 from protocol.ids import parse_operation_id
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.life.commune import MemoryService
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.small_councils import World
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.small_councils import World
+from tests.support.harness.strategies import limit_examples, orders
 
 _ACTS = (*["idea"] * 4, *["merge"] * 3, *["mark"] * 5, "erase", "erase", "hide", "ask", "end", "leave")
 _number = st.integers(0, 30)

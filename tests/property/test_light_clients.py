@@ -11,9 +11,9 @@ from hypothesis import given
 from protocol.errors import Refusal
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.epoch_link import EpochLink
-from tests.federations import Parts, epochs_of, new_light_client, roll_summary
-from tests.random_councils import RandomCouncil
-from tests.strategies import orders, villages
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.federations.federations import Parts, epochs_of, new_light_client, roll_summary
+from tests.support.harness.strategies import orders, villages
 
 
 def list_all_epochs(village: RandomCouncil) -> list[Parts]:

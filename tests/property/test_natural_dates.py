@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 
 from node.errors import Refused
 from node.parsing.natural_dates import LANGUAGES, parse_time, parse_worded_duration
-from tests.strategies import letters
-from tests.table_tests import for_each_row
+from tests.support.harness.strategies import letters
+from tests.support.harness.table_tests import for_each_row
 
 # Local times have no zone.
 # ruff: noqa: DTZ001

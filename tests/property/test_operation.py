@@ -25,7 +25,7 @@ from protocol.log.operation import (
     decode_envelope,
     decode_header,
 )
-from tests.strategies import letters
+from tests.support.harness.strategies import letters
 
 SEED = bytes(range(32))
 IDS = st.integers(0, 1 << 20).map(lambda number: sha256(b"%d" % number).digest())

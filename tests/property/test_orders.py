@@ -13,9 +13,9 @@ from protocol.council.council import Council
 from protocol.council.household.order_shares import OrderShares
 from protocol.council.household.orders import Order
 from tests.attacks.councils import found_with_members
-from tests.operation_delivery import build_replica, deliver
-from tests.small_councils import World
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, deliver
+from tests.support.councils.small_councils import World
+from tests.support.harness.strategies import limit_examples, orders
 
 ARTICLES = [["Flour", "kg", 2749, 25, 0], ["Oil", "l", 900, 1, 4]]
 _number = st.integers(0, 30)

@@ -7,9 +7,9 @@ from hypothesis import given
 
 from protocol.council.council import Council
 from protocol.log.operation import Envelope
-from tests.operation_delivery import build_replica, closure, comparable_state
-from tests.random_councils import RandomCouncil
-from tests.strategies import orders, villages
+from tests.support.councils.operation_delivery import build_replica, closure, comparable_state
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.harness.strategies import orders, villages
 
 
 def apply_retention(village: RandomCouncil, envelopes: list[Envelope]) -> tuple[Council, list[Envelope]]:

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.reviewed_federations import SPAN, ReviewedFederation
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation
+from tests.support.harness.strategies import limit_examples, orders
 
 Delay = tuple[str, int]
 """An action with which the reviewing coalition delays a text, and the number of the reason that it gives."""

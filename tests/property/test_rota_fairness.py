@@ -20,7 +20,7 @@ from protocol.council.household.rota_fairness import (
     divide_shifts,
 )
 from protocol.council.household.rota_schedule import OpenShift, assign_shifts
-from tests.strategies import limit_examples
+from tests.support.harness.strategies import limit_examples
 
 _before = st.tuples(*[st.integers(-90, 90)] * (ALL_KINDS_INDEX + 1))
 doers = st.lists(st.builds(RotaWorker, st.integers(1, 5), _before), min_size=1, max_size=3)

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 from protocol.council.council import Council
 from protocol.council.household.rota_lists import list_active_shift_lists, list_shifts
 from tests.attacks.councils import found_with_members, leave, membership
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.small_councils import World
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.small_councils import World
+from tests.support.harness.strategies import limit_examples, orders
 
 _number = st.integers(0, 30)
 acts = st.lists(

@@ -13,10 +13,10 @@ from protocol.council.council import Council
 from protocol.ids import Membership
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.epoch_link import EpochLink
-from tests.federations import new_light_client
-from tests.operation_delivery import build_replica, comparable_state, deliver
-from tests.random_federations import ACTS, RandomFederation, run_steps
-from tests.strategies import limit_examples, orders
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.federations.federations import new_light_client
+from tests.support.federations.random_federations import ACTS, RandomFederation, run_steps
+from tests.support.harness.strategies import limit_examples, orders
 
 _number = st.integers(0, 255)
 acts = st.lists(st.tuples(st.integers(0, len(ACTS) - 1), _number, _number, _number), max_size=12)

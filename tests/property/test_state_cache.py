@@ -6,10 +6,10 @@ import pytest
 from hypothesis import given
 
 from node.councils.state_cache import pack_state, unpack_state
-from tests.operation_delivery import build_replica, comparable_state, deliver
 from tests.property.test_batch_insert import stored_columns
-from tests.random_councils import RandomCouncil
-from tests.strategies import orders, villages
+from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
+from tests.support.councils.random_councils import RandomCouncil
+from tests.support.harness.strategies import orders, villages
 
 
 @pytest.mark.slow

@@ -15,7 +15,7 @@ from node.features.accounts.surplus_sharing import (
     split_by_effort,
 )
 from protocol.council.units import get_decimal_places
-from tests.strategies import letters
+from tests.support.harness.strategies import letters
 
 hours = st.dictionaries(
     st.sampled_from("abcde"),

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 from protocol.council.epoch.record import LapsedEffect
 from protocol.council.federation.mandates import give_mandate, recall_delegate
 from protocol.council.operations.seats import Mandated, Recall
-from tests.federations import found_test_commune, make_delegate
-from tests.small_councils import seed
-from tests.strategies import limit_examples
+from tests.support.councils.small_councils import seed
+from tests.support.federations.federations import found_test_commune, make_delegate
+from tests.support.harness.strategies import limit_examples
 
 PARENT = seed("a parent")
 TERMS = 2

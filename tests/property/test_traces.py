@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from protocol.errors import Malformed, Refusal
 from protocol.light_client.trace import VerifiedTrace, read_trace, verify_trace
-from tests.traced_decisions import ChainLevel, CouncilChain
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
 
 
 @cache

@@ -6,9 +6,9 @@ from random import Random
 import pytest
 
 from tests.attacks.councils import leave
-from tests.councils_v3 import V3World, cashier_effect
-from tests.operation_delivery import build_replica
-from tests.repetitions import repetitions
+from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import cast_in_ballot
 
 

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.operation_delivery import build_replica, comparable_state
-from tests.strategies import limit_examples
+from tests.support.councils.operation_delivery import build_replica, comparable_state
+from tests.support.harness.strategies import limit_examples
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, office_effect
 from tests.vectors.twin_rules import found_five
 

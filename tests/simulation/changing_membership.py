@@ -16,10 +16,10 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
-from tests.council_replicas import Computers
-from tests.councils_v4 import RULES, assert_verifiable, make_rejoin_request
-from tests.operation_delivery import build_replica
-from tests.small_councils import Person, Teller
+from tests.support.councils.changing_rolls import RULES, assert_verifiable, make_rejoin_request
+from tests.support.councils.council_replicas import Computers
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.small_councils import Person, Teller
 
 from .simulation import InvariantViolation
 

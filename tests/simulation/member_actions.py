@@ -20,7 +20,7 @@ from protocol.keys import (
     sign,
 )
 from protocol.log.operation import Draft
-from tests.small_councils import Person, Teller, attachment
+from tests.support.councils.small_councils import Person, Teller, attachment
 
 from .node import Ticket
 

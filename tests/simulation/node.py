@@ -19,7 +19,7 @@ from protocol.council.operation_outcomes import WaitingOperation as Waits
 from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
 from protocol.log.operation import Content, Draft, Envelope
 from protocol.log.waiting_operations import WaitingQueue
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
 
 from .sync_exchange import SyncExchange
 from .sync_protocol import SyncReport

@@ -9,7 +9,7 @@ from protocol.council.council import Council, Heads
 from protocol.council.membership.roll import Member
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft
-from tests.small_councils import Person, seed
+from tests.support.councils.small_councils import Person, seed
 
 from .member_actions import ACTS, Act, move_rekey, move_removal, write_comment
 from .node import Node, Ticket

@@ -18,9 +18,9 @@ from protocol.council.rules import RULES_BY_VERSION
 from protocol.ids import OperationId, format_operation_id
 from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Envelope
-from tests.libsodium_cache import cache_libsodium
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, Teller, World
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person, Teller, World
+from tests.support.harness.libsodium_cache import cache_libsodium
 
 from .envelope_cache import EnvelopeCache
 from .network import CALM, Network, NetworkConditions

@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 import pytest
 
 from protocol.log.operation import Envelope
-from tests.repetitions import repetitions
+from tests.support.harness.repetitions import repetitions
 
 from .__main__ import main
 from .node import Node

@@ -14,7 +14,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from tests.node_processes import InvariantError
+from tests.support.nodes.node_processes import InvariantError
 
 from .network_links import can_use_namespaces, create_namespaces, create_proxies
 from .soak import NODES, Report, Soak, can_fake_clocks

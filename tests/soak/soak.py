@@ -18,9 +18,9 @@ from node.home.config import load_config
 from node.storage.store import Store
 from protocol.ids import format_node_key, format_operation_id
 from tests.network.councils import HALL, all_envelopes, keys_of
-from tests.node_processes import InvariantError, NodeProcess
-from tests.small_councils import Person, Teller, World
 from tests.soak.network_links import SimulatedNetwork
+from tests.support.councils.small_councils import Person, Teller, World
+from tests.support.nodes.node_processes import InvariantError, NodeProcess
 
 __all__ = ["InvariantError", "Report", "Soak"]
 

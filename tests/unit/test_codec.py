@@ -5,7 +5,7 @@ import pytest
 
 from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head
 from protocol.errors import Malformed, Misuse
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 LIMIT = 1 << 16
 

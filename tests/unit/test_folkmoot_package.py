@@ -17,7 +17,7 @@ from folkmoot import Program, Refused, run_node
 from folkmoot.testing import Hall, hall_at
 
 import protocol
-from tests.homes import Home
+from tests.support.nodes.homes import Home
 
 
 def run_python(folder: Path, *words: str, **environment: str) -> subprocess.CompletedProcess[str]:

@@ -13,7 +13,7 @@ from protocol.ids import (
     parse_operation_id,
 )
 from protocol.keys import derive_public_key
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 KEY = derive_public_key(bytes(range(32)))
 OTHER = derive_public_key(bytes(32))

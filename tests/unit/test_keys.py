@@ -7,7 +7,7 @@ from nacl.exceptions import BadSignatureError
 from protocol import keys
 from protocol.errors import Misuse
 from protocol.keys import ENROLMENT_DOMAIN, EPOCH_DOMAIN, OPERATION_DOMAIN, derive_public_key, sign, verify, verify_many
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(range(32))
 FIELD = (1 << 255) - 19

@@ -11,7 +11,7 @@ from node.support.hook_registry import feature_files
 from protocol.council.core import CoreCouncil
 from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.unit.test_house import ROOT, find_files, relative_path
 from tests.unit.test_rooms import list_imports
 

@@ -12,7 +12,7 @@ from protocol.council.core import CoreCouncil
 from protocol.council.council import Council
 from protocol.council.operations.accounts import ACCOUNTING_KINDS
 from tests.life.stories import simulate_unchecked
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 from tests.unit.test_house import ROOT, find_files, parse_file, relative_path
 from tests.unit.test_rooms import list_imports
 

@@ -13,9 +13,9 @@ from protocol.council.accounting.accounts import (
 from protocol.council.accounting.closed_periods import Balances, compute_balances_digest
 from protocol.council.council import Council
 from protocol.log.operation import Envelope
-from tests.account_entries import account, confirm_entries, record_bill, record_settlement, write_entry
 from tests.attacks.councils import found_with_members, leave, membership
-from tests.small_councils import World
+from tests.support.councils.account_entries import account, confirm_entries, record_bill, record_settlement, write_entry
+from tests.support.councils.small_councils import World
 from tests.vectors.council_histories import charter_change, decide
 from tests.vectors.council_vectors import build_council_vector
 

@@ -7,7 +7,7 @@ from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import digest, format_operation_id
 from protocol.tellers.votes_hidden_until_close import compute_commitment
-from tests.small_councils import Person, Teller, small_charter
+from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, RuleCases, office_effect
 
 __all__ = ["agreement_rules_vector"]

@@ -10,8 +10,8 @@ from protocol.council.voting.certificate import Certificate
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope, decode_envelope
-from tests.assembly_certificates import certify, forge_certificate
-from tests.assembly_evenings import DAY, RULES, SHARED_RULES, AssemblyEvening
+from tests.support.assemblies.assembly_certificates import certify, forge_certificate
+from tests.support.assemblies.assembly_evenings import DAY, RULES, SHARED_RULES, AssemblyEvening
 from tests.unit.council.assembly import test_notice, test_refusals
 from tests.vectors.certificates import is_valid_without_recount, refusal_rule, show_certificate
 from tests.vectors.council_vectors import jsonable

@@ -8,7 +8,7 @@ from protocol.council.voting.ballot import hash_repeatedly
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import digest, format_operation_id
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment
-from tests.small_councils import seed, small_charter
+from tests.support.councils.small_councils import seed, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 
 __all__ = ["ballot_rules_vector"]

@@ -8,7 +8,7 @@ from protocol.council.charter import FIRST_RULES
 from protocol.errors import Malformed
 from protocol.log.bundle import Bundle, BundleHeader, LargeAttachment, pack_content, pack_envelope, pack_header
 from protocol.log.operation import Content, Envelope
-from tests.small_councils import Person, World, seed, small_charter
+from tests.support.councils.small_councils import Person, World, seed, small_charter
 
 __all__ = ["bundles_vector"]
 

@@ -9,7 +9,7 @@ from protocol.council.operations.kinds import TellerKeys, enrolment_message
 from protocol.ids import b58decode
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.light_client.mandate import Delegate
-from tests.small_councils import Person, Teller, seed
+from tests.support.councils.small_councils import Person, Teller, seed
 from tests.vectors.council_vectors import jsonable
 
 __all__ = ["carried_texts_vector"]

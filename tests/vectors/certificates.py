@@ -11,8 +11,8 @@ from protocol.council.voting.decision_record import decision_message, read_decis
 from protocol.errors import Malformed
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import decode_envelope
-from tests.operation_delivery import build_replica
-from tests.small_councils import Teller
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.small_councils import Teller
 from tests.vectors.false_certificates import list_false_certificates
 
 __all__ = ["certificates_vector", "is_valid_without_recount", "refusal_rule", "show_certificate"]

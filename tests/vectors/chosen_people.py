@@ -5,7 +5,7 @@ from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import POSSESSION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave
-from tests.small_councils import Person, World, attachment, seed, small_charter
+from tests.support.councils.small_councils import Person, World, attachment, seed, small_charter
 
 __all__ = ["choose", "choose_and_accept", "found_group", "group_history", "sign_acceptance"]
 

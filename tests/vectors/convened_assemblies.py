@@ -8,11 +8,11 @@ from unittest.mock import patch
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import decode_envelope
 from protocol.tellers.agreement_steps import Timeouts
-from tests.assembly_certificates import certify
-from tests.assembly_evenings import AssemblyEvening
-from tests.convened_evenings import ConvenedEvening
-from tests.council_replicas import Computer, Program
-from tests.small_councils import Teller
+from tests.support.assemblies.assembly_certificates import certify
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
+from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.councils.council_replicas import Computer, Program
+from tests.support.councils.small_councils import Teller
 from tests.unit.council.assembly import test_convened_files, test_convened_refusals, test_text_holds
 from tests.vectors.certificates import is_valid_without_recount, show_certificate
 from tests.vectors.council_vectors import build_council_vector

@@ -12,7 +12,7 @@ from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELL
 from protocol.log.operation import Content, Envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import QuorumWorld, found_with_members, leave, membership, new_tellers, remove, revoke
-from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, seed
+from tests.support.councils.small_councils import Person, Teller, World, attachment, build_epoch_operation, seed
 
 __all__ = [
     "PunctualWitness",

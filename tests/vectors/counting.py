@@ -10,7 +10,7 @@ from protocol.counting.sortition import Pool
 from protocol.errors import Refusal
 from protocol.ids import digest
 from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
 
 __all__ = ["counting_vector", "long_lots_vector", "random_counts"]
 

@@ -3,8 +3,8 @@
 from typing import Any, Final, Self
 
 from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
-from tests.assembly_evenings import SHARED_RULES
-from tests.small_councils import Person, small_charter
+from tests.support.assemblies.assembly_evenings import SHARED_RULES
+from tests.support.councils.small_councils import Person, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases
 from tests.vectors.share_rules import build_shares
 

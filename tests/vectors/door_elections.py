@@ -7,8 +7,8 @@ import msgspec
 
 from protocol.council.lapse_reasons import NO_WINNER_BACKED, NOT_BY_LOT, TOO_FEW_ASKED
 from protocol.ids import format_operation_id
-from tests.federations import make_delegate
-from tests.small_councils import Person, seed
+from tests.support.councils.small_councils import Person, seed
+from tests.support.federations.federations import make_delegate
 from tests.vectors.door_cases import SIX, DoorCases
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, office_effect
 

@@ -8,12 +8,12 @@ from protocol.council.lapse_reasons import TOO_FEW_AGREED, TOO_FEW_ASKED
 from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import decode_envelope
-from tests.assembly_evenings import SHARED_RULES
 from tests.attacks.councils import leave, membership, sign_new_teller
-from tests.convened_evenings import ConvenedEvening
-from tests.councils_v4 import readmit
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person, Teller, seed
+from tests.support.assemblies.assembly_evenings import SHARED_RULES
+from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.councils.changing_rolls import readmit
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person, Teller, seed
 from tests.vectors.chosen_people import choose, sign_acceptance
 from tests.vectors.council_histories import decide
 from tests.vectors.council_vectors import build_council_vector

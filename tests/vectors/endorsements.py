@@ -2,7 +2,7 @@
 
 from protocol.council.charter import parse_charter
 from protocol.log.operation import Envelope
-from tests.endorsing_federations import found_commune, found_federation
+from tests.support.federations.endorsing_federations import found_commune, found_federation
 
 __all__ = ["endorsements_history"]
 

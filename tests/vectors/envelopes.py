@@ -6,7 +6,7 @@ from typing import Any
 from protocol.codec import decode, encode
 from protocol.council.charter import FIRST_RULES
 from protocol.log.operation import Content, Draft, Envelope
-from tests.small_councils import World, attachment, small_charter
+from tests.support.councils.small_councils import World, attachment, small_charter
 from tests.vectors.council_vectors import jsonable
 
 __all__ = ["envelopes_vector"]

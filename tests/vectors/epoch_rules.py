@@ -11,7 +11,7 @@ from protocol.council.operations.kinds import node_message
 from protocol.ids import digest
 from protocol.keys import NODE_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
-from tests.small_councils import Person, Teller, public_key, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, public_key, seed, small_charter
 from tests.vectors.chosen_people import choose, sign_acceptance
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key

@@ -11,7 +11,7 @@ from protocol.ids import digest
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Content, Draft, Envelope
 from protocol.tellers.ballot_close import compute_close_value
-from tests.small_councils import Teller, public_key, seed, small_charter
+from tests.support.councils.small_councils import Teller, public_key, seed, small_charter
 from tests.vectors.rule_cases import ADA, RuleCases
 
 __all__ = ["list_false_certificates"]

@@ -6,7 +6,8 @@ import msgspec
 
 from protocol.council.charter import parse_charter
 from protocol.council.voting.decision_record import read_decision
-from tests.federations import (
+from tests.support.councils.small_councils import Person, World, seed, small_charter
+from tests.support.federations.federations import (
     build_mandate,
     decide,
     deliver_epochs,
@@ -16,7 +17,6 @@ from tests.federations import (
     pack_epochs,
     submit_application,
 )
-from tests.small_councils import Person, World, seed, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 

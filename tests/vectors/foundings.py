@@ -6,7 +6,7 @@ from protocol.council.council import Council
 from protocol.errors import Malformed
 from protocol.keys import OPERATION_DOMAIN, sign
 from protocol.log.operation import Envelope
-from tests.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter
 from tests.unit.council.membership.test_founding import BARN, HALL, AdasDevice, make_founding
 
 __all__ = ["foundings_vector"]

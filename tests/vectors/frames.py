@@ -3,7 +3,7 @@
 from typing import Any
 
 from protocol.codec import encode
-from tests.small_councils import Person, World, default_rules, seed, wire
+from tests.support.councils.small_councils import Person, World, default_rules, seed, wire
 from tests.vectors.council_vectors import jsonable
 
 

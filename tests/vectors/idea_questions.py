@@ -4,7 +4,7 @@ from typing import Any
 
 from protocol.log.operation import Content, Envelope
 from tests.attacks.councils import found_with_members, leave
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 __all__ = ["ideas_history", "surveys_history"]
 

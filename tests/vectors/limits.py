@@ -7,7 +7,7 @@ from typing import Any
 
 from protocol.codec import encode
 from protocol.council.epoch.decision_sequence import MAX_EFFECTS
-from tests.small_councils import Person, Teller, small_charter
+from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, RuleCases, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key
 

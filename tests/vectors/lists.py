@@ -2,7 +2,7 @@
 
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 __all__ = ["lists_history"]
 

@@ -26,10 +26,17 @@ from protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_c
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 from protocol.log.operation import Envelope
-from tests.federation_ballots import FederationBallot
-from tests.federations import decide
-from tests.random_federations import ACTS, run_steps
-from tests.small_councils import Person, World, build_epoch_operation, default_rules, seed, small_charter
+from tests.support.councils.small_councils import (
+    Person,
+    World,
+    build_epoch_operation,
+    default_rules,
+    seed,
+    small_charter,
+)
+from tests.support.federations.federation_ballots import FederationBallot
+from tests.support.federations.federations import decide
+from tests.support.federations.random_federations import ACTS, run_steps
 from tests.vectors import FOLDER
 from tests.vectors.accounts import accounts_vector, unconfirmed_vector
 from tests.vectors.annotations import annotations_history

@@ -5,7 +5,7 @@ from typing import Any
 from protocol.council.household.meetings import compute_minutes_digest
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 __all__ = ["meetings_history"]
 

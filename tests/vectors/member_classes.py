@@ -6,7 +6,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave, membership
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import (
     PunctualWitness,
     cast_in_ballot,

@@ -5,7 +5,7 @@ from typing import Any
 from protocol.codec import encode
 from protocol.ids import format_operation_id
 from protocol.tellers.votes_hidden_until_close import BOX_SIZE
-from tests.small_councils import small_charter
+from tests.support.councils.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, MAJORITY, RuleCases, office_effect
 
 __all__ = ["opening_rules_vector"]

@@ -13,8 +13,8 @@ from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import leave
-from tests.secret_ballots import CHANCE, SecretCouncil
-from tests.small_councils import Person, default_rules
+from tests.support.councils.secret_ballots import CHANCE, SecretCouncil
+from tests.support.councils.small_councils import Person, default_rules
 from tests.unit.council.voting import test_ballot_refusals as open_ballots
 from tests.unit.council.voting import test_secret_ballots as secret_ballots
 

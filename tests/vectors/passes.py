@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from tests.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
-from tests.passed_arguments import argue, erase_text, repeat
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
+from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
+from tests.support.federations.passed_arguments import argue, erase_text, repeat
 from tests.vectors.council_vectors import build_council_vector
 
 __all__ = ["passes_vector"]

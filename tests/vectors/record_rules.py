@@ -9,7 +9,7 @@ from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, WaitingOperation
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import new_tellers
-from tests.small_councils import Person, Teller, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, seed, small_charter
 from tests.vectors.chosen_people import choose, sign_acceptance
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect
 

@@ -9,7 +9,7 @@ from typing import Any
 from protocol.codec import encode
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.log.operation import Envelope
-from tests.small_councils import small_charter
+from tests.support.councils.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases
 

@@ -14,7 +14,7 @@ from protocol.ids import OperationId, digest
 from protocol.keys import EPOCH_DOMAIN, OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
-from tests.small_councils import (
+from tests.support.councils.small_councils import (
     Person,
     Teller,
     World,

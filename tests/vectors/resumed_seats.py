@@ -5,9 +5,9 @@ from typing import Any
 from protocol.council.lapse_reasons import NO_TELLER_REPLACEMENT
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import new_tellers
-from tests.federations import epochs_from, pack_epochs
-from tests.restored_councils import back_up, build_resume, carry_all, sign_effects
-from tests.small_councils import Teller, World, seed
+from tests.support.councils.restored_councils import back_up, build_resume, carry_all, sign_effects
+from tests.support.councils.small_councils import Teller, World, seed
+from tests.support.federations.federations import epochs_from, pack_epochs
 from tests.vectors.council_histories import replace_tellers
 from tests.vectors.door_cases import DOOR_RULES
 from tests.vectors.rule_cases import ADA, MAJORITY, office_effect

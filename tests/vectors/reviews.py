@@ -2,7 +2,7 @@
 
 from protocol.council.charter import parse_charter
 from protocol.log.operation import Envelope
-from tests.reviewed_federations import SPAN, ReviewedFederation
+from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation
 
 __all__ = ["reviews_history"]
 

@@ -5,8 +5,8 @@ from typing import Any
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.council import Council
 from protocol.log.operation import decode_envelope
-from tests.assembly_evenings import DAY, Event
-from tests.convened_evenings import ConvenedEvening
+from tests.support.assemblies.assembly_evenings import DAY, Event
+from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.vectors.council_vectors import build_council_vector
 from tests.vectors.door_cases import DOOR_RULES, DoorCases
 from tests.vectors.rule_cases import ADA, BEN, CYD, adoption_effect

@@ -4,7 +4,7 @@ from typing import Any
 
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, membership
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 
 __all__ = ["rota_history"]
 

@@ -25,7 +25,15 @@ from protocol.keys import (
 from protocol.log.operation import Content, Envelope
 from protocol.tellers.ballot_close import compute_close_value
 from tests.attacks.councils import new_tellers
-from tests.small_councils import Person, Teller, World, attachment, build_epoch_operation, public_key, seed
+from tests.support.councils.small_councils import (
+    Person,
+    Teller,
+    World,
+    attachment,
+    build_epoch_operation,
+    public_key,
+    seed,
+)
 from tests.vectors.council_vectors import build_council_vector
 
 __all__ = [

@@ -7,7 +7,7 @@ from typing import Any
 
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, membership, new_tellers
-from tests.small_councils import Person, Teller, World
+from tests.support.councils.small_councils import Person, Teller, World
 from tests.vectors.council_histories import charter_change
 
 __all__ = ["effects_needing_minimum", "rules_v2_history"]

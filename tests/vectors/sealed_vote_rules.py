@@ -16,7 +16,7 @@ from protocol.secret_ballots.elliptic_curve_group import (
     write_scalars,
 )
 from protocol.secret_ballots.threshold_encryption import seal_points, seal_vote
-from tests.small_councils import Teller, small_charter
+from tests.support.councils.small_councils import Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases, prove_ballot_key
 

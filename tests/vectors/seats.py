@@ -10,8 +10,8 @@ from protocol.ids import digest
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.roll import MAX_PEOPLE, read_roll
 from tests.attacks.councils import forge_epoch, found_with_members, new_tellers
-from tests.federations import epochs_of, new_light_client, pack_seals, roll_bytes
-from tests.small_councils import Person, Teller, World, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
+from tests.support.federations.federations import epochs_of, new_light_client, pack_seals, roll_bytes
 
 __all__ = ["false_records", "replacement_epochs", "sample_epochs", "sample_rolls"]
 

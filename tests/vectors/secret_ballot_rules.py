@@ -15,7 +15,7 @@ from protocol.secret_ballots.elliptic_curve_group import (
     write_scalars,
 )
 from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, seal_vote
-from tests.small_councils import Person, Teller, small_charter
+from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 
 __all__ = ["SecretCases", "prove_ballot_key", "secret_rules_vector"]

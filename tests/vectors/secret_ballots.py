@@ -9,7 +9,7 @@ from protocol.council.voting.decision_record import decision_message
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
 from tests.attacks.councils import membership
-from tests.secret_ballots import SecretCouncil
+from tests.support.councils.secret_ballots import SecretCouncil
 
 __all__ = ["secret_ballots_history"]
 

@@ -5,8 +5,8 @@ from typing import Any, Final
 
 from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES, TELLER_PROFILES, Charter
 from tests.attacks.councils import membership
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.vectors.council_histories import decide
 from tests.vectors.council_vectors import build_council_vector
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, MAJORITY, RuleCases, office_effect

@@ -4,7 +4,7 @@ from typing import Any
 
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import decide
 
 __all__ = ["suggestions_history"]

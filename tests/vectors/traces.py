@@ -12,10 +12,10 @@ from protocol.errors import Malformed, Refusal
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.light_client.trace import TraceStep, VerifiedTrace, read_trace, verify_trace
 from tests.attacks.councils import new_tellers
-from tests.federation_ballots import SIMPLE
-from tests.federations import decide
-from tests.small_councils import Teller
-from tests.traced_decisions import ChainLevel, CouncilChain
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federation_ballots import SIMPLE
+from tests.support.federations.federations import decide
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
 from tests.vectors.council_histories import open_ballot
 
 __all__ = ["describe_trace", "traces_vector"]

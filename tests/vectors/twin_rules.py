@@ -3,8 +3,8 @@
 from collections.abc import Callable
 from typing import Any, Final
 
-from tests.federations import build_mandate, decide, found_test_commune, submit_application
-from tests.small_councils import Person, Teller, small_charter
+from tests.support.councils.small_councils import Person, Teller, small_charter
+from tests.support.federations.federations import build_mandate, decide, found_test_commune, submit_application
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 
 __all__ = ["STORIES", "found_five", "move_apart", "twin_rules_vector", "twin_seats_vector"]

@@ -4,8 +4,14 @@ from typing import Any, Final, Self
 
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from tests.attacks.councils import new_tellers
-from tests.federations import build_mandate, deliver_epochs, epochs_from, roll_bytes, submit_application
-from tests.small_councils import Person, Teller, World, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
+from tests.support.federations.federations import (
+    build_mandate,
+    deliver_epochs,
+    epochs_from,
+    roll_bytes,
+    submit_application,
+)
 from tests.vectors.door_cases import DOOR_RULES, HALF, MAJORITIES, DoorCases
 from tests.vectors.rule_cases import ADA
 

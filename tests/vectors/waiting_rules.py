@@ -6,8 +6,8 @@ import msgspec
 
 from protocol.council import lapse_reasons as reasons
 from protocol.council.charter import GROUP_RULES
-from tests.federations import make_delegate
-from tests.small_councils import Teller, seed
+from tests.support.councils.small_councils import Teller, seed
+from tests.support.federations.federations import make_delegate
 from tests.vectors.chosen_people import choose, sign_acceptance
 from tests.vectors.door_cases import DOOR_RULES
 from tests.vectors.rule_cases import ADA, BEN, CYD, MAJORITY, adoption_effect, office_effect

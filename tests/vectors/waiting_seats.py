@@ -7,9 +7,9 @@ from protocol.council.lapse_reasons import COUNCILS_ANSWERED, TOO_FEW_AGREED, TO
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import format_operation_id
 from protocol.light_client.reviews import compute_question_id
-from tests.assembly_evenings import SHARED_RULES
-from tests.federations import build_mandate, deliver_epochs, epochs_from
-from tests.small_councils import Person
+from tests.support.assemblies.assembly_evenings import SHARED_RULES
+from tests.support.councils.small_councils import Person
+from tests.support.federations.federations import build_mandate, deliver_epochs, epochs_from
 from tests.vectors.door_cases import DOOR_RULES
 from tests.vectors.rule_cases import ADA, BEN, adoption_effect, office_effect
 from tests.vectors.waiting_cases import PARENT, WaitingCases, build_upward, found_commune

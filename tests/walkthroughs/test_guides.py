@@ -10,7 +10,7 @@ from node.api.schemas.maintenance import HeadsAnswer
 from node.client import Client
 from node.home.config import Config
 from node.testing import LOOPBACK
-from tests.clocks import Clock
+from tests.support.harness.clocks import Clock
 from tests.warm_moot import PreloadedMoot
 
 from .terminal import Step, Terminal, parse_steps

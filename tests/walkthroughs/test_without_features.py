@@ -21,9 +21,9 @@ from importlib.util import find_spec
 from pathlib import Path
 import trio
 from node.web.static_files import find_static_file
-from tests.page_buttons import find_links
-from tests.page_client import open_pages
-from tests.small_councils import Person, World
+from tests.support.pages.page_buttons import find_links
+from tests.support.pages.page_client import open_pages
+from tests.support.councils.small_councils import Person, World
 from protocol.ids import format_operation_id
 
 assert find_spec("node.features") is None

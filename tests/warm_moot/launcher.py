@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.clocks import Clock
+from tests.support.harness.clocks import Clock
 
 __all__ = ["Command", "PreloadedMoot", "start_preloaded_moot"]
 

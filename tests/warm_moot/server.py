@@ -35,8 +35,8 @@ from node.support.hook_registry import feature_modules
 from node.transport.libp2p_import import import_libp2p
 from node.web.app import build_litestar_app
 from node.web.static_files import get_static_path
-from tests.clocks import Clock, use_clock
-from tests.homes import CHEAP
+from tests.support.harness.clocks import Clock, use_clock
+from tests.support.nodes.homes import CHEAP
 
 LAZY_MODULES = (
     *(f"node.api.{name}" for name in ("token_auth", "app", "hypercorn_patches", "context", "server")),

@@ -12,8 +12,8 @@ from node.client.signer import AttachmentList
 from node.errors import Refused
 from protocol.council.operations.kinds import Comment
 from protocol.ids import parse_operation_id
-from tests.homes import Home
 from tests.network.killed_nodes import read_stored_ids, signer_of
+from tests.support.nodes.homes import Home
 
 
 def main() -> None:

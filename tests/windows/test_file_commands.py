@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from tests.homes import Home
+from tests.support.nodes.homes import Home
 
 from .wine import WindowsHome, to_windows_path
 

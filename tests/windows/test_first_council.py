@@ -3,7 +3,7 @@
 import shlex
 from pathlib import Path
 
-from tests.homes import PASSPHRASE
+from tests.support.nodes.homes import PASSPHRASE
 from tests.walkthroughs.test_readme import list_readme_commands
 
 from .wine import WindowsHome, to_windows_path

@@ -3,8 +3,8 @@
 import subprocess
 from pathlib import Path
 
-from tests.homes import PATIENCE, MemberPair, found_together, run_in_thread
 from tests.network.killed_nodes import list_received_ids
+from tests.support.nodes.homes import PATIENCE, MemberPair, found_together, run_in_thread
 
 from .wine import WindowsHome, start_python, to_windows_path
 

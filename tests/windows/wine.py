@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from tests.homes import PATIENCE, CommandResult, Home
+from tests.support.nodes.homes import PATIENCE, CommandResult, Home
 
 __all__ = ["WindowsHome", "run_python", "start_python", "to_windows_path"]
 

@@ -11,8 +11,8 @@ from traceback import format_exc
 
 import trio
 
-from tests.libsodium_cache import cache_libsodium
 from tests.life.busy.stories import play_story
+from tests.support.harness.libsodium_cache import cache_libsodium
 
 
 def main() -> int:

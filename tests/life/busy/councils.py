@@ -11,10 +11,10 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
-from tests.federations import build_mandate, decide, submit_application
-from tests.real_charters import HOUR, EarlyWitness, build_setup_charter
-from tests.restored_councils import carry_all, replace_teller
-from tests.small_councils import Person, Teller, World, attachment, template_charter
+from tests.support.councils.real_charters import HOUR, EarlyWitness, build_setup_charter
+from tests.support.councils.restored_councils import carry_all, replace_teller
+from tests.support.councils.small_councils import Person, Teller, World, attachment, template_charter
+from tests.support.federations.federations import build_mandate, decide, submit_application
 from tests.vectors.council_histories import run_tellers
 
 __all__ = ["TERM", "BusyCommune", "BusyCouncil", "BusyFederation"]

@@ -10,7 +10,7 @@ from tests.life.busy import presses
 from tests.life.busy.councils import BusyCommune, BusyFederation
 from tests.life.busy.phones import Phones, list_forms, list_links, sign_motion
 from tests.life.page_elements import Element
-from tests.real_charters import DAY
+from tests.support.councils.real_charters import DAY
 
 __all__ = ["check_council", "check_federation"]
 

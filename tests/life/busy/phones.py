@@ -8,8 +8,8 @@ from node.councils.submission_result import Accepted
 from protocol.ids import parse_operation_id
 from tests.life.busy.councils import BusyCouncil, BusyFederation
 from tests.life.page_elements import Element, parse_page
-from tests.page_client import PageClient
-from tests.small_councils import Person, wire
+from tests.support.councils.small_councils import Person, wire
+from tests.support.pages.page_client import PageClient
 
 __all__ = ["Phones", "list_forms", "list_links", "open_planned_ballot", "sign", "sign_motion", "vote"]
 

@@ -14,12 +14,12 @@ import cbor2
 from node.api.queries.federation.instructions import own_instruction
 from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.federations import build_mandate
 from tests.life.busy.councils import BusyCommune, BusyCouncil, BusyFederation
 from tests.life.busy.phones import Phones, list_forms, list_links, open_planned_ballot, sign, sign_motion, vote
 from tests.life.page_elements import Element
-from tests.real_charters import DAY, PLAIN, build_adoption
-from tests.small_councils import Person
+from tests.support.councils.real_charters import DAY, PLAIN, build_adoption
+from tests.support.councils.small_councils import Person
+from tests.support.federations.federations import build_mandate
 
 __all__ = [
     "EVERYONE",

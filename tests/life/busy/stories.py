@@ -10,9 +10,9 @@ from tests.life.busy import presses
 from tests.life.busy.councils import TERM, BusyCommune, BusyFederation
 from tests.life.busy.law import check_council, check_federation
 from tests.life.busy.phones import Phones
-from tests.page_client import open_pages
-from tests.real_charters import DAY
-from tests.small_councils import Person
+from tests.support.councils.real_charters import DAY
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import open_pages
 
 __all__ = ["play_story"]
 

@@ -13,8 +13,8 @@ from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.light_client.epoch_chain import EpochChain
 from protocol.light_client.epoch_link import EpochLink
 from tests.attacks.councils import found_with_members, insert_signed_epoch, new_tellers
-from tests.federations import synced_light_client
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federations import synced_light_client
 
 
 @pytest.mark.long

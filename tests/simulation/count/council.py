@@ -13,7 +13,15 @@ from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from protocol.secret_ballots.threshold_encryption import create_ballot_key
 from protocol.tellers.agreement_steps import Timeouts
-from tests.small_councils import Invitation, Person, Teller, World, build_epoch_operation, seed, small_charter
+from tests.support.councils.small_councils import (
+    Invitation,
+    Person,
+    Teller,
+    World,
+    build_epoch_operation,
+    seed,
+    small_charter,
+)
 
 __all__ = ["EXTENSION", "GRACE", "HOUR", "MINUTE", "PATIENCE", "SECOND", "CouncilSetup", "build_setup", "pack_casts"]
 

@@ -11,7 +11,7 @@ from protocol.council.voting.close_attempt import CloseAttempt
 from protocol.log.operation import MAX_PARTS
 from protocol.tellers.agreement import NIL_VALUE, Agreement
 from protocol.tellers.ballot_close import CountedCasts, ExtendedBallot
-from tests.small_councils import Teller
+from tests.support.councils.small_councils import Teller
 
 from .council import HOUR
 from .node import Node

@@ -20,8 +20,8 @@ from protocol.council.voting.teller_lists import unpack_lists
 from protocol.errors import Refusal
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
-from tests.secret_ballots import MemoryKeys
-from tests.small_councils import Teller, attachment
+from tests.support.councils.secret_ballots import MemoryKeys
+from tests.support.councils.small_councils import Teller, attachment
 
 from .council import MINUTE, PATIENCE, SECOND, CouncilSetup
 

@@ -8,7 +8,7 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
-from tests.secret_ballots import encrypt_vote
+from tests.support.councils.secret_ballots import encrypt_vote
 
 from .council import HOUR, MINUTE, SECOND, CouncilSetup, salt
 from .fault_plan import DEADLINE, FaultPlan

@@ -16,7 +16,7 @@ from protocol.errors import Malformed
 from protocol.log.operation import Operation
 from protocol.secret_ballots.threshold_encryption import verify_sealed_vote, verify_turn
 from protocol.tellers import secret_votes
-from tests.libsodium_cache import cache_libsodium
+from tests.support.harness.libsodium_cache import cache_libsodium
 
 __all__ = ["cache_signature_checks"]
 

@@ -14,10 +14,10 @@ from protocol.council.rules import NEWEST_RULES
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
-from tests.council_replicas import Computers
-from tests.libsodium_cache import cache_libsodium
 from tests.simulation.simulation import InvariantViolation
-from tests.small_councils import Person, Teller
+from tests.support.councils.council_replicas import Computers
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.harness.libsodium_cache import cache_libsodium
 
 __all__ = ["simulate_weeks"]
 

@@ -15,10 +15,10 @@ from protocol.council.epoch.transition import leave_message
 from protocol.council.voting.decision_record import read_decision
 from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
-from tests.council_replicas import Computers, Program
-from tests.libsodium_cache import cache_libsodium
 from tests.simulation.simulation import InvariantViolation
-from tests.small_councils import Person, Teller
+from tests.support.councils.council_replicas import Computers, Program
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.harness.libsodium_cache import cache_libsodium
 
 __all__ = ["NightSimulation", "simulate_night"]
 

@@ -15,7 +15,7 @@ from node.features.accounts.amounts import (
 )
 from node.i18n.languages import list_languages, load_language
 from protocol.council.units import get_decimal_places
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 UNITS = st.sampled_from(("EUR", "CHF", "JPY", "KWD", "HUF"))
 

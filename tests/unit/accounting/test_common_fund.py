@@ -10,7 +10,7 @@ from node.features.accounts.common_fund import (
     make_entry_lines,
 )
 from protocol.council.operations.accounts import Entry
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 ADA, ALL, KITCHEN, CASH = ("member", b"a" * 32), ("ours", b""), ("ours", b"kitchen"), ("place", TILL)
 

@@ -17,7 +17,7 @@ from node.file_formats.accounts.column_titles import ENGLISH_TITLES
 from node.file_formats.accounts.expense_app_file import read_expense_file
 from node.file_formats.spreadsheets.workbook import read_sheets
 from node.support.text_files import split_lines
-from tests.strategies import letters
+from tests.support.harness.strategies import letters
 
 from .sample_book import ALL, KITCHEN, TILL, entries_with_fund, make_entry, member_account
 

@@ -4,7 +4,7 @@ from node.features.accounts.payment_matching import BankEntry, CounterAccount, M
 from node.file_formats.accounts.bank_file import mark_payments
 from node.file_formats.accounts.bank_statement import Payment
 from node.file_formats.spreadsheets.word_matching import normalize_words
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 FLAT, ATTIC, HOUSE = (
     CounterAccount("home", b"flat 07"),

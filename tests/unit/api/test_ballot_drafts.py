@@ -8,9 +8,9 @@ import pytest
 from folkmoot import Person, Program, Refused
 from folkmoot.testing import people
 
-from tests.page_client import open_pages
-from tests.small_assemblies import ADA, MINUTE, AssemblyCouncil
-from tests.small_councils import attachment, wire
+from tests.support.assemblies.small_assemblies import ADA, MINUTE, AssemblyCouncil
+from tests.support.councils.small_councils import attachment, wire
+from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("ballot-drafts")]
 QUICK = {"notice": 0, "discussion": 0, "grace": 1}

@@ -10,10 +10,10 @@ from node.i18n.languages import Language
 from node.web.notifications.email_digests import _format_item
 from node.web.notifications.push_messages import build_push_message
 from protocol.ids import format_operation_id
-from tests.federations import build_mandate
-from tests.page_client import open_pages
-from tests.real_charters import DAY, PLAIN, Street, build_setup_charter
-from tests.small_councils import Person, World
+from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter
+from tests.support.councils.small_councils import Person, World
+from tests.support.federations.federations import build_mandate
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.slow
 WOULD, COULD = (f"This {verb} undo what 6 of us decided." for verb in ("would", "could"))

@@ -10,12 +10,19 @@ from node.api.queries.federation.founder_decisions import list_lone_decisions
 from node.client.federation_start import check_start_plan
 from node.errors import Refused
 from tests.attacks.councils import new_tellers
-from tests.federation_starts import ADA, decide, found_commune, found_valley, join, run_founders_node
-from tests.federations import build_mandate
-from tests.page_client import open_pages
-from tests.real_charters import build_adoption
-from tests.restored_councils import replace_teller
-from tests.small_councils import Teller
+from tests.support.councils.real_charters import build_adoption
+from tests.support.councils.restored_councils import replace_teller
+from tests.support.councils.small_councils import Teller
+from tests.support.federations.federation_starts import (
+    ADA,
+    decide,
+    found_commune,
+    found_valley,
+    join,
+    run_founders_node,
+)
+from tests.support.federations.federations import build_mandate
+from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 NAMES = ("Alder", "Birch", "Cedar", "Dale")

@@ -34,7 +34,7 @@ from protocol.council.operations.kinds import node_message
 from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
 from protocol.keys import NODE_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
 from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
-from tests.homes import PASSPHRASE, PATIENCE, Home, RunningNode, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, RunningNode, run_in_thread
 
 # These tests share one node, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("api")

@@ -15,8 +15,8 @@ from node.api.schemas import MemberAnswer, NodeAnswer, OperationAnswer, Outcome
 from node.api.schemas.maintenance import BundleTaken
 from node.api.token_auth import read_token
 from protocol.codec import encode
-from tests.api_requests import Api
-from tests.homes import Home, RunningNode, run_in_thread
+from tests.support.nodes.api_requests import Api
+from tests.support.nodes.homes import Home, RunningNode, run_in_thread
 from tests.vectors.make import FOLDER
 
 pytestmark = [pytest.mark.xdist_group("whole-api"), pytest.mark.slow]

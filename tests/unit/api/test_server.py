@@ -15,7 +15,7 @@ from node.api.http_connection_limits import ConnectionLimits
 from node.api.server import HOST, open_listener, serve
 from node.api.token_auth import Receive, Scope, Send
 from node.support.isolated_tasks import FaultCounter
-from tests.clocks import Clock
+from tests.support.harness.clocks import Clock
 
 pytestmark = pytest.mark.trio
 

@@ -19,9 +19,9 @@ from protocol.codec import encode
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope, decode_envelope
-from tests.federation_starts import found_valley
-from tests.page_client import PageClient, _asked, open_pages
-from tests.small_councils import Person, World, attachment, small_charter
+from tests.support.councils.small_councils import Person, World, attachment, small_charter
+from tests.support.federations.federation_starts import found_valley
+from tests.support.pages.page_client import PageClient, _asked, open_pages
 from tests.unit.features.test_groups import sign_group_founding
 from tests.unit.test_house import ROOT, relative_path
 

@@ -7,9 +7,9 @@ from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
-from tests.real_charters import Street, build_setup_charter
-from tests.small_councils import Person
-from tests.unseen_decisions import accept_choice
+from tests.support.councils.real_charters import Street, build_setup_charter
+from tests.support.councils.small_councils import Person
+from tests.support.councils.unseen_decisions import accept_choice
 from tests.vectors.council_histories import charter_change
 
 

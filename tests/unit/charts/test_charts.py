@@ -18,7 +18,7 @@ from node.file_formats.elections import ElectionFile, read_blt, read_cvotes, rea
 from node.parsing.counting_rules import find_rule
 from node.support.text_width import measure_width
 from protocol.counting.elections import BudgetElection, Project
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def split_lines(text: str) -> list[str]:

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.clocks import use_clock
-from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 

@@ -6,9 +6,9 @@ import msgspec
 import pytest
 
 from protocol.council.assembly.assembly_file import build_assembly_file
-from tests.assembly_certificates import certify, forge_certificate, make_lookup
-from tests.assembly_evenings import AssemblyEvening
-from tests.homes import Home
+from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
+from tests.support.nodes.homes import Home
 
 LINES = [
     "-21 18:00 Ana calls accounts=both lift=owners",

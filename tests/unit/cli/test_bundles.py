@@ -19,10 +19,10 @@ from protocol.codec import encode
 from protocol.ids import format_operation_id
 from protocol.log.bundle import Bundle, BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope
-from tests.federations import build_mandate, decide, found_parent, found_test_commune, seat_council
-from tests.homes import PASSPHRASE, PATIENCE, Home, MemberPair, run_in_thread, two_members
 from tests.network.councils import all_envelopes, keys_of
-from tests.two_computers import wait_until
+from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune, seat_council
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, MemberPair, run_in_thread, two_members
+from tests.support.nodes.two_computers import wait_until
 
 pytestmark = pytest.mark.xdist_group("carrying")
 

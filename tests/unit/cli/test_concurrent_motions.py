@@ -8,7 +8,7 @@ import pytest
 from node.api.schemas import Accepted, AwayAsked, MotionAnswer, NodeAnswer
 from node.client import Client
 from protocol.council.charter import NEWEST_RULES
-from tests.homes import PATIENCE, two_members
+from tests.support.nodes.homes import PATIENCE, two_members
 
 
 @pytest.mark.long

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 from tests.unit.cli.test_overview import found_council, run_overview
 
 WAIT = ("--wait", "--seconds", PATIENCE)

@@ -7,7 +7,7 @@ import pytest
 
 from node.api.schemas.nodes import StaysOnAnswer
 from node.client import Client
-from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 

@@ -5,8 +5,8 @@ import pytest
 import cli
 from node.api.schemas.federation_state import QuestionProgress
 from node.cli.actions.federation.question_progress import format_stages
-from tests.homes import Home
-from tests.two_computers import WAIT, start_two_computers, wait_until
+from tests.support.nodes.homes import Home
+from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_terminal_width import open_screen
 
 REASON = "Reason: “The cattle cross there.”"

@@ -8,9 +8,9 @@ import pytest
 from node.api.schemas.votes import SecrecyAnswer
 from node.home.ssh_agent import format_fingerprint, list_identities
 from protocol.ids import parse_did_key
-from tests.homes import PASSPHRASE, run_in_thread
-from tests.ssh_agents import imitate_card, needs_agent, run_agent
-from tests.two_computers import WAIT, TwoComputers, start_two_computers, wait_until
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
+from tests.support.nodes.two_computers import WAIT, TwoComputers, start_two_computers, wait_until
+from tests.support.services.ssh_agents import imitate_card, needs_agent, run_agent
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = [pytest.mark.xdist_group("delegate-terminal"), pytest.mark.long]

@@ -11,7 +11,16 @@ import pytest
 from node.api.schemas.hall import HallAnswer
 from node.home.keystore import Keystore
 from node.home.recovery_words import seed_to_words
-from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, RunningNode, clone_home, run_in_thread, wait_until_in_sync
+from tests.support.nodes.homes import (
+    CHEAP,
+    PASSPHRASE,
+    PATIENCE,
+    Home,
+    RunningNode,
+    clone_home,
+    run_in_thread,
+    wait_until_in_sync,
+)
 
 # These tests start from copies of one council, which is founded once, so they run on the same worker.
 pytestmark = pytest.mark.xdist_group("new computer")

@@ -19,10 +19,16 @@ from protocol.ids import format_operation_id
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers
-from tests.federations import deliver_epochs, found_parent, found_test_commune, roll_bytes, seat_council
-from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
 from tests.network.councils import keys_of
-from tests.small_councils import Person, Teller, World, build_epoch_operation, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, small_charter, wire
+from tests.support.federations.federations import (
+    deliver_epochs,
+    found_parent,
+    found_test_commune,
+    roll_bytes,
+    seat_council,
+)
+from tests.support.nodes.homes import PATIENCE, Home, RunningNode, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 

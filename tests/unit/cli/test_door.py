@@ -5,8 +5,8 @@ from functools import partial
 
 import pytest
 
-from tests.clocks import use_clock
-from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 

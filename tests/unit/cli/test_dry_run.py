@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from scripts.command_tree import walk_commands
-from tests.homes import PATIENCE, Home, run_in_thread
+from tests.support.nodes.homes import PATIENCE, Home, run_in_thread
 
 pytestmark = pytest.mark.xdist_group("dry-run")
 

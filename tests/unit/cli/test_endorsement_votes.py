@@ -11,9 +11,9 @@ from node.councils.council_service import CouncilService
 from node.home.keystore import Keystore
 from node.storage.store import Store
 from protocol.ids import format_operation_id
-from tests.busy_communes import AskedCommunes
-from tests.homes import CHEAP, PASSPHRASE, Home, run_in_thread
-from tests.real_charters import HOUR
+from tests.support.councils.real_charters import HOUR
+from tests.support.federations.busy_communes import AskedCommunes
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
 
 pytestmark = pytest.mark.slow
 

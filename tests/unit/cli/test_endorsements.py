@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.two_computers import (
+from tests.support.nodes.two_computers import (
     RUNS,
     SECONDS,
     SPANS,

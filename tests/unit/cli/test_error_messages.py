@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from node.home.keystore import Keystore
-from tests.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 FOUND = ("council", "found", "--name", "Mill", "--template", "working-group")

@@ -12,7 +12,7 @@ import pytest
 
 from node.api.token_auth import ensure_token
 from node.client import stop
-from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.warm_moot import PreloadedMoot
 
 FOUND = ("council", "found", "--name", "Mill")

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from tests.clocks import Clock
-from tests.homes import PATIENCE, Home, admit_all, run_in_thread
+from tests.support.harness.clocks import Clock
+from tests.support.nodes.homes import PATIENCE, Home, admit_all, run_in_thread
 
 NAMES = ("ana", "ben", "cleo", "dan")
 WAIT = ("--wait", "--seconds", PATIENCE)

@@ -9,8 +9,8 @@ import pytest
 
 from node.cli.actions.founding import build_charter
 from node.cli.actions.members.group_size import ask_group_size, compute_minimum_size, set_size_defaults
-from tests.homes import Home, run_in_thread
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.homes import Home, run_in_thread
 
 
 @pytest.fixture(scope="module")

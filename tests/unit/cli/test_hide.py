@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from tests.homes import run_in_thread
+from tests.support.nodes.homes import run_in_thread
 from tests.unit.cli.test_overview import found_council, run_overview
 
 

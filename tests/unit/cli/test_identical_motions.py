@@ -9,7 +9,7 @@ import pytest
 from node.api.queries.motions import assent_operations, motion_drafts
 from node.api.schemas import ProposalAnswer
 from node.cli.actions.motions import motions
-from tests.homes import PATIENCE, run_in_thread
+from tests.support.nodes.homes import PATIENCE, run_in_thread
 from tests.unit.cli.test_motions import Hall
 
 # These tests share one node, so they stay on one worker.

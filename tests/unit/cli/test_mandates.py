@@ -11,8 +11,16 @@ import pytest
 from node.api.schemas import CouncilLine
 from node.cli.actions.motions.charter import parse_mandate_duration
 from node.cli.terminal.formatting import format_deadline
-from tests.homes import Home
-from tests.two_computers import MILL, SECONDS, WAIT, TwoComputers, join_federation, start_two_computers, wait_until
+from tests.support.nodes.homes import Home
+from tests.support.nodes.two_computers import (
+    MILL,
+    SECONDS,
+    WAIT,
+    TwoComputers,
+    join_federation,
+    start_two_computers,
+    wait_until,
+)
 
 pytestmark = [pytest.mark.xdist_group("mandates"), pytest.mark.slow]
 

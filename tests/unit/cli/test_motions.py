@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import parse_operation_id
-from tests.child_processes import run_child
-from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, clone_home, run_in_thread
 from tests.network.killed_nodes import signer_of
+from tests.support.harness.child_processes import run_child
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, clone_home, run_in_thread
 from tests.warm_moot import PreloadedMoot
 
 # Most tests begin with the same council, which is founded only once, so they stay on one worker.
@@ -517,7 +517,7 @@ def test_only_its_author_withdraws_a_proposal(hall: Hall) -> None:
 
 def test_a_device_is_enrolled_and_revoked(hall: Hall) -> None:
     from node.home.keystore import Keystore
-    from tests.homes import CHEAP
+    from tests.support.nodes.homes import CHEAP
 
     keystore = Keystore(hall.home.config.keys_dir, cost=CHEAP)
     seed = keystore.unlock("ana", PASSPHRASE.encode()).person_seed
@@ -559,7 +559,7 @@ def test_a_member_who_lost_her_key_gets_a_new_one(hall: Hall) -> None:
 
 def test_another_member_can_enrol_a_device_but_not_its_node(hall: Hall) -> None:
     from node.home.keystore import Keystore
-    from tests.homes import CHEAP
+    from tests.support.nodes.homes import CHEAP
 
     keystore = Keystore(hall.home.config.keys_dir, cost=CHEAP)
     keystore.create("ana2", PASSPHRASE.encode(), keystore.unlock("ana", PASSPHRASE.encode()).person_seed)

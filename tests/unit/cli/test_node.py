@@ -20,9 +20,9 @@ from node.api.server import open_listener
 from node.api.token_auth import ensure_token
 from node.client import process_of
 from node.storage.store import Store
-from tests.child_processes import run_child
-from tests.clocks import BLINK
-from tests.homes import PASSPHRASE, PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
+from tests.support.harness.child_processes import run_child
+from tests.support.harness.clocks import BLINK
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
 from tests.warm_moot import PreloadedMoot
 
 WAIT = ("--wait", "--seconds", PATIENCE)

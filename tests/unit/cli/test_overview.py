@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
+from tests.support.nodes.homes import PATIENCE, Home, RunningNode, run_in_thread
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
-from tests.two_computers import SPANS
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.support.nodes.two_computers import SPANS
 
 VARYING = {
     "LONG_ID": r"bafy\w{55}",

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.two_computers import SECONDS, WAIT, start_two_computers, wait_until
+from tests.support.nodes.two_computers import SECONDS, WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_ballots import found_mill
 
 

@@ -12,10 +12,10 @@ import pytest
 
 import cli
 from node.maintenance.doctor_findings import build_problem_finding, name_council_in
-from tests.homes import PASSPHRASE, Home, run_in_thread
-from tests.local_browser import Browser
-from tests.printed_advice import VALUE, find_commands, parse_command
-from tests.two_computers import WAIT, wait_until
+from tests.support.harness.printed_advice import VALUE, find_commands, parse_command
+from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
+from tests.support.nodes.two_computers import WAIT, wait_until
+from tests.support.pages.local_browser import Browser
 
 ROOT = Path(cli.__file__).parent
 VIEWS = {"show", "list", "roll", "admit", "branch", "federation"}

@@ -10,7 +10,7 @@ import pytest
 from node.api.schemas import Outcome
 from node.cli.terminal.formatting import indent
 from protocol.log.operation import Envelope
-from tests.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 from tests.warm_moot import PreloadedMoot
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE, MemberPair, run_in_thread, two_members
+from tests.support.nodes.homes import PATIENCE, MemberPair, run_in_thread, two_members
 
 # These tests share their nodes, so they stay on one worker.
 pytestmark = pytest.mark.xdist_group("refounding")

@@ -13,9 +13,9 @@ from node.api.schemas import CouncilLine
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion
 from node.cli.actions.federation.reviews import find_question
 from node.errors import Refused
-from tests.clocks import use_clock
-from tests.homes import run_in_thread
-from tests.two_computers import SECONDS, SPANS, WAIT, TwoComputers, wait_until
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.homes import run_in_thread
+from tests.support.nodes.two_computers import SECONDS, SPANS, WAIT, TwoComputers, wait_until
 
 pytestmark = pytest.mark.xdist_group("reviews")
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from node.home.keystore import Keystore
-from tests.homes import CHEAP, PASSPHRASE
+from tests.support.nodes.homes import CHEAP, PASSPHRASE
 from tests.unit.cli.test_ballots import WAIT, Hall, found_mill
 
 # These tests share one node, so they stay on one worker.

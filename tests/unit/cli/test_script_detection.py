@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 import node
-from tests.homes import PASSPHRASE, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.slow

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.homes import PATIENCE, Home, run_in_thread
+from tests.support.nodes.homes import PATIENCE, Home, run_in_thread
 
 # These tests share their nodes, so they stay on one worker.
 pytestmark = [pytest.mark.xdist_group("seats"), pytest.mark.slow]

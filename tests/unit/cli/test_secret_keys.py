@@ -3,8 +3,8 @@
 from http.client import HTTPConnection
 
 from node.home.keystore import Keystore
-from tests.homes import PASSPHRASE, run_in_thread
-from tests.recovery_words import reveals_key
+from tests.support.files.recovery_words import reveals_key
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 
 
 def test_commands_send_no_secret_key(tmp_path, monkeypatch):

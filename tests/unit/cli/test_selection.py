@@ -16,7 +16,7 @@ from node.cli.actions.federation.seats import pick_application
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from protocol.ids import format_operation_id
-from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 FOUND = ("--as", "ana", "council", "found", "--name", "Mill")
 WAIT = ("--wait", "--seconds", PATIENCE)

@@ -18,7 +18,7 @@ from node.client import stop
 from node.home.config import Settings, load_config
 from node.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
 from scripts.libraries import PINNED
-from tests.homes import Home
+from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).parents[3]

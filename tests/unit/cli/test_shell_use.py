@@ -14,7 +14,7 @@ import pytest
 
 from node.cli.terminal.completion import SCRIPTS, quote_for_bash, split_line
 from node.cli.terminal.formatting import print_columns, print_json, print_lines
-from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 pytestmark = pytest.mark.xdist_group("shell-use")
 

@@ -12,7 +12,7 @@ import pytest
 
 from node.cli.actions.offline_node import open_offline_node
 from node.maintenance.systemd import UNIT_NAME, Unit
-from tests.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.xdist_group("stopped-node")

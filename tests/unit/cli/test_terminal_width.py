@@ -14,7 +14,7 @@ from node.cli.terminal.formatting import print_columns, print_tree, print_wrappe
 from node.cli.terminal.selection import format_council_argument
 from node.support.text_width import cut_text, measure_width, wrap_text
 from protocol.ids import format_operation_id
-from tests.homes import PATIENCE, run_in_thread
+from tests.support.nodes.homes import PATIENCE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
 HEADINGS = ("id", "question", "deadline", "state")

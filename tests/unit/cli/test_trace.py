@@ -16,10 +16,10 @@ from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import Content, decode_envelope
-from tests.federation_ballots import SIMPLE
-from tests.homes import CHEAP, Home, run_in_thread
-from tests.small_councils import Person, wire
-from tests.traced_decisions import ChainLevel, CouncilChain
+from tests.support.councils.small_councils import Person, wire
+from tests.support.federations.federation_ballots import SIMPLE
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
+from tests.support.nodes.homes import CHEAP, Home, run_in_thread
 from tests.vectors.council_histories import open_ballot
 
 # These tests share their nodes, so they stay on one worker.

@@ -5,8 +5,8 @@ import socket
 
 import pytest
 
-from tests.homes import Home, MemberPair, found_together, run_in_thread
-from tests.two_computers import WAIT, start_two_computers, wait_until
+from tests.support.nodes.homes import Home, MemberPair, found_together, run_in_thread
+from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 
 WARNING = "Not confirmed: ben's changed vote on “A bridge?” in Mill.\n  It is signed, but no counting computer"
 

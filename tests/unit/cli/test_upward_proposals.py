@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.two_computers import start_two_computers
+from tests.support.nodes.two_computers import start_two_computers
 
 pytestmark = pytest.mark.long
 

@@ -10,8 +10,8 @@ from node.documents.certificate_file import to_json
 from node.serialization.log_export import LogHead, pack_log
 from protocol.council import charter as charters
 from protocol.council.voting.certificate import build_certificate
-from tests.homes import Home
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.homes import Home
 from tests.vectors.rule_cases import RuleCases
 
 

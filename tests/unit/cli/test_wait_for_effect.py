@@ -12,8 +12,8 @@ import pytest
 from node.cli.actions.wait_for_effect import announce_wait, wait_for_effect, wait_until
 from node.errors import Refused
 from protocol.ids import format_operation_id
-from tests.homes import PATIENCE, Home, open_service, run_in_thread
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.homes import PATIENCE, Home, open_service, run_in_thread
 
 ADA, BEN = Person("Ada"), Person("Ben")
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import pytest
 
 from protocol.council.rules import RULES_BY_VERSION, Rules
-from tests.small_councils import default_rules
+from tests.support.councils.small_councils import default_rules
 
 
 @pytest.fixture(params=RULES_BY_VERSION)

@@ -11,10 +11,10 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.replay_summary import build_replay_summary, restore_discussion
 from protocol.log.batch_decoding import restore_operations
 from protocol.log.operation import Content, Envelope, decode_header
-from tests.account_entries import confirm_entries, write_entry
 from tests.attacks.councils import leave
-from tests.small_councils import Person, World, attachment
-from tests.step_counter import count_instructions
+from tests.support.councils.account_entries import confirm_entries, write_entry
+from tests.support.councils.small_councils import Person, World, attachment
+from tests.support.harness.step_counter import count_instructions
 
 ADA, BEN = Person("Ada"), Person("Ben")
 

@@ -6,9 +6,9 @@ from protocol.council.charter import NEWEST_RULES
 from protocol.council.core import CoreCouncil
 from protocol.council.council import Council
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.account_entries import write_entry
 from tests.attacks.councils import leave
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.small_councils import Person, World, small_charter
 
 
 def found_both(world: World) -> tuple[CoreCouncil, Council]:

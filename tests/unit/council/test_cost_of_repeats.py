@@ -6,8 +6,8 @@ from bench._repeated_bodies import list_bodies
 from bench._repeater import Repeater
 from protocol.council.rules import RULES_BY_VERSION
 from tests.attacks.councils import copy_council
-from tests.councils_v3 import V3World, cashier_effect
-from tests.step_counter import count_instructions
+from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 IN_SEQUENCE = [version for version, rules in RULES_BY_VERSION.items() if rules.decisions_in_sequence]

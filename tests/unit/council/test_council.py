@@ -17,9 +17,18 @@ from protocol.ids import OperationId
 from protocol.keys import derive_public_key, sign
 from protocol.log.operation import MAX_DEPS, Content, Draft, Envelope
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, Teller, World, attachment, broken_rule, default_rules, seed, small_charter
-from tests.table_tests import for_each_row
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import (
+    Person,
+    Teller,
+    World,
+    attachment,
+    broken_rule,
+    default_rules,
+    seed,
+    small_charter,
+)
+from tests.support.harness.table_tests import for_each_row
 
 ADA = Person("Ada")
 

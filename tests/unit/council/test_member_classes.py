@@ -9,8 +9,8 @@ import pytest
 from protocol.council.member_classes import Classes, check_classes, compute_class_weights, divide_roll
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_operation_id
-from tests.small_councils import seed
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import seed
+from tests.support.harness.table_tests import for_each_row
 
 ADA, BEN, CYD, DOV = (Membership(seed("member", n)) for n in range(4))
 PAIR = sorted([format_operation_id(ADA), format_operation_id(BEN)])

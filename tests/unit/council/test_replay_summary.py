@@ -14,9 +14,9 @@ from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.replay_summary import SUMMARY_VERSION, ReplaySummary, build_replay_summary, restore_discussion
 from protocol.ids import digest
-from tests.account_entries import confirm_entries, record_bill, write_entry
 from tests.attacks.councils import leave
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.account_entries import confirm_entries, record_bill, write_entry
+from tests.support.councils.small_councils import Person, World, small_charter
 
 ADA, BEN = Person("Ada"), Person("Ben")
 

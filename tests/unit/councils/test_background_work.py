@@ -22,8 +22,8 @@ from protocol.council.voting.decision_record import decision_message
 from protocol.keys import DECISION_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
 from protocol.tellers import secret_votes
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import wire
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import wire
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

@@ -4,7 +4,7 @@ from bench._village import BenchCouncil, seed
 from node.councils.branch_choice import PeerBranch, find_branch_to_follow, has_heard_enough
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, derive_public_key, sign
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 OTHER = PeerBranch(1, seed("other"), 1)
 

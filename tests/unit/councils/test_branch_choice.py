@@ -16,7 +16,7 @@ from node.p2p.gossip import Gossip
 from node.storage.store import Store, StoreBatch
 from protocol.keys import derive_public_key
 from protocol.log.operation import decode_envelope
-from tests.small_councils import Person, World, seed, wire
+from tests.support.councils.small_councils import Person, World, seed, wire
 
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 pytestmark = pytest.mark.trio

@@ -14,7 +14,7 @@ from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
-from tests.small_councils import Person, World, seed
+from tests.support.councils.small_councils import Person, World, seed
 
 ADA = Person("Ada")
 

@@ -18,7 +18,7 @@ from protocol.council.operation_outcomes import AttachmentsErased, EpochEntered,
 from protocol.errors import Refusal
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope, decode_header
-from tests.small_councils import Person, Teller, World, seed, wire
+from tests.support.councils.small_councils import Person, Teller, World, seed, wire
 
 NODE = derive_public_key(seed("node", "here"))
 STRANGER = derive_public_key(seed("node", "stranger"))

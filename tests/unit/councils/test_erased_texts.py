@@ -14,7 +14,7 @@ from node.storage.store import Store
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, run_tellers
 
 VERSIONS = pytest.mark.parametrize("rules", ["folkmoot/1", "folkmoot/3", "folkmoot/4", "folkmoot/5"])

@@ -8,7 +8,7 @@ from node.councils.council_service import CouncilService
 from node.councils.intake_metrics import ArrivalCounts
 from node.councils.submission_result import Accepted, WaitingForDependencies
 from node.storage.store import Store
-from tests.small_councils import World, seed, wire
+from tests.support.councils.small_councils import World, seed, wire
 
 pytestmark = pytest.mark.trio
 

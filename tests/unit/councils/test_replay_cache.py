@@ -14,8 +14,8 @@ from protocol.council.core_fold import CoreFold
 from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.log.operation import Operation
-from tests.account_entries import write_entry
-from tests.small_councils import Person, World, wire
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.small_councils import Person, World, wire
 
 pytestmark = pytest.mark.trio
 

@@ -10,8 +10,8 @@ import trio
 from node.councils.council_service import CouncilService
 from node.councils.scheduled_returns import ReturnScheduler, list_scheduled_returns, schedule_return
 from protocol.log.operation import Envelope
-from tests.homes import open_service
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.nodes.homes import open_service
 
 ANA, BEN = Person("Ana"), Person("Ben")
 DAY = 1_000_000

@@ -20,7 +20,7 @@ from node.councils.signature_pool import SignaturePool, get_default_pool_size
 from node.councils.submission_result import Accepted, AlreadyStored, Rejected
 from node.storage.store import Store
 from protocol.log.operation import Envelope, Operation, decode_envelope, decode_header, verify_signatures
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 # These tests share a thousand signed operations, so they run on one xdist worker.
 pytestmark = [pytest.mark.trio, pytest.mark.xdist_group("examiners"), pytest.mark.slow]

@@ -11,7 +11,7 @@ from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from protocol.council.core_fold import CoreFold
 from protocol.council.council import Council
-from tests.small_councils import World, wire
+from tests.support.councils.small_councils import World, wire
 from tests.unit.councils.test_replay_cache import BEN, Home, has_same_state, home, store_council, write_comments
 
 pytestmark = pytest.mark.trio

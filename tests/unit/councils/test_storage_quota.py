@@ -9,8 +9,8 @@ from node.councils.submission_result import Accepted, Rejected
 from node.storage.store import Store
 from protocol.errors import Refusal
 from protocol.log.operation import Content, Envelope
-from tests.small_councils import Person, Teller, World, small_charter, wire
-from tests.step_counter import count_instructions
+from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
+from tests.support.harness.step_counter import count_instructions
 
 pytestmark = pytest.mark.trio
 

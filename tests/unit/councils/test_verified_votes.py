@@ -9,8 +9,8 @@ from node.councils.council_service import CouncilService
 from node.councils.submission_result import Accepted
 from node.storage.store import Store
 from protocol.tellers import secret_votes
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import wire
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import wire
 
 pytestmark = pytest.mark.trio
 

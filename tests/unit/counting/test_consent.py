@@ -5,7 +5,7 @@ from protocol.counting.elections import QuestionElection
 from protocol.counting.majority import ADOPTED_RESULT
 from protocol.counting.thresholds import Threshold, at_least
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def build_question(agree: int, abstain: int, disagree: int, block: int) -> QuestionElection:

@@ -14,7 +14,7 @@ from protocol.counting.elections import (
     ScoreElection,
 )
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 NAMES = ("Ada", "Ben", "Cleo")
 

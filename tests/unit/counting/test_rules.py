@@ -15,7 +15,7 @@ from protocol.counting.rules import COUNTING_RULES, CountingRule, count_election
 from protocol.counting.sortition import Pool
 from protocol.counting.thresholds import at_least
 from protocol.errors import Refusal
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def test_rule_names_are_versioned_and_sorted() -> None:

@@ -5,7 +5,7 @@ import pytest
 
 from protocol.counting.sortition import Pool, allocate_seats, sortition
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 HALF = Fraction(1, 2)
 THIRD = Fraction(1, 3)

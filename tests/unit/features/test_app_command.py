@@ -5,7 +5,7 @@ from pathlib import Path
 
 from node.features import app
 from node.features.app.starter_files import EXAMPLES
-from tests.homes import Home, run_in_thread
+from tests.support.nodes.homes import Home, run_in_thread
 
 
 def test_script_can_add_list_and_erase_entries(tmp_path: Path) -> None:

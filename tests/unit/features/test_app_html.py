@@ -22,8 +22,8 @@ from node.features.app.app_html import (
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
 from protocol.ids import format_operation_id
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 PAGE = "<!doctype html><h1>%s</h1>"

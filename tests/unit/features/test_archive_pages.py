@@ -21,11 +21,11 @@ from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ATTACHMENT
 from tests.attacks.councils import found_with_members
-from tests.loomio_exports import write_export
-from tests.office_documents import build_docx
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person
-from tests.workbooks import build_zip
+from tests.support.councils.small_councils import Person
+from tests.support.files.loomio_exports import write_export
+from tests.support.files.office_documents import build_docx
+from tests.support.files.workbooks import build_zip
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

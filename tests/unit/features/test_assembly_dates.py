@@ -9,7 +9,7 @@ from node.api.messages.reader_context import Reader
 from node.features.assembly import call_pages, queries
 from node.features.assembly.messages import describe_notice
 from node.i18n.languages import Language
-from tests.small_assemblies import AssemblyCouncil
+from tests.support.assemblies.small_assemblies import AssemblyCouncil
 
 BERLIN = ZoneInfo("Europe/Berlin")
 

@@ -15,9 +15,9 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
 from tests.attacks.councils import revoke
-from tests.federations import decide
-from tests.page_client import open_pages
-from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.support.federations.federations import decide
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import cast_in_ballot
 

@@ -11,8 +11,8 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from node.i18n.languages import Language
 from protocol.codec import decode
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, parse_charter
-from tests.page_client import open_pages
-from tests.small_councils import small_charter
+from tests.support.councils.small_councils import small_charter
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_pledge_rounds import ADA, make_council, plain_page_text
 
 LANGUAGE = Language()

@@ -7,7 +7,7 @@ from node.features.count.counting import CountedElection, count_file
 from node.file_formats.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
 from node.parsing.counting_rules import find_rule
 from protocol.counting.elections import BudgetElection, RankedElection
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 HALL = Path("hall")
 WARD = "3 2\n6 1 2 0\n3 2 0\n2 3 2 0\n0\nAnn\nBo\nCyd\nThe ward\n"

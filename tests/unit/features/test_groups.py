@@ -17,8 +17,8 @@ from protocol.ids import Membership, format_operation_id, parse_did_key
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign, verify
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import membership
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World, attachment, public_key, small_charter
+from tests.support.councils.small_councils import Person, World, attachment, public_key, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE, Home, two_members
+from tests.support.nodes.homes import PATIENCE, Home, two_members
 
 
 def run_hours(home: Home, *args: str) -> str:

@@ -11,10 +11,10 @@ import pytest
 from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
-from tests.endorsing_federations import TieredWorld
-from tests.federations import VALLEY, build_mandate, decide, found_parent
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, Teller, World, wire
+from tests.support.councils.small_councils import Person, Teller, World, wire
+from tests.support.federations.endorsing_federations import TieredWorld
+from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.features.test_hours_pages import page_text
 
 pytestmark = pytest.mark.trio

@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.account_entries import confirm_entries, lines_of, write_entry
 from tests.attacks.councils import leave, membership
-from tests.page_client import PageClient, open_pages
 from tests.pages.halls import ADA, BEN, CLEO, admit_member, request_to_join
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

@@ -12,7 +12,7 @@ from node.i18n.languages import load_language
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
 from tests.life.commune import MemoryService
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 HOUR = 3_600_000
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))

@@ -10,8 +10,8 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, leave
-from tests.page_client import open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

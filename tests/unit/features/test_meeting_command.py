@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from node.parsing.durations import format_local_time
-from tests.homes import PASSPHRASE, PATIENCE, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 
 @pytest.mark.slow

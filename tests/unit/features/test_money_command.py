@@ -7,7 +7,7 @@ import pytest
 from node.api.schemas import CouncilLine, MemberAnswer
 from node.cli.actions.signing import Signer
 from node.home.keystore import Keystore
-from tests.homes import CHEAP, PASSPHRASE, PATIENCE, Home, two_members
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, Home, two_members
 from tests.unit.cli.test_ballots import found_mill
 
 pytestmark = pytest.mark.slow

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE
+from tests.support.nodes.homes import PATIENCE
 from tests.unit.cli.test_ballots import found_mill
 
 pytestmark = pytest.mark.slow

@@ -7,7 +7,7 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
-from tests.page_client import open_pages
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council, plain_page_text
 
 pytestmark = pytest.mark.trio

@@ -12,7 +12,7 @@ from node.file_formats.spreadsheets.messages import describe_file_error
 from node.file_formats.spreadsheets.writing import write_xlsx
 from node.i18n.languages import list_languages, load_language
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def parse_unambiguous_list(data: bytes) -> list[ArticleInput]:

@@ -18,10 +18,10 @@ from protocol.council.charter import KNOWN_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate
 from protocol.counting.rules import COUNTING_RULES
-from tests.assembly_certificates import forge_certificate, make_lookup
-from tests.assembly_evenings import DAY, MINUTE, AssemblyEvening
 from tests.attacks.councils import found_with_members
-from tests.proof_checker import check_files
+from tests.support.assemblies.assembly_certificates import forge_certificate, make_lookup
+from tests.support.assemblies.assembly_evenings import DAY, MINUTE, AssemblyEvening
+from tests.support.pages.proof_checker import check_files
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = [pytest.mark.skipif(not shutil.which("node"), reason="Node.js is not installed"), pytest.mark.slow]

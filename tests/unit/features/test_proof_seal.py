@@ -9,11 +9,11 @@ import pytest
 from node.api.queries.tellers.seals import compute_council_seal
 from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file
 from protocol.ids import format_did_key, format_operation_id
-from tests.assembly_certificates import certify, make_lookup
-from tests.assembly_evenings import AssemblyEvening
-from tests.homes import Home
-from tests.proof_checker import check_files
-from tests.small_councils import Person
+from tests.support.assemblies.assembly_certificates import certify, make_lookup
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
+from tests.support.councils.small_councils import Person
+from tests.support.nodes.homes import Home
+from tests.support.pages.proof_checker import check_files
 
 pytestmark = pytest.mark.skipif(not shutil.which("node"), reason="Node.js is not installed")
 

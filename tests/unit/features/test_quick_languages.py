@@ -11,8 +11,8 @@ from node.i18n.languages import list_languages, load_language
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.page_client import open_pages
-from tests.small_councils import Person, World, attachment
+from tests.support.councils.small_councils import Person, World, attachment
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 pytestmark = pytest.mark.trio

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.homes import PATIENCE, Home, two_members
-from tests.two_computers import wait_until
+from tests.support.nodes.homes import PATIENCE, Home, two_members
+from tests.support.nodes.two_computers import wait_until
 
 
 def wait_for_operation(home: Home, operation: str) -> None:

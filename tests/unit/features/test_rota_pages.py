@@ -13,8 +13,8 @@ from protocol.council.household.rota_draft import draft_rota
 from protocol.council.household.rota_lists import list_shifts
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
-from tests.page_client import open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

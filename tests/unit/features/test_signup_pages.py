@@ -11,7 +11,7 @@ from protocol.ids import format_operation_id
 from tests.life.commune import DAY, Commune
 from tests.life.life_events import leave
 from tests.life.signup import cancel_places, change_places, close_signups, give_up_place, offer_places, sign_up
-from tests.page_client import open_pages
+from tests.support.pages.page_client import open_pages
 
 
 def fill_signup_list() -> tuple[Commune, bytes]:

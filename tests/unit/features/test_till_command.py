@@ -8,7 +8,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from tests.homes import PATIENCE, Home, two_members
+from tests.support.nodes.homes import PATIENCE, Home, two_members
 
 
 def run_till(home: Home, *args: str) -> str:

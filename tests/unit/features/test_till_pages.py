@@ -17,11 +17,11 @@ from node.features.year.routes import compare_bank_file
 from protocol.codec import encode
 from protocol.council.units import is_money
 from protocol.ids import format_operation_id
-from tests.account_entries import confirm_entries, write_entry
 from tests.attacks.councils import membership
-from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import confirm_entries, write_entry
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

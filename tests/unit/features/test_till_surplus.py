@@ -13,11 +13,11 @@ from node.features.till.surplus_queries import build_effort
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.account_entries import confirm_entries
 from tests.attacks.councils import membership
-from tests.page_client import PageClient, open_pages
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.account_entries import confirm_entries
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.features.test_hours_pages import page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers
 

@@ -17,11 +17,11 @@ from node.features.year.messages import format_report
 from node.features.year.queries import get_period_sums
 from node.i18n.languages import Language
 from protocol.ids import format_operation_id
-from tests.account_entries import confirm_entries, record_bill, write_entry
 from tests.attacks.councils import membership
-from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.account_entries import confirm_entries, record_bill, write_entry
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

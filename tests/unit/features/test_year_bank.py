@@ -15,10 +15,10 @@ from node.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_e
 from node.i18n.languages import load_language
 from protocol.codec import encode
 from protocol.errors import Malformed
-from tests.account_entries import confirm_entries, write_entry
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import confirm_entries, write_entry
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 ADA, BEN = Person("Ada"), Person("Ben")
 MAY = b"Date,Name,Description,Amount,Currency\n2027-05-03,N. Novak,flat 07,50.00,EUR\n2027-05-04,Sure,tax,-8.00,EUR\n"

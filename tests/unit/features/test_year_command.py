@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from node.api.schemas import CouncilLine
-from tests.homes import PASSPHRASE, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 
 HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung;Saldo nach Buchung\n"
 MAY = (

@@ -8,9 +8,9 @@ from node.api.messages.people import PeopleNames
 from node.features.year.messages import format_report
 from node.features.year.queries import get_period_sums
 from node.i18n.languages import load_language
-from tests.account_entries import write_entry
-from tests.page_client import open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 ADA = Person("Ada")
 TILL, SEVEN, HELD = ("place", "till"), ("home", "flat 07"), ("home", "held for flat 07")

@@ -8,11 +8,11 @@ from node.api.messages.people import PeopleNames
 from node.features.accounts.schemas import YearAnswer
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.queries import build_reversal, get_period_sums
-from tests.account_entries import write_entry
 from tests.attacks.councils import membership
-from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages
 
 ADA, BEN = Person("Ada"), Person("Ben")
 BANK, SEVEN, EIGHT, OURS = ("place", "bank"), ("home", "flat 07"), ("home", "flat 08"), ("ours", "")

@@ -12,10 +12,10 @@ import pytest
 from node.features.year.queries import get_last_contributions
 from node.parsing.dates import today
 from protocol.ids import format_operation_id
-from tests.account_entries import confirm_entries, lines_of, write_entry
-from tests.page_client import PageClient, open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

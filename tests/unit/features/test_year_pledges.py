@@ -20,13 +20,13 @@ from node.parsing.pledges import build_pledge_question
 from protocol.codec import encode
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import parse_operation_id
-from tests.account_entries import write_entry
 from tests.attacks.councils import leave
 from tests.life import life_events
 from tests.life.stories import commune_after
-from tests.page_client import PageClient, open_pages
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.account_entries import write_entry
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 

@@ -13,9 +13,9 @@ from node.federation.argument_delivery import ArgumentCarrier
 from node.storage.store import Store
 from node.support.isolated_tasks import FaultCounter
 from node.web.log_copies import _list_erasures
-from tests.endorsing_federations import found_commune, found_federation
-from tests.passed_arguments import argue, discuss, erase_text
-from tests.small_councils import seed, wire
+from tests.support.councils.small_councils import seed, wire
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.passed_arguments import argue, discuss, erase_text
 
 pytestmark = pytest.mark.trio
 

@@ -18,12 +18,20 @@ from protocol.ids import digest, format_operation_id
 from protocol.log.operation import Draft
 from protocol.tellers.signatures import pack_signatures
 from tests.attacks.councils import leave, sign_new_teller
-from tests.endorsing_federations import TieredWorld
-from tests.federation_starts import ADA, enter, found_commune, found_valley, join, run_founders_node, sign_steps
-from tests.federations import epochs_from
-from tests.page_client import open_pages
-from tests.real_charters import DAY, build_adoption
-from tests.small_councils import Person, Teller, World, seed, wire
+from tests.support.councils.real_charters import DAY, build_adoption
+from tests.support.councils.small_councils import Person, Teller, World, seed, wire
+from tests.support.federations.endorsing_federations import TieredWorld
+from tests.support.federations.federation_starts import (
+    ADA,
+    enter,
+    found_commune,
+    found_valley,
+    join,
+    run_founders_node,
+    sign_steps,
+)
+from tests.support.federations.federations import epochs_from
+from tests.support.pages.page_client import open_pages
 from tests.unit.federation.test_seat_applications import create_service
 from tests.unit.federation.test_teller_offers import run_exchange
 from tests.vectors.council_histories import charter_change, run_tellers

@@ -14,9 +14,9 @@ from node.federation.endorsement_ballots import EndorsementBallots, find_endorse
 from node.federation.teller_messages import compute_turn
 from node.storage.store import Store
 from protocol.council.voting.ballot import Ballot
-from tests.endorsing_federations import TieredWorld, found_commune, found_federation
-from tests.federations import VALLEY
-from tests.small_councils import Person, Teller, World, wire
+from tests.support.councils.small_councils import Person, Teller, World, wire
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation
+from tests.support.federations.federations import VALLEY
 
 pytestmark = pytest.mark.trio
 

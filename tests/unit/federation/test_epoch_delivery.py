@@ -9,9 +9,9 @@ import trio.testing
 from node.councils.council_service import CouncilService
 from node.federation.epoch_delivery import EpochCarrier
 from node.storage.store import Store
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import decide
-from tests.small_councils import Teller, seed, wire
+from tests.support.councils.small_councils import Teller, seed, wire
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import decide
 from tests.vectors.council_histories import run_tellers
 
 pytestmark = pytest.mark.trio

@@ -11,9 +11,16 @@ from node.federation.parent_councils import ParentFollower
 from node.serialization.key_offers import CouncilAddress
 from node.storage.store import Store
 from node.testing import node_at, settled
-from tests.federations import decide, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
 from tests.network.councils import GUARD, keys_of
-from tests.small_councils import World, attachment, seed, wire
+from tests.support.councils.small_councils import World, attachment, seed, wire
+from tests.support.federations.federations import (
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
 
 pytestmark = pytest.mark.trio
 

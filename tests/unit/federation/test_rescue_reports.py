@@ -22,13 +22,13 @@ from protocol.council.epoch.signatures import sign_replacement
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
-from tests.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
-from tests.homes import PASSPHRASE, open_service
 from tests.network.councils import keys_of
-from tests.page_client import open_pages
 from tests.pages.halls import store_keys
-from tests.restored_councils import replace_teller
-from tests.small_councils import Teller, build_epoch_operation
+from tests.support.councils.restored_councils import replace_teller
+from tests.support.councils.small_councils import Teller, build_epoch_operation
+from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
+from tests.support.nodes.homes import PASSPHRASE, open_service
+from tests.support.pages.page_client import open_pages
 from tests.unit.cli.test_doctor_advice import run_teller_node, submit_all
 from tests.unit.federation.test_seat_applications import (
     ABOVE,

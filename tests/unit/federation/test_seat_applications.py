@@ -14,7 +14,8 @@ from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application, read_application
 from node.storage.store import Store
 from protocol.ids import format_operation_id
-from tests.federations import (
+from tests.support.councils.small_councils import Person, Teller, World, seed, wire
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -24,7 +25,6 @@ from tests.federations import (
     found_test_commune,
     submit_application,
 )
-from tests.small_councils import Person, Teller, World, seed, wire
 
 pytestmark = pytest.mark.trio
 

@@ -9,12 +9,12 @@ from protocol.codec import decode
 from protocol.council.charter import NEWEST_RULES, parse_charter
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.valleys import DELEGATE, Valley
-from tests.federation_starts import ADA, decide, found_commune, join, run_founders_node
-from tests.federations import found_test_commune
-from tests.page_client import open_pages
-from tests.real_charters import build_adoption
-from tests.restored_councils import replace_teller
-from tests.small_councils import World, wire
+from tests.support.councils.real_charters import build_adoption
+from tests.support.councils.restored_councils import replace_teller
+from tests.support.councils.small_councils import World, wire
+from tests.support.federations.federation_starts import ADA, decide, found_commune, join, run_founders_node
+from tests.support.federations.federations import found_test_commune
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.slow
 

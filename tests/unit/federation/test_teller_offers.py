@@ -16,7 +16,8 @@ from node.serialization.seat_application import pack_application, pack_offer, re
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import TellerKeys
 from protocol.errors import Malformed, Refusal
-from tests.federations import (
+from tests.support.councils.small_councils import Teller, World
+from tests.support.federations.federations import (
     build_mandate,
     decide,
     deliver_epochs,
@@ -25,7 +26,6 @@ from tests.federations import (
     found_test_commune,
     seat_council,
 )
-from tests.small_councils import Teller, World
 from tests.unit.federation.test_seat_applications import (
     ABOVE,
     build_applicant,

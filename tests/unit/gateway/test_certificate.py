@@ -11,7 +11,7 @@ import pytest
 from node.errors import Refused
 from node.gateway.acme_account import AcmeAccount
 from node.gateway.tls_certificate import find_renewal_time, get_wait_seconds, hash_public_key, obtain_certificate
-from tests.certificate_authority import count_issued, run_authority
+from tests.support.services.certificate_authority import count_issued, run_authority
 
 pytestmark = pytest.mark.long
 

@@ -17,7 +17,7 @@ from node.gateway.acme_account import AcmeAccount
 from node.gateway.dns_records import describe_wrong_records, is_pointing_here
 from node.gateway.lease import NameLease
 from node.gateway.tls_certificate import format_caa_record, obtain_certificate
-from tests.certificate_authority import run_authority
+from tests.support.services.certificate_authority import run_authority
 
 LEASE = NameLease(bytes(32), 4747, "hall.mill.test", domain="gate.test")
 

@@ -6,7 +6,7 @@ import pytest
 
 from node.gateway.invitation import GatewayInvitation, format_invitation
 from node.support import private_files
-from tests.homes import RunningNode, run_in_thread
+from tests.support.nodes.homes import RunningNode, run_in_thread
 
 LINE = format_invitation(GatewayInvitation(bytes(32), 4747, "mill.gate.test", bytes(16)))
 

@@ -23,7 +23,7 @@ from node.gateway.lease import NameLease
 from node.gateway.leased_name import LeasedName
 from node.gateway.renewal_info import update_renewal_time
 from node.gateway.tls_certificate import find_renewal_time, format_caa_record, obtain_certificate
-from tests.tls_certificates import create_certificate
+from tests.support.services.tls_certificates import create_certificate
 
 NAME, DAY = "hall.mill.test", 86_400
 LEASE = NameLease(bytes(32), 4747, NAME, domain="gate.test")

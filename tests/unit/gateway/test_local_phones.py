@@ -20,8 +20,8 @@ from node.support import private_files
 from node.support.tls import create_unverified_context
 from node.testing import node_at
 from protocol.keys import derive_public_key
-from tests.small_councils import World, wire
-from tests.tls_certificates import create_certificate
+from tests.support.councils.small_councils import World, wire
+from tests.support.services.tls_certificates import create_certificate
 
 OLD, NEW = "mill.gate.test", "mill.beside.test"
 

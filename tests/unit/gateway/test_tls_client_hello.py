@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from node.gateway.tls_client_hello import ACME_PROTOCOL, MAX_HELLO_BYTES, ClientHello, ClientHelloParser
 from protocol.errors import Malformed
-from tests.step_counter import count_instructions
+from tests.support.harness.step_counter import count_instructions
 
 
 @cache

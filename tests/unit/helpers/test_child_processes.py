@@ -4,7 +4,7 @@ import signal
 
 import pytest
 
-from tests.child_processes import run_child
+from tests.support.harness.child_processes import run_child
 
 
 def test_an_error_ends_the_child_process_without_waiting() -> None:

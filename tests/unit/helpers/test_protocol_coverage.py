@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.protocol_coverage import CoverageTracker, summarize_coverage
+from tests.support.harness.protocol_coverage import CoverageTracker, summarize_coverage
 
 CODE = """
 def larger(one, other):

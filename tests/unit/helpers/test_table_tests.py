@@ -1,6 +1,6 @@
 import pytest
 
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def test_every_invalid_row_is_named() -> None:

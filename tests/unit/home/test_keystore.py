@@ -19,9 +19,9 @@ from node.home.keystore import INTERACTIVE_COST, HashingCost, Keystore, NodeKeys
 from node.support import private_files
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import derive_public_key
-from tests.homes import PASSPHRASE, Home
-from tests.recovery_words import RIGHT, SEED, WRONG
-from tests.table_tests import for_each_row
+from tests.support.files.recovery_words import RIGHT, SEED, WRONG
+from tests.support.harness.table_tests import for_each_row
+from tests.support.nodes.homes import PASSPHRASE, Home
 
 CHEAP = HashingCost(1, 8192)
 """Fast hashing, so that tests do not wait. It is stored in the files that are encrypted with it."""

@@ -23,9 +23,9 @@ from node.storage.store import Store
 from node.support.peer_addresses import parse_address
 from node.tellers.clock import read_wall_clock
 from node.testing import LOOPBACK, address, connected, node_at, settled
-from tests.homes import Home
 from tests.network.councils import keys_of
-from tests.small_councils import Person, Teller, World, wire
+from tests.support.councils.small_councils import Person, Teller, World, wire
+from tests.support.nodes.homes import Home
 
 pytestmark = pytest.mark.trio
 

@@ -11,7 +11,7 @@ import trio
 
 from node.errors import Refused
 from node.testing import node_at
-from tests.homes import Home
+from tests.support.nodes.homes import Home
 
 pytestmark = pytest.mark.trio
 

@@ -11,7 +11,7 @@ from node.errors import Refused
 from node.home.ssh_agent import Identity, convert_identity, format_fingerprint, parse_identities, parse_signature
 from protocol import keys
 from protocol.log.operation import MAX_HEADER
-from tests.ssh_agents import Agent, needs_agent, run_agent
+from tests.support.services.ssh_agents import Agent, needs_agent, run_agent
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from node.home.config import Config
 from node.hosting import health
 from node.hosting.room_registry import RoomRegistry
 from node.storage.store import Store
-from tests.tls_certificates import create_certificate
+from tests.support.services.tls_certificates import create_certificate
 
 DAY = 86_400
 

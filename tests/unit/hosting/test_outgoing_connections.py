@@ -15,7 +15,7 @@ from node.transport import Unreachable
 from node.transport.public_dial import dialled_peer
 from tests.network.councils import all_envelopes, submit
 from tests.network.libp2p_hosts import host_settings, run_hosts
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 
 pytestmark = pytest.mark.trio
 

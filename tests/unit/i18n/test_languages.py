@@ -25,7 +25,7 @@ from node.i18n import languages
 from node.i18n.languages import Language, TranslatedLanguage, list_languages, load_language, parse_accept_language
 from node.web.rendering import _build_environment
 from scripts import texts
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 from tests.unit.api.messages import test_status as told
 
 # Collecting all texts is slow, so the tests that need them share one worker.

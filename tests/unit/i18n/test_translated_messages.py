@@ -60,9 +60,9 @@ from protocol.council.operations.seats import (
     Suspend,
 )
 from scripts import texts
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import make_delegate
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import make_delegate
 from tests.unit.api.queries.test_seat_votes import run_node_with_logs
 from tests.unit.i18n.test_languages import status_texts, untranslated_words, write_catalogue
 

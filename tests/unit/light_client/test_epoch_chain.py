@@ -19,8 +19,14 @@ from protocol.light_client.founding import read_founding_link
 from protocol.light_client.roll import read_roll
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import forge_epoch, found_with_members, new_tellers
-from tests.federations import epochs_of, new_light_client, pack_seals, roll_summary, synced_light_client
-from tests.small_councils import Person, Teller, World, broken_rule, seed
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, seed
+from tests.support.federations.federations import (
+    epochs_of,
+    new_light_client,
+    pack_seals,
+    roll_summary,
+    synced_light_client,
+)
 
 FOUR = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 ID = seed("an id")

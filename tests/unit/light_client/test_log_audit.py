@@ -15,7 +15,7 @@ from protocol.ids import digest
 from protocol.light_client.log_audit import LogAudit
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
 from protocol.tellers.signatures import pack_signatures
-from tests.small_councils import Person, World, attachment, seed
+from tests.support.councils.small_councils import Person, World, attachment, seed
 from tests.vectors.make import FOLDER
 
 ADA, BEN = Person("Ada"), Person("Ben")

@@ -21,8 +21,8 @@ from protocol.light_client.survey_sums import (
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import MAX_PARTS, Content
 from protocol.tellers.signatures import pack_signatures
-from tests.federations import found_test_commune, pack_seals
-from tests.small_councils import World, seed
+from tests.support.councils.small_councils import World, seed
+from tests.support.federations.federations import found_test_commune, pack_seals
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 PART = Content(b"", b"\x80")

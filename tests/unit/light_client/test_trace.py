@@ -19,10 +19,10 @@ from protocol.ids import digest, format_did_key
 from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, read_trace, verify_leg, verify_trace
 from protocol.light_client.trace_leg import TraceLeg
 from tests.attacks.councils import forge_epoch, new_tellers
-from tests.federation_ballots import SIMPLE
-from tests.federations import build_mandate, decide, pack_seals
-from tests.small_councils import Teller, broken_rule, build_epoch_operation, seed
-from tests.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
+from tests.support.councils.small_councils import Teller, broken_rule, build_epoch_operation, seed
+from tests.support.federations.federation_ballots import SIMPLE
+from tests.support.federations.federations import build_mandate, decide, pack_seals
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 

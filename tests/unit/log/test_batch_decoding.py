@@ -11,7 +11,7 @@ from protocol.errors import Malformed
 from protocol.keys import derive_public_key
 from protocol.log.batch_decoding import decode_envelopes, restore_operations
 from protocol.log.operation import MAX_HEADER, MAX_INLINE, Content, Draft, Envelope, decode_envelope
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(range(32))
 ID = b"i" * 32

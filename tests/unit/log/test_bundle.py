@@ -19,8 +19,8 @@ from protocol.log.bundle import (
     pack_header,
 )
 from protocol.log.operation import Content, Envelope, select_inline_contents
-from tests.small_councils import Person, World
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, World
+from tests.support.harness.table_tests import for_each_row
 
 ADA = Person("Ada")
 

@@ -2,7 +2,7 @@
 
 from random import Random
 
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 
 
 def test_map_pasts_equals_past_among_for_each_operation():

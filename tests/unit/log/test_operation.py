@@ -25,7 +25,7 @@ from protocol.log.operation import (
     verify_content,
     verify_signatures,
 )
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(range(32))
 AUTHOR = derive_public_key(SEED)

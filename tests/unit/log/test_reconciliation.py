@@ -12,7 +12,7 @@ import pytest
 from protocol.errors import Malformed, Misuse
 from protocol.log.reconciliation import MIN_FRAME, Reconciliation, RoundResult
 from protocol.log.sorted_items import SortedItems
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[2] / "vectors" / "negentropy.json").read_text())
 END = b"\0\0"

@@ -10,7 +10,7 @@ import pytest
 
 from protocol.errors import Misuse
 from protocol.log.sorted_items import INFINITY, SortedItems, decode_item_key, encode_item_key, encode_varint
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def make_id(number: int) -> bytes:

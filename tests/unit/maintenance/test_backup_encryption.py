@@ -14,7 +14,7 @@ import pytest
 from node.errors import Refused
 from node.maintenance import backup, backup_encryption
 from node.maintenance.backup_encryption import DecryptingReader, EncryptingWriter
-from tests.homes import Home, run_in_thread
+from tests.support.nodes.homes import Home, run_in_thread
 
 CHUNK = 1 << 16
 SECRET = "Lärche am Bach"

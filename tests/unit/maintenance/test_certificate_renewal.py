@@ -25,7 +25,7 @@ from node.maintenance.lego_providers import SUGGESTED_PROVIDERS, check_provider
 from node.run import serve
 from node.support.peer_addresses import is_own_ip
 from node.web import web_server as server
-from tests.certificate_authority import count_issued, run_authority
+from tests.support.services.certificate_authority import count_issued, run_authority
 from tests.unit.gateway.test_leased_name import serve_authority, write_signed_certificate
 
 LEGO_4 = """#!/bin/sh

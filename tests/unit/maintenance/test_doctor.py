@@ -37,8 +37,8 @@ from protocol.council import charter as charters
 from protocol.council.epoch.record import seal_epoch
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.keys import derive_public_key
-from tests.homes import PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
-from tests.small_councils import World, build_epoch_operation, seed
+from tests.support.councils.small_councils import World, build_epoch_operation, seed
+from tests.support.nodes.homes import PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
 from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).parents[3]

@@ -4,7 +4,7 @@ import pytest
 
 from node.api.schemas.gate import GateAnswer, LookAnswer, NameLine
 from node.maintenance.gate_doctor import examine_gate, examine_gate_connection
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 NAME = "mill.gate.test"
 

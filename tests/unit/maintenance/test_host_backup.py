@@ -11,7 +11,7 @@ from node.maintenance.host_backup import back_up_host, restore_host
 from node.storage.store import Store
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
 
 NOW = 1_790_000_000_000
 MILL, FORD, GONE = "abcdefghjk", "mnpqrstuvw", "xyz2345678"

@@ -9,7 +9,7 @@ from threading import Event
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from tests.homes import PATIENCE, Home, two_members
+from tests.support.nodes.homes import PATIENCE, Home, two_members
 
 
 def read_metrics(home: Home) -> dict[str, float]:

@@ -27,9 +27,9 @@ from node.support.peer_addresses import parse_address
 from node.testing import LOOPBACK, address, connected, node_at, settled
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.operation import Envelope, select_inline_contents
-from tests.homes import Home
 from tests.network.councils import HALL, keys_of
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
+from tests.support.nodes.homes import Home
 
 # All tests damage copies of one database, so they share one worker.
 pytestmark = pytest.mark.xdist_group("repair")

@@ -15,8 +15,8 @@ from node.home.config import load_config
 from node.home.keystore import Keystore
 from node.maintenance.systemd import UNIT_NAME, Unit, find_packaged_unit, find_shared_unit, find_unit
 from protocol.keys import derive_public_key
-from tests.homes import PASSPHRASE, CommandResult, Home, run_in_thread
 from tests.pages.raw_requests import send_request, sign_in_headers
+from tests.support.nodes.homes import PASSPHRASE, CommandResult, Home, run_in_thread
 
 HALL = ("/opt/folk moot/.venv/bin/moot", "node", "run")
 

@@ -10,7 +10,7 @@ from node.errors import Refused
 from node.home.config import load_config
 from node.maintenance.upgrade_preload import preload_logs
 from node.storage.store import Store
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
 from tests.unit.councils.test_replay_cache import Home, has_same_state, home, store_council, write_comments
 from tests.unit.councils.test_state_cache import early
 

@@ -18,7 +18,7 @@ from node.hooks import AnswerForm
 from node.support.hook_registry import ListHook
 from protocol.ids import format_operation_id
 from tests.life.stories import commune_after
-from tests.page_client import PageClient, open_pages
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 BROKEN = "node.features.meeting.pending"

@@ -14,8 +14,8 @@ from node.web.notifications.feeds import FeedEntry, build_atom_feed, build_calen
 from protocol.council.operations.base import LATEST
 from protocol.ids import format_operation_id
 from tests.life.stories import commune_after
-from tests.page_client import open_pages
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.pages.page_client import open_pages
 
 YEAR_10000 = 253_402_300_800_000
 TIMES = pytest.mark.parametrize("at", [YEAR_10000, 8_640_000_000_000_001, LATEST])

@@ -5,7 +5,7 @@ import pytest
 from node.support.peer_addresses import Address, parse_address, peer_id_text
 from protocol.errors import Malformed
 from protocol.ids import parse_node_key
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 # The Ed25519 key of libp2p's specification of peer ids, and its text by another implementation.
 KEY = bytes.fromhex("1ed1e8fae2c4a144b8be8fd4b47bf3d3b34b871c3cacf6010f0e42d474fce27e")

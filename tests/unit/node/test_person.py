@@ -8,8 +8,8 @@ from folkmoot import Person, Program, Refused
 
 from node.client.arguments import read_duration
 from node.home.keystore import Keystore
-from tests.homes import PASSPHRASE, Home, run_in_thread
-from tests.ssh_agents import needs_agent, run_agent
+from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
+from tests.support.services.ssh_agents import needs_agent, run_agent
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("person")]
 

@@ -21,7 +21,7 @@ from node.startup.ports import Ports
 from node.storage.store import Store
 from node.testing import node_at
 from node.web import web_server as server
-from tests.small_councils import World, wire
+from tests.support.councils.small_councils import World, wire
 
 FAMILIES = {"127.0.0.1": socket.AF_INET, "::1": socket.AF_INET6}
 

@@ -17,7 +17,7 @@ from node.run import Node, lock_home, open_node, serve
 from node.support.isolated_tasks import flatten_exceptions
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 
 pytestmark = pytest.mark.trio
 

@@ -17,9 +17,9 @@ from node.errors import Refused
 from node.support.systemd_notify import HALL_PORT
 from node.web.startup_page import describe_fault
 from scripts.libraries import PINNED, list_dependencies
-from tests.child_processes import run_child
-from tests.homes import run_in_thread
-from tests.local_browser import Browser
+from tests.support.harness.child_processes import run_child
+from tests.support.nodes.homes import run_in_thread
+from tests.support.pages.local_browser import Browser
 
 _INHERIT_SOCKETS = """
 import os, sys

@@ -18,10 +18,10 @@ from node.tellers.clock import Clock
 from node.tellers.teller import Teller as NodeTeller
 from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
 from tests.attacks.councils import new_tellers
-from tests.federations import decide
-from tests.homes import Home
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Teller, wire
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Teller, wire
+from tests.support.federations.federations import decide
+from tests.support.nodes.homes import Home
 
 KEY, BALLOT, VALUE = b"\1" * 32, b"\2" * 32, b"\3" * 32
 

@@ -17,7 +17,7 @@ from node.tellers.clock import Clock
 from node.tellers.teller import Teller
 from node.web.components.tellers.counting_status import get_counting_status
 from protocol.ids import format_node_key
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 HOUR = 3_600_000
 NOON = 1_790_000_000_000

@@ -11,8 +11,8 @@ from node.storage.store import Store
 from node.tellers.teller import Teller
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members
-from tests.small_councils import seed, wire
-from tests.step_counter import count_instructions
+from tests.support.councils.small_councils import seed, wire
+from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 

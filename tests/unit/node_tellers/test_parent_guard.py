@@ -16,8 +16,15 @@ from node.tellers.teller import Teller as NodeTeller
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import digest
 from tests.attacks.councils import copy_council, new_tellers
-from tests.federations import decide, deliver_epochs, epochs_from, found_parent, found_test_commune, seat_council
-from tests.small_councils import Teller, World, wire
+from tests.support.councils.small_councils import Teller, World, wire
+from tests.support.federations.federations import (
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.trio

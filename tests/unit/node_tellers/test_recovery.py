@@ -9,7 +9,7 @@ import pytest
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from node.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
-from tests.small_councils import Person, Teller, World, seed, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 
 pytestmark = pytest.mark.trio
 

@@ -5,10 +5,10 @@ from msgspec import to_builtins
 
 from node.home.keystore import NodeKeys
 from node.tellers.relayed_questions import check_relay
-from tests.endorsing_federations import found_commune, found_federation
-from tests.federations import VALLEY
-from tests.page_client import open_pages
-from tests.small_councils import seed, wire
+from tests.support.councils.small_councils import seed, wire
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.federations import VALLEY
+from tests.support.pages.page_client import open_pages
 
 
 @pytest.mark.slow

@@ -8,7 +8,7 @@ from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from node.tellers.teller import Teller as NodeTeller
 from tests.attacks.councils import found_with_members, revoke
-from tests.small_councils import Person, Teller, World, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 
 pytestmark = pytest.mark.trio
 

@@ -14,7 +14,7 @@ from node.storage.store import Store
 from node.tellers.clock import Clock
 from node.tellers.teller import Teller as NodeTeller
 from protocol.log.operation import Envelope
-from tests.small_councils import Person, Teller, World, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 
 pytestmark = pytest.mark.trio
 

@@ -19,7 +19,7 @@ from node.p2p.sync_session import CLOSED_REFUSAL, LATER_REFUSAL, SyncReport
 from node.storage.metadata import PendingJoin
 from node.storage.store import Store
 from node.support.isolated_tasks import IsolatedNursery
-from tests.small_councils import Person, World, seed
+from tests.support.councils.small_councils import Person, World, seed
 
 pytestmark = pytest.mark.trio
 

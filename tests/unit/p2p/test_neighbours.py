@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from bench._village import BenchCouncil
 from node.p2p.neighbours import NEIGHBOURS, SMALL_COUNCIL, PeerPlan, PeerStates, choose_neighbours
 from protocol.light_client.epoch_link import EpochLink
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
 
 Members = dict[bytes, set[bytes]]
 secrets = st.binary(min_size=32, max_size=32)

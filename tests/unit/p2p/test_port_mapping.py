@@ -13,7 +13,7 @@ from node.p2p.port_mapping import CONSENT_FILE, Consent
 from node.support import home_network
 from node.support.home_network import HomeNetwork, find_default_route, find_hardware_address
 from node.transport.upnp_router import is_outside_ip
-from tests.homes import run_in_thread
+from tests.support.nodes.homes import run_in_thread
 
 ROUTER = "02:00:00:00:00:01"
 

@@ -8,7 +8,7 @@ import pytest
 from node.p2p.resting_peers import RestingPeers
 from node.testing import node_at
 from tests.network.councils import keys_of, submit
-from tests.small_councils import Person, Teller, World, wire
+from tests.support.councils.small_councils import Person, Teller, World, wire
 
 pytestmark = pytest.mark.trio
 ADA, BEN = Person("Ada"), Person("Ben")

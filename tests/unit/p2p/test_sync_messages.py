@@ -29,8 +29,8 @@ from node.p2p.sync_messages import (
 from protocol.codec import encode
 from protocol.errors import Malformed
 from protocol.log.operation import MAX_ENVELOPE
-from tests.strategies import letters
-from tests.table_tests import for_each_row
+from tests.support.harness.strategies import letters
+from tests.support.harness.table_tests import for_each_row
 
 ids = st.binary(min_size=32, max_size=32)
 numbers = st.integers(0, (1 << 63) - 1)

@@ -6,7 +6,7 @@ from node.errors import Refused
 from node.parsing.ballot_question import describe_answer_format, describe_terms, list_unaffordable, parse_question
 from node.parsing.choice import parse_choice
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def test_without_a_rule_a_question_is_counted_by_plain_majority() -> None:

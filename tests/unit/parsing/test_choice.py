@@ -7,7 +7,7 @@ import pytest
 from node.errors import Refused
 from node.parsing.choice import format_choice, parse_choice
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 OPTIONS = ["Oil stove", "Wood stove", "Nothing"]
 ASKED = {

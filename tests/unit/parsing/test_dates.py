@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from node.errors import Refused
 from node.parsing.dates import day_start, next_day_start, parse_future_day, parse_month, today
-from tests.strategies import letters
-from tests.table_tests import for_each_row
+from tests.support.harness.strategies import letters
+from tests.support.harness.table_tests import for_each_row
 
 NOW = round(datetime(2026, 12, 20, 12).astimezone().timestamp() * 1000)
 

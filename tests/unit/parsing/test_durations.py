@@ -9,7 +9,7 @@ import pytest
 from node.cli.terminal.formatting import format_deadline
 from node.errors import Refused
 from node.parsing.durations import ZONED_TIME_FORMAT, format_duration, format_local_time, parse_deadline, parse_duration
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 @pytest.mark.parametrize(

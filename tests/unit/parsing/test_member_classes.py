@@ -4,7 +4,7 @@ import pytest
 
 from node.errors import Refused
 from node.parsing.member_classes import describe_classes, describe_weights, parse_classes
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def member_of(who: str) -> str:

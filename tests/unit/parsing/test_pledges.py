@@ -30,8 +30,8 @@ from protocol.council.charter import Charter, parse_charter
 from protocol.council.operations.ballots import OpenBallot
 from protocol.ids import format_operation_id
 from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
-from tests.small_councils import small_charter
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import small_charter
+from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(32)
 PLAIN = parse_charter(small_charter("Mill").data())

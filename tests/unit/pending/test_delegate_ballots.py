@@ -12,8 +12,8 @@ from node.api.messages.reader_context import Reader
 from node.api.pending.inbox import list_votes_to_cast
 from node.api.queries.ballots.ballots import build_ballot_answer
 from protocol.ids import format_operation_id
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import build_mandate, decide
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import build_mandate, decide
 from tests.unit.api.queries.test_seat_votes import run_node_with_logs
 
 NO = [[1, 1, "no"]]

@@ -7,10 +7,18 @@ import pytest
 from node.api.queries.federation.founder_decisions import list_lone_decisions
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, new_tellers
-from tests.federation_starts import ADA, ENDORSEMENT, enter, found_commune, found_valley, join, sign_steps
-from tests.page_client import open_pages
-from tests.real_charters import DAY, build_adoption
-from tests.small_councils import Person, Teller, wire
+from tests.support.councils.real_charters import DAY, build_adoption
+from tests.support.councils.small_councils import Person, Teller, wire
+from tests.support.federations.federation_starts import (
+    ADA,
+    ENDORSEMENT,
+    enter,
+    found_commune,
+    found_valley,
+    join,
+    sign_steps,
+)
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import charter_change
 
 pytestmark = pytest.mark.slow

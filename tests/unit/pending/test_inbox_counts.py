@@ -11,8 +11,8 @@ from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from node.web.notifications.push_messages import build_push_message
 from tests.life.stories import Start, _do, parse_steps
-from tests.page_client import open_pages
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.pages.page_client import open_pages
 
 STORY = "Ada asks - 0; Dov speak_in_valley; Ada agree 2; Ben agree 2; Ben propose"
 

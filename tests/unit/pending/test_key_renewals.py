@@ -18,9 +18,9 @@ from protocol.council.operations.kinds import enrolment_message
 from protocol.ids import format_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.attacks.councils import membership, revoke
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World, small_charter, wire
+from tests.support.councils.small_councils import Person, World, small_charter, wire
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

@@ -13,11 +13,11 @@ from protocol.council.assembly.elections import ELECTION_RULE, build_election_ch
 from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.former_tellers import copy_world
-from tests.homes import run_in_thread
-from tests.page_client import open_pages
-from tests.small_assemblies import ADA, BEN, CYD, DAY, DOV, AssemblyCouncil
-from tests.small_councils import Person
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, AssemblyCouncil
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.small_councils import Person
+from tests.support.nodes.homes import run_in_thread
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, decide, run_tellers
 
 pytestmark = pytest.mark.slow

@@ -16,10 +16,10 @@ from protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.life.feature_registry import USUAL
 from tests.life.stories import Start, _do, parse_steps
-from tests.page_buttons import find_buttons, find_links, signs
-from tests.page_client import PageClient, open_pages
-from tests.repetitions import repetitions
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.harness.repetitions import repetitions
+from tests.support.pages.page_buttons import find_buttons, find_links, signs
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

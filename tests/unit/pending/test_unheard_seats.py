@@ -14,8 +14,10 @@ from node.federation.seat_applications import build_application
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import (
+from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller
+from tests.support.councils.small_councils import Teller, World
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -27,9 +29,7 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.homes import open_service
-from tests.restored_councils import back_up, build_resume, carry_all, replace_teller
-from tests.small_councils import Teller, World
+from tests.support.nodes.homes import open_service
 from tests.vectors.rule_cases import office_effect
 from tests.vectors.waiting_cases import WaitingCases
 

@@ -13,9 +13,16 @@ from node.demo.village import DemoNetwork, Home, free_ports
 from node.errors import Refused
 from node.home.config import load_config
 from scripts.feature.create import create_plugin
-from tests.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip, use_plugins, write_guide_example, write_plugin
-from tests.page_client import open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.installed_plugins import (
+    ROOT,
+    SEED_LIBRARY,
+    install_with_pip,
+    use_plugins,
+    write_guide_example,
+    write_plugin,
+)
+from tests.support.pages.page_client import open_pages
 
 SEEDS = "org.example.seeds"
 

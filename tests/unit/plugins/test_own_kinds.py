@@ -15,7 +15,7 @@ from protocol.council.operations.members import are_program_kinds
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 from protocol.log.operation import Envelope
-from tests.small_councils import Person, World, attachment
+from tests.support.councils.small_councils import Person, World, attachment
 
 ADA, KIND = Person("Ada"), "org.example.seeds.offer"
 

@@ -16,9 +16,9 @@ from node.plugins.loading import load_plugins
 from node.plugins.own_kinds import encode_fields
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
-from tests.installed_plugins import SEED_LIBRARY, use_plugins, write_plugin
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World, attachment, wire
+from tests.support.councils.small_councils import Person, World, attachment, wire
+from tests.support.nodes.installed_plugins import SEED_LIBRARY, use_plugins, write_plugin
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

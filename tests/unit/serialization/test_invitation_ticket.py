@@ -21,8 +21,8 @@ from protocol.codec import encode
 from protocol.errors import Malformed, Misuse
 from protocol.ids import format_node_key
 from protocol.keys import derive_public_key
-from tests.strategies import letters
-from tests.table_tests import for_each_row
+from tests.support.harness.strategies import letters
+from tests.support.harness.table_tests import for_each_row
 
 NODE = derive_public_key(bytes(range(32)))
 TICKET = Ticket(

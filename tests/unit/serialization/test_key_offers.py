@@ -22,8 +22,8 @@ from protocol.council.operations.kinds import TellerKeys, enrolment_message, nod
 from protocol.errors import Malformed
 from protocol.ids import b58encode
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
-from tests.federations import make_delegate
-from tests.small_councils import Person, seed
+from tests.support.councils.small_councils import Person, seed
+from tests.support.federations.federations import make_delegate
 
 PERSON, DEVICE, HOST, TELLING = (seed("offer", name) for name in ("person", "device", "host", "teller"))
 CONTEXT = seed("offer", "context")

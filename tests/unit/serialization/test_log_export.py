@@ -18,8 +18,8 @@ from protocol.codec import encode
 from protocol.council import charter as charters
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope
-from tests.small_councils import Person, World, small_charter
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.harness.table_tests import for_each_row
 
 ADA, BEN = Person("Ada"), Person("Ben")
 

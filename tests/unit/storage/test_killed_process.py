@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from node.storage.store import Store
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
 
 ADA = Person("Ada")
 

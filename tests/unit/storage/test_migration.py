@@ -13,7 +13,7 @@ from node.councils.council_service import CouncilService
 from node.errors import Refused
 from node.storage import database
 from node.storage.store import Store
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
 
 FOLDER = Path(__file__).parents[2] / "vectors"
 ADA = Person("Ada")

@@ -20,7 +20,7 @@ from node.storage.salvage import SalvageReader
 from node.storage.store import AttachmentLocation, SavedAttachment, SavedOperation, Store, StoreBatch
 from protocol.log.bundle import pack_content
 from protocol.log.operation import Content
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 COUNCIL = b"c" * 32
 SALT = b"s" * 16

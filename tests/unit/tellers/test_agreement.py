@@ -15,7 +15,7 @@ from protocol.tellers.agreement import (
     MessageType,
     order_proposers,
 )
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 TELLERS = tuple(bytes([n]) * 32 for n in range(1, 5))
 A, B, C, D = TELLERS

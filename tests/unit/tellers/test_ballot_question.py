@@ -16,7 +16,7 @@ from protocol.tellers.ballot_question import (
     is_result_adopted,
     tally_votes,
 )
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 STOVE = ["Stove", "Pump", "Nothing"]
 BUDGET = BallotQuestion("equal-shares-cost/1", ["Bench", "Tree"], settings={"budget": 10, "costs": [6, 4]})

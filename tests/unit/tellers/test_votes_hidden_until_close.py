@@ -16,7 +16,7 @@ from protocol.tellers.votes_hidden_until_close import (
     seal_boxes,
     unpack_boxes,
 )
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
 
 HALL, MILL = seed("hall"), seed("mill")
 TELLERS = (derive_public_key(HALL), derive_public_key(MILL))

@@ -7,7 +7,7 @@ from hypothesis import given
 
 from node.texts.changes import format_changes, list_changes
 from node.texts.paragraphs import list_paragraphs, normalize_line_breaks
-from tests.step_counter import count_instructions
+from tests.support.harness.step_counter import count_instructions
 from tests.unit.texts.samples import RULES, draw_odd_versions, write_rules
 
 

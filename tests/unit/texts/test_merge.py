@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from node.texts.merge import Draft, Question, is_contained, merge_amendment, merge_changes
 from node.texts.paragraphs import list_paragraphs, list_sentence_spans, normalize_line_breaks
-from tests.step_counter import count_instructions
+from tests.support.harness.step_counter import count_instructions
 from tests.unit.texts.samples import RULES, draw_odd_versions, write_rules
 
 Triple = tuple[str, str, str]

@@ -13,7 +13,7 @@ from node.texts.paragraphs import (
     quote_paragraph,
     split_quote,
 )
-from tests.step_counter import count_instructions
+from tests.support.harness.step_counter import count_instructions
 from tests.unit.texts.samples import ODD_TEXTS
 
 

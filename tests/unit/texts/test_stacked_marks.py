@@ -6,8 +6,8 @@ from unicodedata import normalize
 import pytest
 
 from node.texts.stacked_marks import limit_stacked_marks
-from tests.page_client import open_pages
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
+from tests.support.pages.page_client import open_pages
 
 TOWER = "\u030a" * 60
 

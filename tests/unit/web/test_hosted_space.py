@@ -8,8 +8,8 @@ import pytest
 from node.errors import Refused
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.web.hosted_space import HostedSpace
-from tests.page_client import open_pages
-from tests.small_councils import Person, World, wire
+from tests.support.councils.small_councils import Person, World, wire
+from tests.support.pages.page_client import open_pages
 
 GB = 1_000_000_000
 

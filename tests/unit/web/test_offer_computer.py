@@ -11,9 +11,9 @@ from node.serialization.seat_application import pack_offer
 from protocol.council.operations.kinds import node_message
 from protocol.errors import Refusal
 from protocol.keys import NODE_DOMAIN, sign
-from tests.federations import found_test_commune
-from tests.page_client import open_pages
-from tests.small_councils import Person, Teller, World, seed
+from tests.support.councils.small_councils import Person, Teller, World, seed
+from tests.support.federations.federations import found_test_commune
+from tests.support.pages.page_client import open_pages
 from tests.unit.federation.test_seat_applications import create_service, fail_to_send
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

@@ -8,8 +8,8 @@ import pytest
 from node.web.auth.key_renewals import KeyRenewal
 from node.web.auth.new_phones import NewPhone
 from tests.attacks.councils import found_with_members, membership
-from tests.page_client import open_pages
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

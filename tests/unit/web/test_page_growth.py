@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.large_votes import LargeVote
-from tests.page_client import open_pages
-from tests.step_counter import count_instructions
+from tests.support.councils.large_votes import LargeVote
+from tests.support.harness.step_counter import count_instructions
+from tests.support.pages.page_client import open_pages
 
 
 async def count_steps(home, size):

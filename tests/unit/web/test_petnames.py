@@ -4,9 +4,9 @@ import pytest
 
 from node.api.messages.people import PeopleNames
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 ADA, BEN = Person("Ada"), Person("Ben")
 

@@ -10,8 +10,8 @@ from node.home.start_record import RESTORE_FACT
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World, attachment, wire
+from tests.support.councils.small_councils import Person, World, attachment, wire
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

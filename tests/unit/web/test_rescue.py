@@ -14,14 +14,23 @@ from protocol.ids import digest
 from protocol.keys import OPERATION_DOMAIN, sign
 from protocol.log.operation import Draft, Operation
 from tests.attacks.councils import copy_council, found_with_members, remove
-from tests.councils_v3 import V3World
-from tests.federations import VALLEY, decide, deliver_epochs, epochs_of, found_parent, roll_bytes, seat_council
 from tests.fuzz.mutation import Mutator
 from tests.network.councils import keys_of
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member, request_to_join
-from tests.phone_copies import LogInMemory, PhoneFailure, run_phones, serve
-from tests.rescues import (
+from tests.support.councils.deciding_councils import V3World
+from tests.support.councils.small_councils import Person, Teller, wire
+from tests.support.federations.federations import (
+    VALLEY,
+    decide,
+    deliver_epochs,
+    epochs_of,
+    found_parent,
+    roll_bytes,
+    seat_council,
+)
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.phone_copies import LogInMemory, PhoneFailure, run_phones, serve
+from tests.support.pages.rescues import (
     Member,
     adopt,
     ask_directly,
@@ -34,7 +43,6 @@ from tests.rescues import (
     replace_teller,
     visit,
 )
-from tests.small_councils import Person, Teller, wire
 from tests.vectors.door_cases import SIX, found_with_four_voters
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

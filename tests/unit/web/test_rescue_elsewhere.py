@@ -15,10 +15,11 @@ from protocol.ids import digest
 from protocol.log.operation import decode_envelope
 from tests.attacks.councils import copy_council, found_with_members, remove
 from tests.network.councils import keys_of
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.phone_copies import LogInMemory, PhoneFailure, run_phones, serve
-from tests.rescues import (
+from tests.support.councils.small_councils import Person, Teller, build_epoch_operation, wire
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.phone_copies import LogInMemory, PhoneFailure, run_phones, serve
+from tests.support.pages.rescues import (
     Member,
     adopt,
     ask_directly,
@@ -31,7 +32,6 @@ from tests.rescues import (
     replace_teller,
     visit,
 )
-from tests.small_councils import Person, Teller, build_epoch_operation, wire
 from tests.vectors.chosen_people import choose, found_group, sign_acceptance
 
 pytestmark = pytest.mark.slow

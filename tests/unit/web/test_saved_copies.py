@@ -14,10 +14,10 @@ from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.ids import digest
 from protocol.keys import DECISION_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content, decode_envelope
-from tests.phone_copies import PhoneFailure, run_phones
-from tests.rescues import enrol_device
-from tests.saved_copies import BEN, CLEO, build_council, move_text, pack_copy, read_copy
-from tests.small_councils import Person, Teller
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.pages.phone_copies import PhoneFailure, run_phones
+from tests.support.pages.rescues import enrol_device
+from tests.support.pages.saved_copies import BEN, CLEO, build_council, move_text, pack_copy, read_copy
 
 ADDED_UP = "This page added up the votes again, and got the same totals."
 VALID = "The signatures are valid."

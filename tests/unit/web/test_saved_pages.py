@@ -11,9 +11,9 @@ import pytest
 from node.documents.certificate_file import read_certificate_file
 from protocol.council.voting.certificate import verify_certificate
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
 from tests.pages.counted_ballots import hold_vote
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

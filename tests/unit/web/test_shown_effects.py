@@ -13,11 +13,11 @@ from node.api.messages.people import PeopleNames
 from protocol.codec import encode
 from protocol.ids import digest, format_operation_id
 from tests.attacks.councils import new_tellers
-from tests.endorsing_federations import found_federation, found_named_commune
-from tests.federations import build_mandate, submit_application
-from tests.page_client import open_pages
 from tests.pages.halls import request_to_join
-from tests.small_councils import Person, Teller, wire
+from tests.support.councils.small_councils import Person, Teller, wire
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.federations import build_mandate, submit_application
+from tests.support.pages.page_client import open_pages
 
 NODE = Path(__file__).parents[3] / "node"
 KINDS = dict(re.findall(r"(?m)^([^:\n]+): (.*)", (NODE.parent / "tests/unit/council/operations/kinds.txt").read_text()))

@@ -8,9 +8,9 @@ from node.home.keystore import NodeKeys
 from node.serialization.seat_application import read_offer
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, sign
-from tests.federations import build_mandate, decide, found_parent, found_test_commune
-from tests.page_client import open_pages
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
+from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune
+from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

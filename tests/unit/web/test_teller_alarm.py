@@ -3,9 +3,9 @@
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.former_tellers import BARN, GrownStreet
-from tests.page_client import open_pages
-from tests.real_charters import HOUR
+from tests.support.councils.former_tellers import BARN, GrownStreet
+from tests.support.councils.real_charters import HOUR
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import charter_change, replace_tellers
 
 pytestmark = pytest.mark.trio

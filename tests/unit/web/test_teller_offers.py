@@ -18,9 +18,16 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import TELLER_DOMAIN, sign
 from protocol.log.operation import MAX_DEPS, Content
 from tests.attacks.councils import new_tellers
-from tests.page_client import open_pages
-from tests.real_charters import DAY, FOUR_TELLERS, PLAIN, Street, build_hosted_charter, build_setup_charter
-from tests.small_councils import Person, Teller, build_epoch_operation, wire
+from tests.support.councils.real_charters import (
+    DAY,
+    FOUR_TELLERS,
+    PLAIN,
+    Street,
+    build_hosted_charter,
+    build_setup_charter,
+)
+from tests.support.councils.small_councils import Person, Teller, build_epoch_operation, wire
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import decide
 from tests.vectors.door_cases import SIX, found_with_four_voters
 

@@ -11,8 +11,8 @@ from node.i18n.languages import load_language
 from protocol.council.operations.kinds import Office
 from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World, small_charter
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.harness.table_tests import for_each_row
 from tests.unit.api.queries.test_ballots import ADA, BEN
 
 OLD = small_charter().data()

@@ -29,7 +29,7 @@ from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from tests.attacks.councils import leave
-from tests.small_councils import Person, Teller, World, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, TELLERS, CouncilOnNode
 from tests.unit.api.queries.test_proposals import admit, membership
 

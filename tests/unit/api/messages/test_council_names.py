@@ -6,9 +6,9 @@ import pytest
 
 from node.api.messages.people import PeopleNames, short_council
 from protocol.ids import format_operation_id
-from tests.federations import found_parent, found_test_commune, seat_council, submit_application
-from tests.homes import open_service
-from tests.small_councils import World, seed
+from tests.support.councils.small_councils import World, seed
+from tests.support.federations.federations import found_parent, found_test_commune, seat_council, submit_application
+from tests.support.nodes.homes import open_service
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,7 @@ from node.i18n.languages import load_language
 from node.web.components.ballots.ballot_form import build_ballot_form
 from protocol.counting.rules import COUNTING_RULES
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 WHO = ["Ali", "Mei", "Tom"]
 MARKS: dict[str, Any] = {"best": 5}

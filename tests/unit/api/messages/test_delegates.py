@@ -9,10 +9,17 @@ from node.i18n.languages import load_language
 from protocol.council.epoch.transition import leave_message
 from protocol.council.operations.seats import Mandated
 from protocol.keys import LEAVE_DOMAIN, sign
-from tests.federation_ballots import FederationBallot
-from tests.federations import VALLEY, build_mandate, decide, found_test_commune, make_delegate, submit_application
 from tests.life.commune import DAY, MemoryService
-from tests.small_councils import default_rules
+from tests.support.councils.small_councils import default_rules
+from tests.support.federations.federation_ballots import FederationBallot
+from tests.support.federations.federations import (
+    VALLEY,
+    build_mandate,
+    decide,
+    found_test_commune,
+    make_delegate,
+    submit_application,
+)
 
 
 def get_inbox_texts(sitting: FederationBallot, seen: int = 0) -> list[dict[str, str]]:

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 pytestmark = pytest.mark.trio

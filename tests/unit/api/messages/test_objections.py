@@ -5,7 +5,7 @@ import pytest
 from node.api.messages.motions.objections import list_objections, parse_objection
 from node.api.pending.inbox import list_inbox_items
 from node.api.queries.news import list_news
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall, membership, move_adoption
 

@@ -8,7 +8,7 @@ from node.i18n.languages import load_language
 from protocol.ids import format_did_key
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
-from tests.small_councils import Person, attachment
+from tests.support.councils.small_councils import Person, attachment
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall
 

@@ -19,8 +19,8 @@ from protocol.council.operations.seats import (
     Suspend,
 )
 from protocol.ids import format_operation_id
-from tests.federations import found_parent, found_test_commune, make_delegate, seat_council
-from tests.small_councils import Person, World, seed
+from tests.support.councils.small_councils import Person, World, seed
+from tests.support.federations.federations import found_parent, found_test_commune, make_delegate, seat_council
 
 
 @pytest.fixture(scope="module")

@@ -39,9 +39,9 @@ from protocol.council.operations.kinds import CharterChange
 from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
 from protocol.ids import parse_operation_id
 from protocol.tellers.secret_votes import MAX_QUORUMS
-from tests.secret_ballots import RULES, SecretCouncil
-from tests.small_councils import World, small_charter, wire
-from tests.table_tests import for_each_row
+from tests.support.councils.secret_ballots import RULES, SecretCouncil
+from tests.support.councils.small_councils import World, small_charter, wire
+from tests.support.harness.table_tests import for_each_row
 
 LANGUAGE = Language()
 

@@ -7,7 +7,7 @@ from node.api.messages.ballots.strongly_affected import describe_affected, descr
 from node.api.messages.reader_context import Reader
 from node.api.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall as founded
 from tests.unit.api.queries.test_proposals import membership, proposal_answer

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from node.testing import address
-from tests.clocks import use_clock
-from tests.homes import PASSPHRASE, PATIENCE, Home, MemberPair, found_together, run_in_thread
+from tests.support.harness.clocks import use_clock
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, MemberPair, found_together, run_in_thread
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ from node.features.accounts.account_exports_queries import export_accounts
 from node.features.accounts.schemas import SumAnswer
 from node.features.year.queries import get_period_sums
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import membership

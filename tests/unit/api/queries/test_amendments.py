@@ -14,8 +14,8 @@ from node.i18n.languages import Language
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.life.commune import MemoryService
-from tests.page_client import open_pages
-from tests.real_charters import PLAIN, Street, build_setup_charter
+from tests.support.councils.real_charters import PLAIN, Street, build_setup_charter
+from tests.support.pages.page_client import open_pages
 
 RULES = "# Quiet\nIt is quiet from {}:00.\n\n# Money\nWe spend {} euros.\n\n# Guests\nThey stay {} nights."
 ANA, BEN, CLEO, DAN, EVA = range(5)

@@ -11,7 +11,7 @@ from node.api.queries.motions.decisions import list_decisions
 from node.api.schemas.annotations import UndertakingAnswer
 from node.parsing.dates import day_start, today
 from protocol.ids import format_operation_id
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
 from tests.unit.api.queries.test_proposals import membership, move_adoption, proposal_answer

@@ -1,7 +1,7 @@
 """Tests of what the API says about a ballot's result before an epoch has processed it."""
 
 from node.api.queries.ballots.ballot_results import _find_lapse_reason, find_epoch_effect, is_decision_in_force
-from tests.convened_evenings import ConvenedEvening
+from tests.support.assemblies.convened_evenings import ConvenedEvening
 
 
 def test_a_result_that_waits_for_its_epoch_only_lapses_if_another_one_came_first() -> None:

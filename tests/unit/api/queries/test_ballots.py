@@ -28,7 +28,16 @@ from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
-from tests.small_councils import Person, Teller, World, build_epoch_operation, default_rules, seed, small_charter, wire
+from tests.support.councils.small_councils import (
+    Person,
+    Teller,
+    World,
+    build_epoch_operation,
+    default_rules,
+    seed,
+    small_charter,
+    wire,
+)
 
 pytestmark = pytest.mark.trio
 

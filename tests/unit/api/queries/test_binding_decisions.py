@@ -15,11 +15,11 @@ from node.api.queries.motions.decisions import list_decisions
 from node.api.schemas.news import DecidedAnswer
 from node.i18n.languages import Language
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import TieredWorld, found_federation, found_named_commune
-from tests.federations import VALLEY
-from tests.homes import open_service
-from tests.page_client import open_pages
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
+from tests.support.federations.federations import VALLEY
+from tests.support.nodes.homes import open_service
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
 TWO_THIRDS = {"threshold": ["at_least", 2, 3], "notice": 0}

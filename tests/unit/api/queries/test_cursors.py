@@ -17,7 +17,7 @@ from node.storage.store import Store
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 from protocol.log.operation import Envelope
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.make import FOLDER
 
 pytestmark = pytest.mark.trio

@@ -2,7 +2,7 @@
 
 from node.api.queries.group_moves import list_open_votes
 from protocol.codec import encode
-from tests.secret_ballots import SecretCouncil
+from tests.support.councils.secret_ballots import SecretCouncil
 from tests.unit.council.teller_tasks.test_opening_secret_votes import PLAIN, falsify_next_operation
 from tests.unit.council.voting.test_secret_withdrawal import hold_withdrawn_ballot
 

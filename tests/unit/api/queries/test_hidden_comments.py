@@ -8,7 +8,7 @@ import pytest
 from node.api.pending.inbox import list_inbox_items
 from node.api.schemas import CommentAnswer
 from protocol.ids import format_operation_id
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.api.messages.test_strongly_affected import founded, hall
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import membership, proposal_answer

@@ -18,7 +18,7 @@ from node.api.queries.motions.motions import build_motion_answer as shown
 from node.api.queries.motions.related_items import list_related_items
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import hall, membership
 from tests.vectors.council_histories import charter_change, decide

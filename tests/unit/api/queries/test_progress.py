@@ -5,12 +5,12 @@ from itertools import count
 import pytest
 
 from node.api.queries.progress import build_progress
-from tests.endorsing_federations import found_commune, found_federation
-from tests.federation_ballots import SIMPLE, YES, FederationBallot
-from tests.federations import decide
-from tests.homes import open_service
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
+from tests.support.federations.federations import decide
+from tests.support.nodes.homes import open_service
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.slow

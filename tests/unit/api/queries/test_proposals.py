@@ -23,9 +23,9 @@ from node.storage.store import Store
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, derive_public_key, sign
-from tests.federation_ballots import YES, FederationBallot
-from tests.small_councils import Person, World, seed, small_charter, wire
-from tests.step_counter import count_instructions
+from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.harness.step_counter import count_instructions
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, TELLERS, CouncilOnNode
 
 pytestmark = pytest.mark.trio

@@ -2,7 +2,7 @@
 
 from node.api.queries.motions.redundant_actions import find_redundant_reason
 from tests.attacks.councils import found_with_members
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
 from tests.unit.council.membership.test_program_keys import enrol
 
 

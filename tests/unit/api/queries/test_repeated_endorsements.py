@@ -8,9 +8,9 @@ from node.api.pending.inbox import list_inbox_items
 from node.api.queries.federation.binding_decisions import list_endorsement_results
 from node.api.queries.federation.endorsements import build_endorsements, get_endorsement
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import found_commune, found_federation
-from tests.page_client import open_pages
-from tests.small_councils import Person, wire
+from tests.support.councils.small_councils import Person, wire
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

@@ -7,8 +7,8 @@ import pytest
 from node.api.queries.federation.requested_instructions import list_requested_instructions
 from node.api.schemas.mandates import WordAnswer
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import decide
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import decide
 from tests.unit.api.queries.test_seat_votes import run_node_with_logs
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 

@@ -4,10 +4,10 @@ import pytest
 
 from node.api.queries.federation.seat_votes import build_seat_vote
 from node.councils.seat_applications import has_left
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import decide
-from tests.homes import open_service
-from tests.restored_councils import back_up, build_resume, carry_all
+from tests.support.councils.restored_councils import back_up, build_resume, carry_all
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import decide
+from tests.support.nodes.homes import open_service
 
 
 def resume_with(valley, effect):

@@ -19,10 +19,10 @@ from node.councils.council_service import CouncilService
 from protocol.council.operations.seats import Instruct
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership, format_did_key
-from tests.delegate_federations import DelegateFederation
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import build_mandate, decide
-from tests.homes import open_service
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import build_mandate, decide
+from tests.support.nodes.homes import open_service
 from tests.vectors.council_histories import PunctualWitness
 
 

@@ -14,7 +14,8 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Refusal
 from protocol.ids import format_operation_id
 from tests.attacks.councils import forge_epoch, new_tellers
-from tests.federations import (
+from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -27,8 +28,7 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.homes import open_service
-from tests.small_councils import Person, Teller, World, build_epoch_operation, seed
+from tests.support.nodes.homes import open_service
 from tests.unit.council.federation.test_seats import apply_after_recovery
 
 NODE = seed("node", "mill 0")

@@ -6,8 +6,8 @@ from node.api.messages.operations import describe_operation
 from node.api.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
 from node.api.queries.operations import find_title, resolve_operation
 from protocol.ids import format_operation_id
-from tests.homes import open_service
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.nodes.homes import open_service
 
 ADA = Person("ada")
 

@@ -9,9 +9,9 @@ import pytest
 
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.accounting.closed_periods import compute_balances_digest
-from tests.account_entries import account, account_balances, confirm_entries, write_entry
 from tests.attacks.councils import copy_council, found_with_members, membership, remove, revoke
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import account, account_balances, confirm_entries, write_entry
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 TILL, KITCHEN = (PLACE_ACCOUNT, "till"), (COMMON_ACCOUNT, "kitchen")

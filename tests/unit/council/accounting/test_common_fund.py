@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
-from tests.account_entries import account, account_balances, confirm_entries, lines_of, write_entry
 from tests.attacks.councils import found_with_members, leave, membership, revoke
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import account, account_balances, confirm_entries, lines_of, write_entry
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CYD, MEI = (Person(name) for name in ("Ada", "Ben", "Cyd", "Mei"))
 TILL, KITCHEN, FLAT, DEPOSIT = (

@@ -8,8 +8,8 @@ import pytest
 
 from protocol.council.accounting import entries_seen
 from tests.attacks.councils import found_with_members, membership
-from tests.council_replicas import Computers
-from tests.small_councils import Person, Teller
+from tests.support.councils.council_replicas import Computers
+from tests.support.councils.small_councils import Person, Teller
 from tests.vectors.council_histories import charter_change
 
 HOUR, DAY = 3600, 86_400

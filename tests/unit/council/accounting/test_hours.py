@@ -13,10 +13,17 @@ from protocol.council.accounting.accounts import COMMON_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import WaitingOperation
 from protocol.council.units import get_decimal_places
-from tests.account_entries import account, account_balances, confirm_entries, lines_of, record_bill, write_entry
 from tests.attacks.councils import found_with_members, leave, membership, remove
-from tests.small_councils import Person, World
-from tests.step_counter import count_instructions
+from tests.support.councils.account_entries import (
+    account,
+    account_balances,
+    confirm_entries,
+    lines_of,
+    record_bill,
+    write_entry,
+)
+from tests.support.councils.small_councils import Person, World
+from tests.support.harness.step_counter import count_instructions
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 VECTORS = Path(__file__).parents[3] / "vectors"

@@ -5,9 +5,9 @@ from typing import Any
 import pytest
 
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
-from tests.account_entries import confirm_entries
 from tests.attacks.councils import found_with_members, membership
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import confirm_entries
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
 FARM, PORT = bytes(32), b"\1" * 32

@@ -3,9 +3,9 @@
 import pytest
 
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
-from tests.account_entries import account, account_balances, confirm_entries, record_bill, write_entry
 from tests.attacks.councils import found_with_members, membership
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import account, account_balances, confirm_entries, record_bill, write_entry
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 

@@ -11,9 +11,9 @@ import pytest
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import InsertedOperation
-from tests.account_entries import account_balances, confirm_entries, write_entry
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
-from tests.small_councils import Person, Teller, World
+from tests.support.councils.account_entries import account_balances, confirm_entries, write_entry
+from tests.support.councils.small_councils import Person, Teller, World
 from tests.unit.council.accounting.test_closed_periods import adopt, write_report
 from tests.vectors.council_histories import charter_change, decide, replace_tellers
 

@@ -5,9 +5,9 @@ What they settle never changes, and they are not payments themselves.
 
 import pytest
 
-from tests.account_entries import account_balances, confirm_entries, record_settlement, write_entry
 from tests.attacks.councils import found_with_members, membership, remove, revoke
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import account_balances, confirm_entries, record_settlement, write_entry
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 

@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from protocol.council.accounting.accounts import Account
-from tests.account_entries import confirm_entries, lines_of, write_entry
 from tests.attacks.councils import found_with_members, leave, membership
-from tests.councils_v4 import RULES, assert_converges
-from tests.small_councils import Person, World
+from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
+from tests.support.councils.changing_rolls import RULES, assert_converges
+from tests.support.councils.small_councils import Person, World
 from tests.unit.council.accounting.test_closed_periods import adopt, write_report
 from tests.vectors.council_histories import charter_change, decide
 

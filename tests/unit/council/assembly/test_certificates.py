@@ -17,9 +17,9 @@ from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
 from protocol.errors import Malformed
 from protocol.ids import digest
-from tests.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
-from tests.assembly_evenings import DAY, AssemblyEvening, describe_result
-from tests.small_councils import public_key
+from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
+from tests.support.assemblies.assembly_evenings import DAY, AssemblyEvening, describe_result
+from tests.support.councils.small_councils import public_key
 
 LINES = [
     "-30 10:00 Eve writes rules",

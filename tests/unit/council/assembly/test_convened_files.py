@@ -16,8 +16,8 @@ from protocol.council.voting.certificate import Certificate
 from protocol.ids import digest
 from protocol.light_client.log_audit import LogAudit
 from protocol.log.operation import decode_envelope
-from tests.assembly_certificates import certify, forge_certificate, sign_again
-from tests.convened_evenings import ConvenedEvening
+from tests.support.assemblies.assembly_certificates import certify, forge_certificate, sign_again
+from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.unit.council.assembly.test_certificates import build_file, get_refusal_rule
 
 ROUNDS = (

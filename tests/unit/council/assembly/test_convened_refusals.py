@@ -6,8 +6,8 @@ import pytest
 
 from protocol.council.assembly.elections import ELECTION_RULE
 from protocol.council.charter import LASTING_RULES
-from tests.assembly_evenings import BEGINS, DAY, AssemblyEvening
-from tests.convened_evenings import OFFICE, ConvenedEvening
+from tests.support.assemblies.assembly_evenings import BEGINS, DAY, AssemblyEvening
+from tests.support.assemblies.convened_evenings import OFFICE, ConvenedEvening
 
 WRITES = "-30 10:00 Eve writes rules"
 

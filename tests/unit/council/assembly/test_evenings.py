@@ -1,7 +1,7 @@
 """Tests that play whole general assemblies, with real members, phones and tellers.
 
 **To add a story**, add a line to the table in `evenings.md`, or in `convened.md` if it needs the newest rules: what happens, the events, and the results. Events are
-separated by `;`, and so are results. `tests/assembly_evenings.py` lists what people and tellers can do. Four words set
+separated by `;`, and so are results. `tests/support/assemblies/assembly_evenings.py` lists what people and tellers can do. Four words set
 what else a story needs, and come first: `tellers 4` for a number of tellers or a profile (otherwise it is played with
 one, three and four), `proxies 1` for how many others one person can vote for, `quorum 3/4` for how many have to vote, and
 `shares 0` or `shares 1` if members can have different shares: that many, unless the council `sets` them. The majorities
@@ -23,10 +23,10 @@ import pytest
 
 from protocol.council.assembly.assembly_file import build_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.voting.certificate import read_certificate, verify_certificate
-from tests.assembly_certificates import certify, make_lookup
-from tests.assembly_evenings import AssemblyEvening, count_in_another_order
-from tests.convened_evenings import ConvenedEvening
-from tests.operation_delivery import comparable_state
+from tests.support.assemblies.assembly_certificates import certify, make_lookup
+from tests.support.assemblies.assembly_evenings import AssemblyEvening, count_in_another_order
+from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.councils.operation_delivery import comparable_state
 
 CALL = "-21 18:00 Ana calls accounts=ordinary statutes=statutes board=choice"
 

@@ -3,10 +3,10 @@
 import pytest
 
 from protocol.log.operation import Draft, decode_envelope
-from tests.assembly_evenings import AssemblyEvening
-from tests.convened_evenings import ConvenedEvening
-from tests.operation_delivery import build_replica
-from tests.small_councils import public_key
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
+from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.small_councils import public_key
 
 
 @pytest.mark.parametrize(

@@ -5,10 +5,10 @@ from typing import Any
 
 from protocol.council.operation_outcomes import AttachmentsErased
 from protocol.log.operation import decode_envelope
-from tests.assembly_evenings import BEGINS, DAY, AssemblyEvening
-from tests.operation_delivery import build_replica
-from tests.small_assemblies import AssemblyCouncil
-from tests.table_tests import for_each_row
+from tests.support.assemblies.assembly_evenings import BEGINS, DAY, AssemblyEvening
+from tests.support.assemblies.small_assemblies import AssemblyCouncil
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.harness.table_tests import for_each_row
 
 PEOPLE = "Ana,Ben,Cleo,Dov,Eve,Finn,Gil,Hal,Ida,Jon,Kim,Leo"
 LINES = (

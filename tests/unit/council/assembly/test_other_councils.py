@@ -3,9 +3,9 @@
 from protocol.council.charter import ASSEMBLY_RULES, LASTING_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
-from tests.assembly_evenings import RULES
-from tests.federations import VALLEY, found_parent, found_test_commune, seat_council
-from tests.small_councils import World, attachment, seed
+from tests.support.assemblies.assembly_evenings import RULES
+from tests.support.councils.small_councils import World, attachment, seed
+from tests.support.federations.federations import VALLEY, found_parent, found_test_commune, seat_council
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 TITLE = attachment("A new roof")

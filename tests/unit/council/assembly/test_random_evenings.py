@@ -10,10 +10,10 @@ from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.voting.certificate import build_certificate, verify_certificate
 from protocol.council.voting.decision_record import read_decision
 from protocol.tellers.ballot_close import compute_close_value
-from tests.assembly_certificates import make_lookup
-from tests.assembly_evenings import AssemblyEvening, count_in_another_order
-from tests.operation_delivery import comparable_state
-from tests.repetitions import repetitions
+from tests.support.assemblies.assembly_certificates import make_lookup
+from tests.support.assemblies.assembly_evenings import AssemblyEvening, count_in_another_order
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.harness.repetitions import repetitions
 
 PEOPLE = ("Ana", "Ben", "Cleo", "Dov", "Eve", "Finn", "Gil", "Olga")
 ITEMS = {"accounts": -2 * 1440, "statutes": 19 * 60, "house": 20 * 60 + 5}

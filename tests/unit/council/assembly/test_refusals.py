@@ -8,9 +8,9 @@ from protocol.codec import encode
 from protocol.council.charter import LASTING_RULES
 from protocol.council.operations.members import program_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from tests.assembly_evenings import BEGINS, DAY, MINUTE, AssemblyEvening
-from tests.small_councils import Person
-from tests.table_tests import for_each_row
+from tests.support.assemblies.assembly_evenings import BEGINS, DAY, MINUTE, AssemblyEvening
+from tests.support.councils.small_councils import Person
+from tests.support.harness.table_tests import for_each_row
 
 CALL = "-21 18:00 Ana calls accounts=ordinary house=ordinary:rules board=choice money=election laws=statutes:rules+"
 WRITES = ("-30 10:00 Eve writes rules", "-29 10:00 Eve writes songs")

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from protocol.council.charter import LASTING_RULES
-from tests.assembly_evenings import AssemblyEvening
-from tests.convened_evenings import ConvenedEvening
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
+from tests.support.assemblies.convened_evenings import ConvenedEvening
 
 STORY = (
     "-30 10:00 Eve writes rules",

@@ -8,10 +8,10 @@ import pytest
 from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
 from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.operations.kinds import TellersChange
-from tests.assembly_evenings import BEGINS, DAY, MINUTE, Event
 from tests.attacks.councils import build_epoch_operation
-from tests.convened_evenings import ConvenedEvening
-from tests.small_councils import Teller
+from tests.support.assemblies.assembly_evenings import BEGINS, DAY, MINUTE, Event
+from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.councils.small_councils import Teller
 
 CALL = ("-30 10:00 Eve writes rules", "-21 18:00 Ana calls house=statutes:rules")
 

@@ -16,7 +16,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import Membership
 from protocol.log.operation import Envelope
 from tests.attacks.councils import copy_council, found_with_members, membership, remove
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.annotations import annotations_history
 from tests.vectors.council_histories import PunctualWitness, open_ballot
 from tests.vectors.suggestions import suggestions_history

@@ -1,7 +1,7 @@
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import AttachmentsErased, InsertedOperation
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Person, World, attachment, seed
+from tests.support.councils.small_councils import Person, World, attachment, seed
 
 ADA = Person("Ada")
 NOTHING = seed("nothing")

@@ -5,10 +5,10 @@ import pytest
 from protocol.council.discussion.passes import MAX_ARGUMENTS
 from protocol.council.operation_outcomes import AttachmentsErased
 from tests.attacks.councils import found_with_members, leave, new_tellers
-from tests.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
-from tests.passed_arguments import argue, erase_text, repeat
-from tests.restored_councils import back_up, carry_all
-from tests.small_councils import Teller, seed
+from tests.support.councils.restored_councils import back_up, carry_all
+from tests.support.councils.small_councils import Teller, seed
+from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
+from tests.support.federations.passed_arguments import argue, erase_text, repeat
 
 ABOUT = {"council": seed("region"), "on": seed("ferry")}
 

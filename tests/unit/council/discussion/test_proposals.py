@@ -2,7 +2,7 @@ from protocol.council.discussion.proposals import CommentRecord, Discussion
 from protocol.council.operations.kinds import Comment, Merge, WithdrawProposal
 from protocol.ids import Membership
 from tests.attacks.councils import found_with_members, membership
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
 
 
 def test_versions_form_a_tree() -> None:

@@ -10,8 +10,8 @@ from protocol.council.epoch.signatures import sign_replacement
 from protocol.errors import Malformed, Refusal
 from protocol.ids import digest
 from tests.attacks.councils import found_with_members, new_tellers
-from tests.small_councils import Person, Teller, World, seed
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, Teller, World, seed
+from tests.support.harness.table_tests import for_each_row
 
 BASIS = [seed("basis")]
 GOOD: dict[str, Any] = {"version": 1, "number": 3, "previous": seed("previous"), "basis": BASIS, "effects": []}

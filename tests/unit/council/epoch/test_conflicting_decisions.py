@@ -9,10 +9,10 @@ from protocol.council.operations.base import LATEST
 from protocol.council.operations.seats import ElectDelegates, Mandated
 from tests.attacks.councils import leave, membership, remove
 from tests.attacks.test_roll import sign_due_changes
-from tests.councils_v3 import PLAIN, V3World, cashier_effect
-from tests.federations import make_delegate
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Teller, default_rules
+from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Teller, default_rules
+from tests.support.federations.federations import make_delegate
 from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot, run_tellers
 
 ABOVE = bytes([7]) * 32

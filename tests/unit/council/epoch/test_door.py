@@ -13,9 +13,9 @@ from protocol.council.operations.kinds import Admit, CharterChange, Office, Remo
 from protocol.council.operations.seats import Believe
 from protocol.council.voting.ballot_consent import read_consent
 from tests.attacks.councils import membership
-from tests.real_charters import PLAIN, build_hosted_charter, build_setup_charter
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import World
+from tests.support.councils.real_charters import PLAIN, build_hosted_charter, build_setup_charter
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import World
 
 REMOVAL = Remove(b"f")
 

@@ -8,7 +8,7 @@ from protocol.council.operation_outcomes import RefusedOperation
 from protocol.council.operations.kinds import Remove
 from protocol.ids import Membership
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Person, World, seed
+from tests.support.councils.small_councils import Person, World, seed
 
 
 def make_motion(n: int, moved: int = 0) -> Motion:

@@ -6,7 +6,7 @@ from protocol.council.epoch.record import BallotAcceptance, Decision, GoverningO
 from protocol.council.operations.kinds import Absent, Assent, Invite, Move, Remove, Request, Uninvite, Withdraw
 from protocol.errors import Misuse
 from protocol.ids import Membership
-from tests.small_councils import World, seed
+from tests.support.councils.small_councils import World, seed
 
 ANN, BEN = Membership(seed("ann")), Membership(seed("ben"))
 DEVICE = seed("device")

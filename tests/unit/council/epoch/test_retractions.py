@@ -7,8 +7,8 @@ import pytest
 
 from tests.attacks.councils import remove, revoke
 from tests.attacks.test_roll import enrol, sign_due_changes
-from tests.councils_v3 import V3World, cashier_effect
-from tests.small_councils import Person
+from tests.support.councils.deciding_councils import V3World, cashier_effect
+from tests.support.councils.small_councils import Person
 from tests.vectors.council_histories import charter_change, decide
 
 

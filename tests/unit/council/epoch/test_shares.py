@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from tests.assembly_evenings import AssemblyEvening
+from tests.support.assemblies.assembly_evenings import AssemblyEvening
 
 
 def shares_effect(*shares: tuple[bytes, int]) -> dict[str, Any]:

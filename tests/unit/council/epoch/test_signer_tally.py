@@ -6,10 +6,10 @@ import pytest
 
 from protocol.council.epoch.open_motions import OpenMotions
 from protocol.council.epoch.signer_tally import SignerTally
-from tests.concurrent_logs import simultaneous_assents
-from tests.conflicting_decisions import RIVALS
-from tests.council_steps import play_steps
-from tests.operation_delivery import build_replica
+from tests.support.councils.concurrent_logs import simultaneous_assents
+from tests.support.councils.conflicting_decisions import RIVALS
+from tests.support.councils.council_steps import play_steps
+from tests.support.councils.operation_delivery import build_replica
 
 
 def list_previews(village):

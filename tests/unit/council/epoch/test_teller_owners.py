@@ -6,7 +6,7 @@ from protocol.council.epoch.teller_owners import find_former_owner, is_only_coun
 from protocol.council.operations.kinds import node_message
 from protocol.keys import NODE_DOMAIN, sign
 from tests.attacks.councils import leave
-from tests.small_councils import Person, Teller, World, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 
 ADA, BEN, CLEO = (Person(name) for name in ("Ada", "Ben", "Cleo"))
 BENS, HALL = Teller("Ben"), Teller("hall")

@@ -11,7 +11,7 @@ from protocol.council.operations.kinds import Admit, CharterChange, Effect, Remo
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, remove, revoke
 from tests.attacks.test_roll import enrol, sign_due_changes, sign_lapse
-from tests.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter
 
 
 def list_node(world: World, who: Person, n: int, *addresses: str, **more: Any) -> bytes:

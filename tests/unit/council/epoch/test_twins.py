@@ -13,7 +13,7 @@ from protocol.council.epoch.twins import compute_twin_key
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.log.causal_order import CausalOrder
 from tests.attacks.councils import copy_council
-from tests.small_councils import seed
+from tests.support.councils.small_councils import seed
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect
 from tests.vectors.twin_rules import STORIES, found_five, move_apart, twin_rules_vector, twin_seats_vector
 

@@ -15,7 +15,8 @@ from protocol.council.voting.decision_record import is_decision_adopted, read_de
 from protocol.ids import Membership, format_operation_id
 from protocol.log.operation import Envelope
 from tests.attacks.councils import leave
-from tests.federations import (
+from tests.support.councils.small_councils import Person, World, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -25,7 +26,6 @@ from tests.federations import (
     found_test_commune,
     seat_council,
 )
-from tests.small_councils import Person, World, seed
 from tests.vectors.council_histories import PunctualWitness, charter_change, run_tellers
 
 PLAIN = {"rule": "majority-simple/1"}

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.councils_v4 import NIGHTS, assert_converges
-from tests.endorsing_federations import TieredWorld, found_commune, found_federation
-from tests.federations import VALLEY, decide, submit_application
+from tests.support.councils.changing_rolls import NIGHTS, assert_converges
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation
+from tests.support.federations.federations import VALLEY, decide, submit_application
 from tests.vectors.council_histories import decide as agree
 
 

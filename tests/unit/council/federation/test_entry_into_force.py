@@ -7,10 +7,10 @@ import pytest
 from protocol.council.charter import parse_charter
 from protocol.council.federation.adopted_texts import AdoptedText
 from tests.attacks.councils import copy_council
-from tests.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune, found_federation
-from tests.federations import VALLEY, build_mandate
-from tests.operation_delivery import comparable_state
-from tests.small_councils import default_rules
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import default_rules
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune, found_federation
+from tests.support.federations.federations import VALLEY, build_mandate
 
 
 def found_valley(**more: Any) -> TieredWorld:

@@ -21,8 +21,9 @@ from protocol.errors import Refusal
 from protocol.ids import Membership
 from protocol.log.operation import MAX_PARTS, Content, Envelope
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers
-from tests.federation_ballots import SIMPLE, YES, FederationBallot
-from tests.federations import (
+from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, default_rules, seed
+from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
+from tests.support.federations.federations import (
     VALLEY,
     decide,
     deliver_epochs,
@@ -32,7 +33,6 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.small_councils import Person, Teller, World, build_epoch_operation, default_rules, seed
 from tests.vectors.council_histories import open_ballot, run_tellers
 
 NODE = seed("node", "mill 0")

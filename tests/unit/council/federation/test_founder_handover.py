@@ -2,7 +2,8 @@
 
 from protocol.council.epoch.transition import leave_message
 from protocol.keys import LEAVE_DOMAIN, sign
-from tests.federations import (
+from tests.support.councils.small_councils import Person, World, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -12,7 +13,6 @@ from tests.federations import (
     found_test_commune,
     seat_council,
 )
-from tests.small_councils import Person, World, seed
 
 
 def leave(world: World, who: Person) -> None:

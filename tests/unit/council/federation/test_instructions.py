@@ -14,9 +14,16 @@ from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.epoch_record import read_record
 from protocol.light_client.instruction import MAX_INSTRUCTIONS, Instruction, apply_instruction
 from protocol.log.operation import Envelope
-from tests.federation_ballots import SIMPLE, YES, FederationBallot
-from tests.federations import VALLEY, decide, epochs_of, found_parent, found_test_commune, new_light_client
-from tests.small_councils import default_rules, seed
+from tests.support.councils.small_councils import default_rules, seed
+from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
+from tests.support.federations.federations import (
+    VALLEY,
+    decide,
+    epochs_of,
+    found_parent,
+    found_test_commune,
+    new_light_client,
+)
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 NOTHING = seed("nothing")

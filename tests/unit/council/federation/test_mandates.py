@@ -12,7 +12,9 @@ from protocol.ids import Membership
 from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.mandate import Mandate, read_mandate, remove_delegate
 from tests.attacks.councils import copy_council, forge_epoch, leave
-from tests.federations import (
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person, World, broken_rule, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -27,8 +29,6 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, World, broken_rule, seed
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 NODE = seed("node", "mill 0")

@@ -11,11 +11,11 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.light_client.epoch_link import read_resumed_epochs
 from protocol.light_client.trace import verify_leg
 from tests.attacks.councils import new_tellers
-from tests.federation_ballots import YES, FederationBallot
-from tests.federations import decide, deliver_epochs, synced_light_client
-from tests.restored_councils import back_up, build_resume, carry_all, sign_effects
-from tests.small_councils import Person, Teller
-from tests.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
+from tests.support.councils.restored_councils import back_up, build_resume, carry_all, sign_effects
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.federations.federation_ballots import YES, FederationBallot
+from tests.support.federations.federations import decide, deliver_epochs, synced_light_client
+from tests.support.federations.traced_decisions import ChainLevel, CouncilChain, require_valid_trace
 from tests.vectors.rule_cases import office_effect
 from tests.vectors.waiting_cases import WaitingCases
 

@@ -11,9 +11,9 @@ from protocol.council.charter import parse_charter
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.reviews import MAX_QUESTIONS, MAX_TEXTS, apply_review
-from tests.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
-from tests.federations import VALLEY, build_mandate, seat_council
-from tests.reviewed_federations import SPAN, ReviewedFederation
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
+from tests.support.federations.federations import VALLEY, build_mandate, seat_council
+from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation
 
 
 @pytest.fixture

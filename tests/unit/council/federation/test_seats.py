@@ -13,7 +13,9 @@ from protocol.council.operation_outcomes import RefusedOperation
 from protocol.ids import Membership, digest
 from protocol.log.operation import Content
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers
-from tests.federations import (
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_application,
     decide,
@@ -28,9 +30,7 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, Teller, World, broken_rule, build_epoch_operation, seed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 NOTHING = seed("nothing")
 

@@ -6,7 +6,9 @@ import pytest
 
 from protocol.council.federation.term_limits import TermHistory
 from tests.attacks.councils import copy_council, leave
-from tests.federations import (
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person, World, seed
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -17,8 +19,6 @@ from tests.federations import (
     make_delegate,
     seat_council,
 )
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, World, seed
 
 LIMITS = {"term": 100, "terms": 2, "notice": 0, "petition": ["at_least", 1, 3]}
 TOO_MANY_TERMS = "a delegate has spoken there for as many terms in a row as the charter allows"

@@ -12,12 +12,12 @@ from protocol.council.operations.seats import Join, Suspend
 from protocol.light_client.trace import verify_leg
 from protocol.log.operation import Content
 from tests.attacks.councils import copy_council, leave, sign_new_teller
-from tests.delegate_federations import DelegateFederation
-from tests.endorsing_federations import found_commune, found_federation
-from tests.federations import VALLEY, build_mandate, submit_application, synced_light_client
-from tests.operation_delivery import comparable_state
-from tests.reviewed_federations import ReviewedFederation
-from tests.small_councils import Person
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.federations import VALLEY, build_mandate, submit_application, synced_light_client
+from tests.support.federations.reviewed_federations import ReviewedFederation
 from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
 LAND = b"l" * 32

@@ -10,7 +10,7 @@ import pytest
 from protocol.council.operations import kinds
 from protocol.council.operations.archives import ARCHIVE_KINDS
 from tests.attacks.councils import copy_council, found_with_members, membership
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN = Person("Ada"), Person("Ben")
 

@@ -11,8 +11,8 @@ from protocol.council.household.idea_questions import IdeaQuestion
 from protocol.council.operations import kinds
 from protocol.council.operations.idea_questions import TOPIC_KINDS
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
-from tests.small_councils import Person, World
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, World
+from tests.support.harness.table_tests import for_each_row
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 

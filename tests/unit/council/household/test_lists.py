@@ -9,7 +9,7 @@ from protocol.council.household.lists import ListItem
 from protocol.council.operations import kinds
 from protocol.council.operations.lists import LIST_KINDS
 from tests.attacks.councils import copy_council, found_with_members, membership
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 

@@ -12,7 +12,7 @@ from protocol.council.household.meetings import Meeting, compute_minutes_digest
 from protocol.council.operations import kinds
 from protocol.council.operations.meetings import MEETING_KINDS
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
-from tests.small_councils import Person, World, attachment
+from tests.support.councils.small_councils import Person, World, attachment
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 SEVEN = 1_900_000_000_000

@@ -11,8 +11,8 @@ from protocol.council.household.orders import Order
 from protocol.council.operations import kinds
 from protocol.council.operations.orders import ORDER_KINDS, Article
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
-from tests.operation_delivery import build_replica, deliver
-from tests.small_councils import Person, World
+from tests.support.councils.operation_delivery import build_replica, deliver
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.orders import orders_history as story
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))

@@ -8,7 +8,7 @@ import msgspec
 from protocol.council.household.postings import Posting, Postings
 from protocol.council.operations.base import Bytes32, Index, PostingBody
 from protocol.ids import Membership
-from tests.small_councils import World, seed
+from tests.support.councils.small_councils import World, seed
 
 ADA = Membership(seed("Ada"))
 

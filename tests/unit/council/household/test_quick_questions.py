@@ -12,7 +12,7 @@ from protocol.council.household.quick_questions import QuickQuestion
 from protocol.council.operations import kinds
 from protocol.council.operations.quick_questions import QUICK_KINDS
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
-from tests.small_councils import Person, World, attachment
+from tests.support.councils.small_councils import Person, World, attachment
 
 ADA, BEN, CYD = (Person(name) for name in ("Ada", "Ben", "Cyd"))
 

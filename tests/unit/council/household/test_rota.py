@@ -10,7 +10,7 @@ from protocol.council.operations import kinds
 from protocol.council.operations.rota import ROTA_KINDS
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))

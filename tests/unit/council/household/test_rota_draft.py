@@ -20,7 +20,7 @@ from protocol.council.household.rota_lists import list_shifts
 from protocol.council.household.rota_schedule import OpenShift, assign_shifts
 from protocol.council.operations.rota import ShiftList, Task
 from tests.attacks.councils import found_with_members, leave, membership
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CYD, DOV = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov"))
 MARCH = date(2027, 3, 1)

@@ -9,9 +9,9 @@ from protocol.council.council import Council
 from protocol.council.household.signups_seen import find_signup_confirmation
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers
-from tests.council_replicas import Computers
-from tests.operation_delivery import build_replica
-from tests.small_councils import Person, Teller, World
+from tests.support.councils.council_replicas import Computers
+from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.small_councils import Person, Teller, World
 from tests.vectors.council_histories import PunctualWitness, replace_tellers, run_tellers
 from tests.vectors.signups import signups_history
 

@@ -7,8 +7,8 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.operations.kinds import enrolment_message
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.attacks.councils import copy_council, leave
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, World, broken_rule, small_charter
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person, World, broken_rule, small_charter
 from tests.vectors.chosen_people import ELSEWHERE, choose, choose_and_accept, found_group, sign_acceptance
 
 ADA, BEN, CYD, DOV = map(Person, ("Ada", "Ben", "Cyd", "Dov"))

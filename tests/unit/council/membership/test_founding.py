@@ -7,8 +7,8 @@ from protocol.council.operation_outcomes import InsertedOperation
 from protocol.errors import Malformed
 from protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import found_with_members, membership
-from tests.small_councils import Person, Teller, World, broken_rule, seed, small_charter
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, Teller, World, broken_rule, seed, small_charter
+from tests.support.harness.table_tests import for_each_row
 
 ADA = Person("Ada")
 

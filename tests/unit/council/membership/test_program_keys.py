@@ -7,9 +7,9 @@ from protocol.council.operations.members import are_program_kinds, program_messa
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from protocol.log.operation import Envelope
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person, World, attachment, broken_rule, public_key, seed
-from tests.table_tests import for_each_row
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person, World, attachment, broken_rule, public_key, seed
+from tests.support.harness.table_tests import for_each_row
 
 BOT = seed("bot")
 COMMENTS = ["comment.write"]

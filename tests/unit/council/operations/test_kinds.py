@@ -17,8 +17,8 @@ from protocol.council.operations.kinds import (
 )
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Draft
-from tests.small_councils import Person, Teller, World, attachment, seed, small_charter
-from tests.table_tests import for_each_row
+from tests.support.councils.small_councils import Person, Teller, World, attachment, seed, small_charter
+from tests.support.harness.table_tests import for_each_row
 from tests.vectors.operation_bodies import build_smallest_body
 
 ID = seed("an id")

@@ -4,7 +4,7 @@ import pytest
 
 from protocol.council.teller_tasks.epochs import ADMISSION_PAUSE
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
 from tests.unit.council.voting.test_ballot import ADA, BEN, CYD, BallotCouncil
 
 

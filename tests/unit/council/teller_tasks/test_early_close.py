@@ -9,8 +9,8 @@ from protocol.council.operations import kinds
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import copy_council
-from tests.federations import found_parent, found_test_commune, seat_council
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.federations.federations import found_parent, found_test_commune, seat_council
 from tests.unit.council.federation.test_founder_handover import leave
 from tests.unit.council.voting.test_ballot import (
     ADA,

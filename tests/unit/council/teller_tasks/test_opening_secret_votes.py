@@ -14,7 +14,7 @@ from protocol.log.operation import Content
 from protocol.secret_ballots.elliptic_curve_group import NEUTRAL_POINT, add_points, multiply_base
 from protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import revoke
-from tests.secret_ballots import SecretCouncil
+from tests.support.councils.secret_ballots import SecretCouncil
 from tests.vectors.council_histories import PunctualWitness
 
 PLAIN = {"rule": "majority-simple/1"}

@@ -7,7 +7,7 @@ import pytest
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.teller_tasks.publishing_after_restore import is_recovered
 from tests.attacks.councils import found_with_members
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
 
 
 def test_only_teller_must_hear_from_half_of_the_other_nodes() -> None:

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
-from tests.small_councils import Person
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
+from tests.support.councils.small_councils import Person
 
 
 def vote_on_two_applicants(street, gap):

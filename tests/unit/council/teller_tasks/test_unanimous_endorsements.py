@@ -5,8 +5,8 @@ import pytest
 from protocol.council.teller_tasks.early_close import EarlyCloseTasks
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.delegate_federations import DelegateFederation
-from tests.endorsing_federations import found_commune, found_federation
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.endorsing_federations import found_commune, found_federation
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 CHECK = {"council": format_operation_id(b"r" * 32), "stay": 60, "questions": 2}

@@ -7,9 +7,9 @@ import pytest
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members, membership
-from tests.council_replicas import Computers
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person
+from tests.support.councils.council_replicas import Computers
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person
 
 HOUR, DAY = 3600, 86_400
 YEAR = 365 * DAY * 1000

@@ -10,7 +10,7 @@ from protocol.council.voting.certificate import Certificate, build_certificate, 
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope
 from tests.attacks.councils import compare_orders, sign_new_teller
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
 
 ADA, BEN, CYD = Person("Ada"), Person("Ben"), Person("Cyd")
 HOUR = 3_600_000

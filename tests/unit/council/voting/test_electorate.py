@@ -9,10 +9,10 @@ from protocol.ids import format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import leave, membership, remove, revoke
 from tests.attacks.test_roll import enrol, rekey
-from tests.councils_v3 import PLAIN, V3World
-from tests.councils_v4 import NIGHTS, RULES, assert_converges, assert_verifiable, readmit
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person
+from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges, assert_verifiable, readmit
+from tests.support.councils.deciding_councils import PLAIN, V3World
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person
 from tests.vectors.council_histories import cast_in_ballot, charter_change, decide, open_ballot
 
 HALF = {"rule": "majority-absolute/1"}

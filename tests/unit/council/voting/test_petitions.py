@@ -9,9 +9,9 @@ import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council, membership
-from tests.federations import build_mandate, decide, found_parent, found_test_commune
-from tests.operation_delivery import comparable_state
-from tests.small_councils import Person
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.small_councils import Person
+from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 NAMES = ("Ada", "Ben", "Cyd", "Dan", "Eva", "Fay")

@@ -13,7 +13,7 @@ from protocol.council.voting.precomputed_proofs import find_needed_proof, find_u
 from protocol.log.operation import Content, Envelope
 from protocol.tellers import secret_votes
 from protocol.tellers.deferred_work import DeferredWork
-from tests.secret_ballots import SecretCouncil
+from tests.support.councils.secret_ballots import SecretCouncil
 
 pytestmark = pytest.mark.slow
 

@@ -20,9 +20,9 @@ from protocol.secret_ballots.elliptic_curve_group import GROUP_ORDER, NEUTRAL_PO
 from protocol.secret_ballots.threshold_encryption import create_ballot_key, seal_points
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.attacks.councils import compare_orders, copy_council, membership, sign_new_teller
-from tests.operation_delivery import comparable_state
-from tests.secret_ballots import CHANCE, SecretCouncil, encrypt_vote
-from tests.small_councils import seed
+from tests.support.councils.operation_delivery import comparable_state
+from tests.support.councils.secret_ballots import CHANCE, SecretCouncil, encrypt_vote
+from tests.support.councils.small_councils import seed
 from tests.vectors.council_histories import accept_anyway
 
 pytestmark = pytest.mark.slow

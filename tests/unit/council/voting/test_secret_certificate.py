@@ -8,7 +8,7 @@ import pytest
 from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
 from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope, decode_envelope
-from tests.secret_ballots import SecretCouncil
+from tests.support.councils.secret_ballots import SecretCouncil
 
 
 @pytest.fixture(scope="module")

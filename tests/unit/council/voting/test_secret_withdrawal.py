@@ -18,8 +18,8 @@ from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.withdrawal import Withdrawal, is_left_sealed, is_withdrawn_in_time
 from protocol.ids import Membership
 from tests.attacks.test_rival_epochs import make_replacement
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import seed
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import seed
 from tests.unit.council.teller_tasks.test_opening_secret_votes import PLAIN, TimedReceiver, falsify_next_operation
 
 PROFILES = ["1", "3-absence", "3-liar", "4"]

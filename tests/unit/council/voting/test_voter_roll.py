@@ -14,7 +14,7 @@ from protocol.council.voting.decision_record import compute_voters_digest, read_
 from protocol.ids import Membership, format_operation_id
 from protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, membership
-from tests.small_councils import Person, default_rules
+from tests.support.councils.small_councils import Person, default_rules
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 ADA, BEN, CYD, DOV, EVE = (Person(name) for name in ("Ada", "Ben", "Cyd", "Dov", "Eve"))

@@ -11,7 +11,7 @@ from protocol.council.operations import kinds
 from protocol.council.voting.withdrawal import Withdrawal, find_withdrawal_time
 from protocol.ids import Membership
 from tests.attacks.councils import copy_council
-from tests.small_councils import Person, default_rules, seed
+from tests.support.councils.small_councils import Person, default_rules, seed
 from tests.unit.council.voting.test_ballot import (
     ADA,
     BEN,

@@ -7,7 +7,7 @@ import pytest
 from node.file_formats.accounts.bank_file import read_bank_file
 from node.file_formats.accounts.bank_statement import Balance
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 from tests.unit.file_formats.accounts.test_zip_archive import build_zip
 
 FIRST = ":25:DE1\n:60F:C270501EUR1000,00\n:61:270503C50,00NTRF\n:62M:C270503EUR1050,00\n-\n"

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from node.file_formats.accounts.bank_file import mark_payments, read_bank_file
 from node.file_formats.accounts.bank_statement import Balance, Payment
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
-from tests.workbooks import build_xlsx, xlsx_sheet
+from tests.support.files.workbooks import build_xlsx, xlsx_sheet
+from tests.support.harness.table_tests import for_each_row
 
 NOVAK = Payment("2027-05-03", "EUR", 5000, "N. Novák", "flat 07 May")
 POWER = Payment("2027-05-14", "EUR", -123450, "Stadtwerke", "power; April")

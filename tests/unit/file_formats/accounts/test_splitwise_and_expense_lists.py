@@ -11,9 +11,9 @@ from node.features.accounts.table_headings_messages import list_all_headings
 from node.file_formats.accounts.expense_app_file import read_expense_file
 from node.i18n.languages import list_languages
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.files.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
+from tests.support.harness.table_tests import for_each_row
 from tests.unit.accounting.sample_book import ALL, TILL, make_entry, member_account
-from tests.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 
 NAMES = ("Ada", "Zoë", "Ben Ôz", "李")
 ENCODINGS = ("utf-8", "utf-8-sig", "utf-16")

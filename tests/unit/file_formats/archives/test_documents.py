@@ -12,9 +12,9 @@ from node.file_formats.archives.pdf_text import split_aligned
 from node.file_formats.archives.reader import read_source
 from node.file_formats.archives.source import Source
 from protocol.errors import Malformed
-from tests.office_documents import build_pdf
-from tests.table_tests import for_each_row
-from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
+from tests.support.files.office_documents import build_pdf
+from tests.support.files.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
+from tests.support.harness.table_tests import for_each_row
 
 WORD = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
 DOCX = build_zip(

@@ -1,7 +1,7 @@
 """Tests of converting HTML and Markdown to plain text for an archive."""
 
 from node.file_formats.archives.html_text import convert_html, convert_markdown
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 @for_each_row(

@@ -14,10 +14,10 @@ from node.file_formats.archives.entry import MAX_PAGE_BYTES, ArchiveEntry, parse
 from node.file_formats.archives.reader import read_source
 from node.file_formats.archives.source import Source
 from protocol.errors import Malformed
-from tests.loomio_exports import VERSIONS, Version, write_export
-from tests.strategies import letters
-from tests.table_tests import for_each_row
-from tests.workbooks import build_xlsx, xlsx_sheet
+from tests.support.files.loomio_exports import VERSIONS, Version, write_export
+from tests.support.files.workbooks import build_xlsx, xlsx_sheet
+from tests.support.harness.strategies import letters
+from tests.support.harness.table_tests import for_each_row
 
 
 def encode_records(*records: tuple[str, dict[str, Any]]) -> bytes:

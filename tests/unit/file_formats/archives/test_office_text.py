@@ -11,9 +11,16 @@ from node.file_formats.archives.documents import read_document
 from node.file_formats.archives.hidden_content import has_hidden_content
 from node.file_formats.archives.reader import read_source
 from protocol.errors import Malformed
-from tests.office_documents import DOCX_LIST, DOCX_NUMBERING, ODT_LIST, ODT_LIST_STYLE, build_docx, build_odt
-from tests.table_tests import for_each_row
-from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
+from tests.support.files.office_documents import (
+    DOCX_LIST,
+    DOCX_NUMBERING,
+    ODT_LIST,
+    ODT_LIST_STYLE,
+    build_docx,
+    build_odt,
+)
+from tests.support.files.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
+from tests.support.harness.table_tests import for_each_row
 
 DOCX_STYLES = (
     '<w:style w:styleId="Gone"><w:rPr><w:strike/></w:rPr></w:style>'

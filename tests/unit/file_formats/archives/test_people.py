@@ -9,9 +9,9 @@ import pytest
 
 from node.file_formats.archives.people import MAX_ROWS, is_plain_list, list_names, read_member_tables
 from protocol.errors import Malformed
-from tests.loomio_exports import write_export
-from tests.table_tests import for_each_row
-from tests.workbooks import build_ods, ods_sheet
+from tests.support.files.loomio_exports import write_export
+from tests.support.files.workbooks import build_ods, ods_sheet
+from tests.support.harness.table_tests import for_each_row
 
 TODAY = date(2027, 3, 1)
 BOTH = ["Uma Lind", "Vic Roe"]

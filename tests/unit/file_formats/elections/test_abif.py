@@ -7,7 +7,7 @@ from node.serialization.votes_export import FORMATS
 from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
 from protocol.tellers.ballot_question import BallotQuestion
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 HEAD = '{"title": "Who \\"leads\\"?"}\n=a:[Ann]\n=b:[Bo, the elder]\n'
 

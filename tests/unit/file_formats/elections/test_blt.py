@@ -6,7 +6,7 @@ from node.file_formats.elections.blt import read_blt
 from node.file_formats.elections.election_file import ElectionFile
 from protocol.counting.elections import RankedElection
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 GARDENING = """\
 4 2          # Four candidates are competing for two seats

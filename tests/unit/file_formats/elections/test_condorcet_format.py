@@ -4,7 +4,7 @@ from node.file_formats.elections.condorcet_format import read_cvotes
 from node.file_formats.elections.election_file import ElectionFile
 from protocol.counting.elections import RankedElection
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 HEAD = "#/Candidates: Ann ; Bo;Cyd\n"
 

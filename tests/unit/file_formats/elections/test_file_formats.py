@@ -5,7 +5,7 @@ import pytest
 from node.file_formats.elections import SUFFIXES, read_election
 from protocol.counting.elections import BudgetElection, RankedElection
 from protocol.errors import Malformed
-from tests.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
+from tests.support.files.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 
 RANKED: list[list[str | float]] = [["First choice", "Second choice"], ["Ann", "Bo"], ["Bo", ""]]
 BUDGET = "META\nkey;value\nbudget;1\nvote_type;approval\nPROJECTS\nproject_id;cost;name\n1;1;The oven, by Ann\nVOTES\nvote\n1\n"

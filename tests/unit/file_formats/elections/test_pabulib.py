@@ -6,7 +6,7 @@ from node.file_formats.elections.election_file import ElectionFile
 from node.file_formats.elections.pabulib import read_pabulib
 from protocol.counting.elections import ApprovalElection, BudgetElection, Project, RankedElection, ScoreElection
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 META = "META\nkey;value\ndescription;Old Town\nnum_projects;3\nnum_votes;3\nbudget;1 000,50\nvote_type;approval\n"
 PROJECTS = (

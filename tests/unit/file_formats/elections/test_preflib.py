@@ -3,7 +3,7 @@ import pytest
 from node.file_formats.elections.preflib import read_preflib
 from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 NEW = """\
 # FILE NAME: 00001-00000001.toi

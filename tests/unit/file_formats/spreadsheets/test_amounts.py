@@ -4,7 +4,7 @@ import pytest
 
 from node.file_formats.spreadsheets.amounts import AmountReader
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 @for_each_row(

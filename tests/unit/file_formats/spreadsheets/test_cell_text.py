@@ -1,5 +1,5 @@
 from node.support.text_files import escape_cell
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 @for_each_row(

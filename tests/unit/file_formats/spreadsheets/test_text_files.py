@@ -6,7 +6,7 @@ import pytest
 from node.support import text_files
 from node.support.text_files import load_bytes, parse_money, parse_number, parse_whole_number, shorten_text, split_lines
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def load_lines(path: Path):

@@ -6,8 +6,8 @@ import pytest
 from node.file_formats.spreadsheets import workbook
 from node.file_formats.spreadsheets.workbook import read_sheets
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
-from tests.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
+from tests.support.files.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
+from tests.support.harness.table_tests import for_each_row
 
 ROWS: list[list[str | float]] = [["Ann", "Bo & Cy"], ["", ""], [1, 2.5], ["  two   words ", ""]]
 READ = [(1, ["Ann", "Bo & Cy"]), (3, ["1", "2.5"]), (4, ["two words", ""])]

@@ -16,9 +16,9 @@ from node.i18n.languages import load_language
 from node.storage.store import Store
 from node.tellers.clock import Clock, read_wall_clock
 from node.web.admin.doctor_messages import build_doctor_messages
-from tests.homes import PATIENCE, Home, RunningNode, run_in_thread
-from tests.local_browser import STRANGER, Browser
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.nodes.homes import PATIENCE, Home, RunningNode, run_in_thread
+from tests.support.pages.local_browser import STRANGER, Browser
 
 pytestmark = pytest.mark.slow
 

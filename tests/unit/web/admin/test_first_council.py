@@ -19,9 +19,9 @@ from protocol.council.operations.kinds import Found, parse_body
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import MAX_ENVELOPE, Draft, decode_envelope
-from tests.homes import RunningNode, run_in_thread
-from tests.local_browser import STRANGER, Browser, HttpResponse, sign_founding
-from tests.small_councils import Person, World, attachment, wire
+from tests.support.councils.small_councils import Person, World, attachment, wire
+from tests.support.nodes.homes import RunningNode, run_in_thread
+from tests.support.pages.local_browser import STRANGER, Browser, HttpResponse, sign_founding
 
 ANA, BEN = Person("Ana"), Person("Ben")
 ASKED = {"name": "Mill Street", "people": 6}

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from node.home.start_record import RESTORE_FACT
-from tests.page_client import open_pages
-from tests.secret_ballots import SecretCouncil
-from tests.small_councils import Person
+from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

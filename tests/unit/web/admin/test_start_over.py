@@ -9,9 +9,9 @@ import pytest
 from node.home.config import load_config
 from node.home.start_record import read_node_key
 from node.storage.store import Store
-from tests.homes import CHEAP, Keystore
-from tests.local_browser import STRANGER, run_empty_node
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.nodes.homes import CHEAP, Keystore
+from tests.support.pages.local_browser import STRANGER, run_empty_node
 
 ANA, BEN = Person("Ana"), Person("Ben")
 

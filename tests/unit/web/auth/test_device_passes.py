@@ -11,8 +11,8 @@ from protocol.codec import encode
 from protocol.council.operations.members import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World, small_charter, wire
+from tests.support.councils.small_councils import Person, World, small_charter, wire
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 ADA, EVE = Person("Ada"), Person("Eve")

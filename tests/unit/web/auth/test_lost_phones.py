@@ -18,8 +18,8 @@ from node.web.visits import Visit
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.ids import Membership, format_operation_id
 from tests.attacks.councils import leave, membership, revoke
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World, attachment, small_charter, wire
+from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 ADA, BEN, CYD = map(Person, ("Ada", "Ben", "Cyd"))

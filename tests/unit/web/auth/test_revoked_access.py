@@ -15,8 +15,8 @@ from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import membership
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")

@@ -23,7 +23,7 @@ from protocol.codec import encode
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import Membership
 from protocol.keys import OPERATION_DOMAIN, REVOCATION_DOMAIN, SESSION_DOMAIN, sign
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")
 

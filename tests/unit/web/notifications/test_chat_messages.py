@@ -12,11 +12,11 @@ from node.home.hosted_room import HostedRoom, HostNotice
 from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse
 from node.web.notifications.chat_messages import find_next_chat_time, list_unreachable_chats, post_news
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.chat_server import GROUP, HOOK, TOKEN, ChatServer, run_chat_server
-from tests.page_client import PageClient, open_pages
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
+from tests.support.services.chat_server import GROUP, HOOK, TOKEN, ChatServer, run_chat_server
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.trio

@@ -16,8 +16,18 @@ from node.web.notifications.chat_rooms import ChatRooms
 from node.web.notifications.chat_services import ChatAddress, Message
 from node.web.notifications.chat_telegram import parse_updates
 from node.web.notifications.email_delivery import MailServer, build_email
-from tests.chat_server import GROUP, HOOK, PASSWORD, ROOM, TOKEN, ChatServer, change_status, run_chat_server, write_in
-from tests.page_client import PageClient
+from tests.support.pages.page_client import PageClient
+from tests.support.services.chat_server import (
+    GROUP,
+    HOOK,
+    PASSWORD,
+    ROOM,
+    TOKEN,
+    ChatServer,
+    change_status,
+    run_chat_server,
+    write_in,
+)
 from tests.unit.web.notifications.test_chat_messages import (
     ADA,
     BEN,

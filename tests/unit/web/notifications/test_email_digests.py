@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from node.web.notifications.email_digests import build_digest
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 ADA, BEN, STRANGER = Person("Ada"), Person("Ben"), Person("Somebody else")
 

@@ -19,7 +19,7 @@ from node.errors import Refused
 from node.web.notifications.calendar_dates import CalendarEvent
 from node.web.notifications.email_delivery import Mailboxes, MailServer, UndeliveredMail, build_email
 from node.web.notifications.feeds import FeedEntry, build_atom_feed, build_calendar, plain_line
-from tests.strategies import letters
+from tests.support.harness.strategies import letters
 
 NOW = 1_790_000_000_000
 ATOM = "{http://www.w3.org/2005/Atom}"

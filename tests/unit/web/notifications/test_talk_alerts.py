@@ -20,10 +20,16 @@ from node.web.notifications.push_messages import find_next_message_time, keep_se
 from node.web.notifications.web_push import PushSender
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id as text_id
-from tests.notification_services import FakeMailServer, FakePushService, Phone, encode_base64, encode_point
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
+from tests.support.services.notification_services import (
+    FakeMailServer,
+    FakePushService,
+    Phone,
+    encode_base64,
+    encode_point,
+)
 from tests.vectors.council_histories import PunctualWitness, open_ballot
 
 pytestmark = pytest.mark.trio

@@ -8,9 +8,9 @@ from node.api.messages.federation.answer_title import ANSWER_TITLE
 from node.api.queries.federation.instructions import own_instruction
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.busy_communes import AskedCommunes
-from tests.delegate_federations import read_part
-from tests.real_charters import HOUR
+from tests.support.councils.real_charters import HOUR
+from tests.support.federations.busy_communes import AskedCommunes
+from tests.support.federations.delegate_federations import read_part
 from tests.unit.web.pages.test_asked import open_hall
 from tests.vectors.council_histories import cast_in_ballot
 

@@ -21,15 +21,20 @@ from node.web.notifications.push_messages import send_push_messages
 from node.web.notifications.web_push import PushSender
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
-from tests.chat_server import HOOK, run_chat_server
-from tests.delegate_federations import DelegateFederation, read_part
-from tests.endorsing_federations import TieredWorld, found_commune, found_federation, found_named_commune
-from tests.federations import found_test_commune
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
-from tests.notification_services import FakePushService, Phone, encode_base64, encode_point
-from tests.page_client import open_pages
-from tests.passed_arguments import argue, discuss, erase_text, repeat
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.federations.delegate_federations import DelegateFederation, read_part
+from tests.support.federations.endorsing_federations import (
+    TieredWorld,
+    found_commune,
+    found_federation,
+    found_named_commune,
+)
+from tests.support.federations.federations import found_test_commune
+from tests.support.federations.passed_arguments import argue, discuss, erase_text, repeat
+from tests.support.pages.page_client import open_pages
+from tests.support.services.chat_server import HOOK, run_chat_server
+from tests.support.services.notification_services import FakePushService, Phone, encode_base64, encode_point
 from tests.unit.council.epoch.test_transition import charter_change
 
 pytestmark = pytest.mark.trio

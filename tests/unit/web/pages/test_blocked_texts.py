@@ -12,10 +12,10 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Content
 from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import membership
-from tests.garden_pages import ANA, BEN, CLEO, DAN, EVA, FINN, FIRST, HUGO, INES, JO, Garden, garden, of
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import World, small_charter
+from tests.support.councils.small_councils import World, small_charter
+from tests.support.pages.garden_pages import ANA, BEN, CLEO, DAN, EVA, FINN, FIRST, HUGO, INES, JO, Garden, garden, of
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 __all__ = ["garden"]

@@ -2,7 +2,7 @@
 
 from node.i18n.languages import load_language
 from node.web.pages.budget_options import BudgetInput, ParsedBudget, parse_budget
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 @for_each_row(

@@ -7,9 +7,9 @@ import pytest
 
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 PEOPLE = ANA, BEN, CLEO, DAN, EVA = [Person(name) for name in ("Ana", "Ben", "Cleo", "Dan", "Eva")]

@@ -12,12 +12,12 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft
 from tests.attacks.councils import leave
-from tests.federations import decide, found_test_commune
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.real_charters import build_adoption
-from tests.restored_councils import replace_teller
-from tests.small_councils import Person, World, attachment, small_charter, wire
+from tests.support.councils.real_charters import build_adoption
+from tests.support.councils.restored_councils import replace_teller
+from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
+from tests.support.federations.federations import decide, found_test_commune
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.slow
 

@@ -7,10 +7,10 @@ import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.page_client import PageClient, open_pages
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

@@ -7,9 +7,9 @@ import pytest
 
 from node.api.queries.news import list_news
 from protocol.ids import format_operation_id as text_id
-from tests.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
-from tests.page_client import open_pages
-from tests.step_counter import count_instructions
+from tests.support.harness.step_counter import count_instructions
+from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

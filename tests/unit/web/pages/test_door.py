@@ -15,11 +15,11 @@ from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
-from tests.page_client import open_pages
-from tests.proof_checker import check_files
-from tests.real_charters import DAY, PLAIN, Street, build_setup_charter
-from tests.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
-from tests.small_councils import Person, Teller
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
+from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter
+from tests.support.councils.small_councils import Person, Teller
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.proof_checker import check_files
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

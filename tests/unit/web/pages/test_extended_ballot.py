@@ -6,8 +6,8 @@ import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.councils_v3 import V3World
-from tests.page_client import open_pages
+from tests.support.councils.deciding_councils import V3World
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.trio

@@ -16,8 +16,8 @@ from node.web.search_index import SearchIndex
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
 from tests.attacks.test_roll import enrol, rekey
-from tests.page_client import open_pages
-from tests.small_councils import Person
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import open_pages
 from tests.unit.api.queries.test_assignments import DAY, date_in_days, pending_assignments, write_assignment
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, CouncilOnNode
 from tests.unit.api.queries.test_proposals import admit, hall, membership, move_adoption, proposal_answer

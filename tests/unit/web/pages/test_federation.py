@@ -16,11 +16,11 @@ from protocol.codec import decode
 from protocol.council.operations.seats import Recall
 from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.delegate_federations import DelegateFederation, read_part
-from tests.endorsing_federations import TieredWorld, found_federation
-from tests.federations import VALLEY, build_mandate
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, small_charter, wire
+from tests.support.councils.small_councils import Person, small_charter, wire
+from tests.support.federations.delegate_federations import DelegateFederation, read_part
+from tests.support.federations.endorsing_federations import TieredWorld, found_federation
+from tests.support.federations.federations import VALLEY, build_mandate
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.vectors.council_histories import run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

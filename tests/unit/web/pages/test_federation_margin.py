@@ -17,13 +17,13 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_PARTS
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import DELEGATE, Valley
-from tests.delegate_federations import DelegateFederation, read_part
-from tests.endorsing_federations import found_federation, found_named_commune
-from tests.federations import build_mandate
-from tests.page_client import PageClient, open_pages
-from tests.real_charters import DAY, PLAIN
-from tests.restored_councils import back_up, carry_all, sign_effects
-from tests.small_councils import Person, Teller, World, seed
+from tests.support.councils.real_charters import DAY, PLAIN
+from tests.support.councils.restored_councils import back_up, carry_all, sign_effects
+from tests.support.councils.small_councils import Person, Teller, World, seed
+from tests.support.federations.delegate_federations import DelegateFederation, read_part
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.federations import build_mandate
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

@@ -11,9 +11,9 @@ from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from protocol.codec import decode
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
 from tests.pages.halls import request_to_join
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = map(Person, ("Ada", "Ben", "Cleo"))

@@ -12,8 +12,9 @@ from node.federation.seat_applications import build_application, verify_applicat
 from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
-from tests.federations import (
+from tests.support.councils.small_councils import Person, World, small_charter, wire
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
+from tests.support.federations.federations import (
     VALLEY,
     build_mandate,
     decide,
@@ -25,8 +26,7 @@ from tests.federations import (
     seat_council,
     submit_application,
 )
-from tests.page_client import open_pages
-from tests.small_councils import Person, World, small_charter, wire
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

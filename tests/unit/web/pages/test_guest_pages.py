@@ -11,10 +11,10 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import new_tellers
-from tests.page_client import PageClient, open_pages
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member
-from tests.small_councils import Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Person, Teller, World, small_charter
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

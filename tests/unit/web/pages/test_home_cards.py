@@ -10,8 +10,8 @@ from protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.life.page_links import serve_pages
 from tests.life.stories import commune_after
-from tests.page_client import open_pages
-from tests.reviewed_federations import ReviewedFederation
+from tests.support.federations.reviewed_federations import ReviewedFederation
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

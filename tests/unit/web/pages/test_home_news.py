@@ -8,9 +8,9 @@ from node.web.opened_pages import format_opened_pages, get_page_key, parse_opene
 from node.web.pages import home_news
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id as text_id
-from tests.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street, list_lines
-from tests.page_client import open_pages
-from tests.small_councils import small_charter
+from tests.support.councils.small_councils import small_charter
+from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street, list_lines
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

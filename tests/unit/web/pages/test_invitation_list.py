@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 

@@ -12,7 +12,7 @@ from node.api.queries.news import list_news
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.stories import commune_after
-from tests.page_client import open_pages
+from tests.support.pages.page_client import open_pages
 from tests.unit.api.queries.test_ballots import CouncilOnNode
 from tests.unit.api.queries.test_lost_assents import upgrade_rules
 from tests.unit.api.queries.test_proposals import hall

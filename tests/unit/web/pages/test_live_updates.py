@@ -6,7 +6,7 @@ import pytest
 
 from node.web.pages import proposal
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_proposal_list import ADA, BEN, build_street
 
 pytestmark = pytest.mark.trio

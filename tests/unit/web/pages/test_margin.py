@@ -12,10 +12,10 @@ from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import remove
-from tests.page_client import open_pages
-from tests.quiet_councils import PEOPLE, found_cedar, get_membership, write_about_self
-from tests.real_charters import DAY
-from tests.small_councils import Person
+from tests.support.councils.quiet_councils import PEOPLE, found_cedar, get_membership, write_about_self
+from tests.support.councils.real_charters import DAY
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import open_pages
 from tests.vectors.assemblies import SHARED_RULES
 from tests.vectors.council_histories import decide
 

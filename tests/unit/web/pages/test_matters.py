@@ -12,11 +12,11 @@ from node.api.queries.discussion.proposals import build_proposal_answer
 from node.api.queries.federation.matters import list_matter_periods
 from node.cli.actions.discussion.version_output import format_for_signing, format_version_changes
 from protocol.ids import format_operation_id
-from tests.delegate_federations import DelegateFederation, read_part
-from tests.federations import VALLEY
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, wire
-from tests.step_counter import count_instructions
+from tests.support.councils.small_councils import Person, wire
+from tests.support.federations.delegate_federations import DelegateFederation, read_part
+from tests.support.federations.federations import VALLEY
+from tests.support.harness.step_counter import count_instructions
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 ADA, BEN = VALLEY[:2]

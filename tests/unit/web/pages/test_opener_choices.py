@@ -10,11 +10,11 @@ from node.api.queries.ballots.ballot_results import is_decision_in_force
 from node.documents.certificate_file import read_certificate_file, to_json
 from protocol.council.voting.certificate import build_certificate
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
 from tests.pages.halls import admit_member
-from tests.proof_checker import check_files
-from tests.real_charters import DAY, PLAIN, Street, build_setup_charter
-from tests.small_councils import Person
+from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.proof_checker import check_files
 
 pytestmark = pytest.mark.trio
 

@@ -6,10 +6,10 @@ import pytest
 
 from node.serialization.key_offers import CouncilAddress
 from protocol.ids import format_did_key, format_operation_id
-from tests.endorsing_federations import TieredWorld, found_commune
-from tests.federations import VALLEY, build_mandate, decide, found_parent
-from tests.page_client import open_pages
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.federations.endorsing_federations import TieredWorld, found_commune
+from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
+from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.trio
 

@@ -11,9 +11,9 @@ from node.parsing.pledges import build_pledge_question
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
-from tests.page_client import open_pages
 from tests.pages.secret_councils import UMA, VIC, WIM, found_birch_close
-from tests.small_councils import Person, World, small_charter
+from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio

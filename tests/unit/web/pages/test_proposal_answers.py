@@ -8,7 +8,7 @@ import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.garden_pages import ANA, BEN, CLEO, DAN, EVA, FIRST, HUGO, JO, Garden, garden, of
+from tests.support.pages.garden_pages import ANA, BEN, CLEO, DAN, EVA, FIRST, HUGO, JO, Garden, garden, of
 from tests.vectors.council_histories import PunctualWitness, open_ballot
 
 __all__ = ["garden"]

@@ -9,10 +9,10 @@ from node.api.queries.federation.delegate_assents import list_delegate_assents
 from node.api.queries.federation.federation_questions import list_federation_questions
 from node.cli.actions.federation.delegate_assents import show_delegate_assents
 from protocol.ids import format_operation_id
-from tests.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
-from tests.endorsing_federations import found_federation, found_named_commune
 from tests.network.councils import all_envelopes, submit
-from tests.reviewed_federations import ReviewedFederation
+from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.reviewed_federations import ReviewedFederation
 from tests.unit.web.pages.test_asked import DAY, Region, address, open_hall
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

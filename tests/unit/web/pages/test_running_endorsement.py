@@ -5,9 +5,9 @@ import re
 import pytest
 
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import found_federation, found_named_commune
-from tests.page_client import open_pages
-from tests.small_councils import wire
+from tests.support.councils.small_councils import wire
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 

@@ -8,9 +8,9 @@ import pytest
 from node.api.messages.people import PeopleNames
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.page_client import open_pages
 from tests.pages.halls import request_to_join
-from tests.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = pytest.mark.trio

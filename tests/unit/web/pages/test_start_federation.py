@@ -19,10 +19,10 @@ from node.home.keystore import NodeKeys
 from node.serialization.seat_application import pack_application
 from protocol.codec import encode
 from protocol.ids import format_operation_id
-from tests.endorsing_federations import MORE_THAN_HALF
-from tests.federations import build_mandate, decide, submit_application
-from tests.page_client import PageClient, open_pages
-from tests.small_councils import Person, Teller, World, seed, small_charter, template_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, template_charter, wire
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF
+from tests.support.federations.federations import build_mandate, decide, submit_application
+from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.test_house import ROOT
 
 LEA = Person("Lea")

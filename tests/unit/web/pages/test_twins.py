@@ -15,10 +15,10 @@ from node.api.queries.motions.twins import group_twins
 from node.home.keystore import NodeKeys
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.delegate_federations import read_part
-from tests.federations import decide, found_test_commune, submit_application
-from tests.page_client import open_pages
-from tests.small_councils import Person, seed
+from tests.support.councils.small_councils import Person, seed
+from tests.support.federations.delegate_federations import read_part
+from tests.support.federations.federations import decide, found_test_commune, submit_application
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, adoption_effect, office_effect
 from tests.vectors.share_rules import build_rekey, found_owners

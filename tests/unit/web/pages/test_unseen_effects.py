@@ -6,12 +6,12 @@ import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id as name
-from tests import small_assemblies
-from tests.delegate_federations import DelegateFederation
-from tests.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
-from tests.federations import VALLEY
-from tests.page_client import open_pages
-from tests.small_councils import small_charter
+from tests.support.assemblies import small_assemblies
+from tests.support.councils.small_councils import small_charter
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.federations import VALLEY
+from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, decide, run_tellers
 
 pytestmark = pytest.mark.trio

@@ -13,9 +13,9 @@ from node.i18n.english import TERMINAL_LANGUAGE
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership, remove
-from tests.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
-from tests.page_client import open_pages
-from tests.small_councils import small_charter
+from tests.support.councils.small_councils import small_charter
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
+from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_asked import DAY, address, open_hall
 from tests.unit.web.pages.test_question import hear
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers

@@ -18,12 +18,12 @@ from protocol.codec import encode
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.kinds import Effect
 from protocol.ids import digest, format_operation_id
-from tests.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
-from tests.federations import build_mandate
-from tests.homes import open_service
-from tests.page_client import open_pages
 from tests.pages.halls import request_to_join
-from tests.small_councils import Person, attachment, wire
+from tests.support.councils.small_councils import Person, attachment, wire
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
+from tests.support.federations.federations import build_mandate
+from tests.support.nodes.homes import open_service
+from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
 ID = bytes(32)

@@ -5,7 +5,7 @@ import pytest
 from node.file_formats.elections.tables.election import read_table
 from node.file_formats.spreadsheets.text_tables import parse_rows
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 
 def read_first_note(lines: str, **options: str) -> str:

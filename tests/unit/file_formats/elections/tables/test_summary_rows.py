@@ -5,7 +5,7 @@ import pytest
 from node.features.count.counting import count_file
 from node.parsing.counting_rules import find_rule
 from protocol.errors import Malformed
-from tests.table_tests import for_each_row
+from tests.support.harness.table_tests import for_each_row
 
 from .table_ballots import describe_ballots, read_text_table
 

@@ -1,0 +1,1 @@
+"""Councils that hold general assemblies."""

@@ -1,0 +1,1 @@
+"""Councils in memory, with real keys."""

@@ -1,0 +1,1 @@
+"""Federations with their communes and delegates."""

@@ -1,0 +1,1 @@
+"""Files and words in the forms in which people save or type them."""

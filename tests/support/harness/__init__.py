@@ -1,0 +1,1 @@
+"""Tools for tests of any subject: clocks, step counts, repetitions and coverage."""

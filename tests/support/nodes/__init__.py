@@ -1,0 +1,1 @@
+"""Homes, running nodes and the programs that use them."""

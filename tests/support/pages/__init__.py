@@ -1,0 +1,1 @@
+"""Clients and simulated phones that use the pages without a browser."""

@@ -1,0 +1,1 @@
+"""Servers and agents that tests run on this computer."""
