@@ -26,6 +26,8 @@ from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_cha
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE, decode_envelope
 
+ENDORSEMENT_THRESHOLD: Final = ["at_least", 2, 3]
+"""The share of the communes that has to approve a decision of a parent council that is founded on the pages."""
 _MAX_COUNCILS: Final = 16
 """Members cannot found a council on a node that already has this many, since each needs disk space.
 
@@ -61,10 +63,7 @@ class FoundedCouncil(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/above/draft", status_code=200, sync_to_thread=False)
 def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> FoundingDraft:
-    """Draft the operation that founds a parent council, with the default rules for a council of communes.
-
-    Two thirds of the communes have to agree to a decision.
-    """
+    """Draft the operation that founds a parent council, with the default rules for a council of communes."""
     if data.old and (old := find_own_federation(visit, parse_operation_id(data.old))) is not None:
         reason = visit.names.language.gettext("Continues %(council)s", council=old.charter.name)
         copied = copy_charter(old.charter, " ".join(data.name.split()), 2, reason, "federation")
@@ -75,7 +74,7 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
         " ".join(data.purpose.split()),
         rules=[NEWEST_RULES],
         durations={"notice": FEDERATION_NOTICE},
-        endorsement={"threshold": ["at_least", 2, 3], "notice": data.days * 86_400},
+        endorsement={"threshold": ENDORSEMENT_THRESHOLD, "notice": data.days * 86_400},
     )
     return build_founding_draft(visit.hall.local, charter)
 
