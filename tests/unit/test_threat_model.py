@@ -5,7 +5,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs" / "threat-model.md"
-CLAIMS = "## What the README claims"
+CLAIMS = "### What the README claims"
 _NAMED = re.compile(r"`(tests/[\w/]+\.py)(?:::(\w+))?`")
 
 
@@ -24,7 +24,7 @@ def test_every_test_that_is_named_exists() -> None:
 
 def test_every_line_of_a_table_names_a_test() -> None:
     page = PAGE.read_text()
-    begin, end = page.index(CLAIMS), page.index("## What is not protected")
+    begin, end = page.index("## What is protected"), page.index("## Appendix")
     rows = [line for line in page[begin:end].splitlines() if line.startswith("| ") and "shown by" not in line]
     assert len(rows) > 25
     for row in rows:
@@ -33,7 +33,7 @@ def test_every_line_of_a_table_names_a_test() -> None:
 
 def test_every_quoted_claim_is_in_the_readme() -> None:
     readme = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", (ROOT / "README.md").read_text())
-    quotes = re.findall("“(.+?)”", PAGE.read_text().split(CLAIMS)[1].split("\n## ")[0])
+    quotes = re.findall("“(.+?)”", PAGE.read_text().split(CLAIMS)[1].split("\n#")[0])
     assert [quote for quote in quotes if quote not in readme] == []
     headlines = re.findall(r"(?m)^- \*\*(.+?)\*\*(.*)", readme.split("\n## ")[0])
     assert headlines
