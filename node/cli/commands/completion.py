@@ -10,14 +10,24 @@ def command(shell: str) -> None:
 
     The Tab key then completes commands and options. While the node runs, it also completes titles, councils and people.
 
-    To install the script, type the line for your shell:
+    Type the lines for your shell, then open a new terminal. For bash:
 
     \b
-    bash:  moot completion bash > ~/.local/share/bash-completion/completions/moot
-    zsh:   moot completion zsh > ~/.zfunc/_moot
-    fish:  moot completion fish > ~/.config/fish/completions/moot.fish
+    moot completion bash > ~/.moot-completion.bash
+    echo 'source ~/.moot-completion.bash' >> ~/.bashrc
 
-    For zsh, the folder ~/.zfunc has to be in your $fpath.
+    For zsh (skip the first line if Tab already completes other commands' options):
+
+    \b
+    echo 'autoload -U compinit && compinit' >> ~/.zshrc
+    moot completion zsh > ~/.moot-completion.zsh
+    echo 'source ~/.moot-completion.zsh' >> ~/.zshrc
+
+    For fish:
+
+    \b
+    mkdir -p ~/.config/fish/completions
+    moot completion fish > ~/.config/fish/completions/moot.fish
     """
     from node.cli.terminal.completion import SCRIPTS
 

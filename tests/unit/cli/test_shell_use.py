@@ -12,7 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal.completion import SCRIPTS, quote_for_bash, split_line
+from node.cli.commands import completion
+from node.cli.terminal.completion import quote_for_bash, split_line
 from node.cli.terminal.formatting import print_columns, print_json, print_lines
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
@@ -137,23 +138,26 @@ def test_titles_councils_and_people_are_completed(home: Home, tmp_path: Path) ->
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("shell", "start"), [("bash", ["--norc", "-i"]), ("zsh", ["-f", "-i"]), ("fish", ["--no-config", "-i"])]
-)
-def test_a_completed_title_stays_text_in_a_real_shell(home: Home, tmp_path: Path, shell: str, start: list[str]) -> None:
+@pytest.mark.parametrize("shell", ["bash", "zsh", "fish"])
+def test_a_completed_title_stays_text_in_a_real_shell(home: Home, tmp_path: Path, shell: str) -> None:
+    """The shell is set up with the lines of `moot completion --help`, in an empty home folder."""
     if shutil.which(shell) is None:
         pytest.skip(f"{shell} is not installed")
-    (tmp_path / "script").write_text(SCRIPTS[shell])
+    lines = "\n".join(re.findall(rf"(?m)^ *(?:moot|echo|mkdir) .*{shell}.*", completion.command.help))
+    account = {"HOME": str(tmp_path), "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
+    subprocess.run([shell, "-c", lines], env=account, stdin=subprocess.DEVNULL, check=True)
+    # Without these folders, fish would start to read all man pages in the background.
+    for folder in (".local/share", ".cache"):
+        (tmp_path / folder / "fish/generated_completions").mkdir(parents=True, exist_ok=True)
     # This `moot` completes as the real one does, and otherwise records its arguments.
     (tmp_path / "moot").write_text(
         f'#!/bin/sh\n[ -z "$_MOOT_LINE" ] || exec {Path(sys.executable).with_name("moot")}\nprintf "%s\\n" "$@" >>typed\n'
     )
     (tmp_path / "moot").chmod(0o700)
-    setup = "autoload compinit; compinit -u -D; " * (shell == "zsh") + "source ./script\n"
-    typed = setup + "".join(f"moot show {begin}\t\n" for begin in ("Te", "'Te", '"Te')) + "exit\n"
+    typed = "".join(f"moot show {begin}\t\n" for begin in ("Te", "'Te", '"Te')) + "exit\n"
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path), "MOOT_HOME": str(home.path)}
     terminal, child = pty.openpty()
-    command = ["setsid", "--ctty", shell, *start]
+    command = ["setsid", "--ctty", shell, "-i"]
     with subprocess.Popen(
         command, stdin=child, stdout=child, stderr=child, cwd=tmp_path, env={**environment, "TERM": "dumb"}
     ) as process:
