@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import zipfile
@@ -87,19 +88,24 @@ def write_empty_wheels(folder: Path) -> None:
 @pytest.mark.skipif(not UV.exists(), reason="needs uv")
 def test_the_documented_lines_install_without_fastecdsa(tmp_path: Path) -> None:
     text = "\n".join(page.read_text() for page in [ROOT / "README.md", *ROOT.glob("docs/guides/*.md")])
-    library, command = sorted(set(re.findall(r"^.* install .*git\+ADDRESS$", text, re.MULTILINE)))
+    library, command = sorted(set(re.findall(r"^.*\buv \w+ install .*--excludes [^`\n]*$", text, re.MULTILINE)))
     write_empty_wheels(tmp_path)
+    clone = tmp_path / "folkmoot"
+    (clone / "scripts").mkdir(parents=True)
+    shutil.copy(ROOT / "scripts" / "excludes.txt", clone / "scripts")
     (wheel,) = tmp_path.glob("folkmoot-*.whl")
     env = {"PATH": f"{UV.parent}:{os.defpath}", "HOME": str(tmp_path), "UV_OFFLINE": "1", "UV_NO_CONFIG": "1"}
 
     def run(line: str) -> str:
-        line = line.replace("3.13", sys.executable).replace("git+ADDRESS", f"--no-index --find-links . {wheel.name}")
+        start, _, source = line.replace("3.13", sys.executable).rpartition(" ")
+        assert (clone / source).samefile(clone)
+        line = f"{start} --no-index --find-links .. ../{wheel.name}"
         return subprocess.run(
-            ["sh", "-c", line], cwd=tmp_path, env=env, capture_output=True, text=True, check=False
+            ["sh", "-c", line], cwd=clone, env=env, capture_output=True, text=True, check=False
         ).stderr
 
-    assert "no version of fastecdsa" in " ".join(run("uv tool install --python 3.13 git+ADDRESS").split())
-    for line, folder in ((command, ".local"), (f"uv venv --python 3.13 && {library}", ".venv")):
+    assert "no version of fastecdsa" in " ".join(run("uv tool install --python 3.13 .").split())
+    for line, folder in ((command, ".local"), (f"uv venv --python 3.13 && {library}", "folkmoot/.venv")):
         assert "+ libp2p==" in run(line)
         assert (tmp_path / folder / "bin" / "moot").exists()
 
