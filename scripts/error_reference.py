@@ -127,7 +127,11 @@ def _resolve(rule: ast.expr, scope: list[ast.Assign | ast.AnnAssign]) -> list[st
     match rule:
         case ast.Constant(value):
             return [value] if isinstance(value, str) else []
-        case ast.Attribute() | ast.Subscript(slice=ast.Constant()) | ast.Call(ast.Name("str" | "_read_text")):
+        case (
+            ast.Attribute()
+            | ast.Subscript(slice=ast.Constant())
+            | ast.Call(ast.Name("str" | "_read_text" | "clean_text"))
+        ):
             return []
         case ast.Name(name):
             parts = list(_list_assigned(name, scope))
