@@ -26,7 +26,11 @@ from node.api.schemas.decisions import RequestAnswer as RequestAnswer
 from node.api.schemas.endorsements import EndorsementAnswer as EndorsementAnswer
 from node.api.schemas.endorsements import EndorsementsAnswer as EndorsementsAnswer
 from node.api.schemas.endorsements import MattersAnswer as MattersAnswer
+from node.api.schemas.federation_margin import FederationMarginAnswer as FederationMarginAnswer
 from node.api.schemas.federation_start import StartPlan as StartPlan
+from node.api.schemas.federation_state import FederationActivity as FederationActivity
+from node.api.schemas.federation_state import InstructionAnswer as InstructionAnswer
+from node.api.schemas.federation_state import QuestionProgress as QuestionProgress
 from node.api.schemas.joining import NameAnswer as NameAnswer
 from node.api.schemas.log import OperationAnswer as OperationAnswer
 from node.api.schemas.log import ProgressAnswer as ProgressAnswer
@@ -36,6 +40,7 @@ from node.api.schemas.mandates import MandateAnswer as MandateAnswer
 from node.api.schemas.mandates import StandAnswer as StandAnswer
 from node.api.schemas.mandates import VoiceAnswer as VoiceAnswer
 from node.api.schemas.mandates import WordAnswer as WordAnswer
+from node.api.schemas.margin import MarginAnswer as MarginAnswer
 from node.api.schemas.news import DecidedAnswer as DecidedAnswer
 from node.api.schemas.news import NewsAnswer as NewsAnswer
 from node.api.schemas.news import OwnAnswer as OwnAnswer
