@@ -7,15 +7,16 @@ from msgspec import structs
 
 from .. import lapse_reasons
 from ..charter import UnknownRules
-from .agenda_effects import complete_effect, find_round_lapse, record_result
+from .agenda_effects import find_round_lapse, record_result
 from .committees import apply_committee_decision
 from .decision_history import SettledSubject
-from .door import pass_door
+from .door import Permit, permit_agenda_item, permit_result
 from .draft import EpochDraft
 from .effect_subjects import list_settled_subjects, list_subjects
 from .open_motions import OpenMotions
 from .record import BallotOutcome, Decision, LapsedEffect
 from .reserved_subjects import reserve_for_assemblies
+from .state import DecidedEffect, ProposedEffect
 
 __all__ = ["apply_certificate"]
 
@@ -31,15 +32,12 @@ def apply_certificate(draft: EpochDraft, motions: OpenMotions, certificate: byte
     ballot, before = decision.ballot, draft.state
     accepted = {id: acceptance for id, acceptance in before.accepted.items() if id != ballot}
     draft.state = replace(before, decided=before.decided | {ballot}, accepted=accepted)
-    dropped: list[bytes] = []
     try:
         if decision.opened < before.replaced:
             raise LapsedEffect(lapse_reasons.TELLERS_REPLACED)
-        if draft.rules.one_door:
-            consent = replace(decision.consent, begun=draft.previous.find_start(ballot))
-            effect, dropped = pass_door(before, structs.replace(decision, consent=consent))
-            decision = structs.replace(decision, effect=effect)
-        entry = _apply_once(draft, motions, certificate, decision, dropped)
+        permit, dropped = permit_result(draft.previous, before, decision)
+        decision = structs.replace(decision, effect=None if permit is None else permit.effect)
+        entry = _apply_once(draft, motions, certificate, decision, permit, dropped)
     except LapsedEffect as lapse:
         entry = draft.build_lapse_record(lapse, decision.effect)
     except UnknownRules:
@@ -52,7 +50,12 @@ def apply_certificate(draft: EpochDraft, motions: OpenMotions, certificate: byte
 
 
 def _apply_once(
-    draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision, dropped: list[bytes]
+    draft: EpochDraft,
+    motions: OpenMotions,
+    certificate: bytes,
+    decision: Decision,
+    permit: Permit | None,
+    dropped: list[bytes],
 ) -> dict[str, Any]:
     """Apply a result unless its agenda item has one already, and return its entry. Raises `LapsedEffect`."""
     if decision.item is not None:
@@ -60,11 +63,11 @@ def _apply_once(
             raise LapsedEffect(lapse_reasons.ITEM_DECIDED)
         draft.state = replace(draft.state, items=draft.state.items | {decision.item})
     if decision.round is None:
-        return _apply_result(draft, motions, certificate, decision, dropped)
+        return _apply_result(draft, motions, certificate, decision, permit, dropped)
     if why := find_round_lapse(draft.state, decision.round):
         return {"kind": "lapse", "why": why}
     try:
-        entry = _apply_result(draft, motions, certificate, decision, dropped)
+        entry = _apply_result(draft, motions, certificate, decision, permit, dropped)
     except LapsedEffect as lapse:  # The vote still counts as a round on its item.
         entry = draft.build_lapse_record(lapse, decision.effect)
     draft.state = record_result(draft.state, decision.round, decision.effect, entry)
@@ -72,13 +75,18 @@ def _apply_once(
 
 
 def _apply_result(
-    draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision, dropped: list[bytes]
+    draft: EpochDraft,
+    motions: OpenMotions,
+    certificate: bytes,
+    decision: Decision,
+    permit: Permit | None,
+    dropped: list[bytes],
 ) -> dict[str, Any]:
     outcome = _get_outcome(decision)
     if decision.committee is not None:
         return _apply_committee_result(draft, decision, decision.committee)
-    if decision.effect is not None:
-        entry = _apply_effect(draft, motions, certificate, decision)
+    if permit is not None:
+        entry = _apply_effect(draft, motions, certificate, decision, permit)
         return {**entry, "dropped": dropped} if dropped else entry
     if dropped:
         raise LapsedEffect(lapse_reasons.NO_WINNER_BACKED)
@@ -92,18 +100,21 @@ def _apply_result(
     return {"kind": "decision"}
 
 
-def _apply_effect(draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision) -> dict[str, Any]:
-    effect, outcome = decision.effect, _get_outcome(decision)
-    if _is_outvoted(draft, motions, decision, effect):
+def _apply_effect(
+    draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision, permit: Permit
+) -> dict[str, Any]:
+    if _is_outvoted(draft, motions, decision, permit.effect):
         raise LapsedEffect(lapse_reasons.DECIDED_OTHERWISE)
     if decision.round is not None:
-        effect = complete_effect(draft.state, decision.round, effect)
-    if effect is None:
-        return {"kind": "decision"}
+        completed = permit_agenda_item(draft.state, decision.round, permit)
+        if completed is None:
+            return {"kind": "decision"}
+        permit = completed
+    effect, outcome = permit.effect, _get_outcome(decision)
     is_assembly = decision.item is not None or decision.round is not None
     state = reserve_for_assemblies(draft.state, effect, "assembly" if is_assembly else "ballot", decision.opened)
     cause = decision.announced or decision.ballot
-    entry = draft.apply_effect(state, effect, cause, by_ballot=True, spared=outcome.spared)
+    entry = draft.apply_permitted(state, permit, cause, by_ballot=True, spared=outcome.spared)
     if not _is_quiet_lot(draft, decision):
         settled = SettledSubject(certificate, decision.ballot, outcome.voters, motions.encode_effect(effect))
         motions.end_rival_assents(list_settled_subjects(effect), settled)
@@ -119,7 +130,9 @@ def _apply_committee_result(draft: EpochDraft, decision: Decision, committee: st
     return entry
 
 
-def _is_outvoted(draft: EpochDraft, motions: OpenMotions, decision: Decision, effect: Any) -> bool:
+def _is_outvoted(
+    draft: EpochDraft, motions: OpenMotions, decision: Decision, effect: ProposedEffect | DecidedEffect
+) -> bool:
     """Return whether a conflicting decision overrides the effect that a ballot would have."""
     if decision.round is not None:
         return False  # Such an election adds to the holders of the office, whoever they are by now.

@@ -16,11 +16,9 @@ from ..charter import TELLER_PROFILES, UnknownRules
 from ..federation.adopted_texts import AdoptedText
 from ..federation.carried_epochs import CarriedEpochs
 from ..federation.seats import absorb_carried_epochs
-from ..federation.waiting_effects import has_to_wait
 from ..operations.kinds import (
     Absent,
     Accept,
-    Admit,
     Assent,
     Choose,
     EnrolDevice,
@@ -38,8 +36,9 @@ from .agenda_state import AgendaNotice
 from .certificates import apply_certificate
 from .conclusion import conclude_epoch
 from .decision_history import DecisionHistory
+from .door import permit_chosen_applicant
 from .draft import MAX_EFFECTS, MAX_EPOCH_DECISIONS, EpochDraft
-from .effects import apply_effect
+from .effects import apply_permitted
 from .motions import MotionCount
 from .open_motions import OpenMotions
 from .own_acts import apply_own_act
@@ -288,16 +287,12 @@ class DecisionSequence:
 
         Applicants who were selected while the council had several members still need the members' signatures.
         """
-        invitation = self._draft.state.invitations.get(request.subject or b"")
-        if (
-            invitation is None
-            or not invitation.decided
-            or has_to_wait(self._draft.state, Admit(request.id), by_ballot=False)
-        ):
+        permit = permit_chosen_applicant(self._draft.state, request.subject or b"", request.id)
+        if permit is None:
             return
         self._draft.absorb_passive()
         try:
-            self._draft.state, effect = apply_effect(self._draft.state, self._draft.number, Admit(request.id))
+            self._draft.state, effect = apply_permitted(self._draft.state, self._draft.number, permit)
         except LapsedEffect:
             return  # The members can still admit the applicant later, for example when there is room again.
         self._draft.decision_count += 1

@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
 from typing import Any, Final
 
 from ...codec import encode
@@ -12,6 +11,7 @@ from .. import lapse_reasons
 from ..federation.mandates import end_mandates
 from ..federation.waiting_effects import apply_or_refer, release_after_join, return_unasked
 from ..operations.committees import prune_committees
+from .door import Permit, permit_endorsed, permit_unchecked
 from .effect_subjects import is_already_in_force
 from .record import (
     QUIET_EFFECTS,
@@ -23,6 +23,7 @@ from .record import (
     prune_offices,
 )
 from .retractions import Retractions
+from .state import DecidedEffect
 from .twins import Twins
 
 __all__ = ["MAX_EFFECTS", "MAX_EPOCH_DECISIONS", "EpochDraft"]
@@ -62,17 +63,28 @@ class EpochDraft:
         self.needs_epoch = False
 
     def apply_effect(
-        self, state: EpochState, effect: Any, cause: bytes, *, by_ballot: bool, spared: bool = False
+        self, state: EpochState, effect: DecidedEffect, cause: bytes, *, by_ballot: bool, spared: bool = False
+    ) -> dict[str, Any]:
+        """Do what `apply_permitted` does, without the door's checks. Only for programs that use the library."""
+        return self.apply_permitted(state, permit_unchecked(effect), cause, by_ballot=by_ballot, spared=spared)
+
+    def apply_permitted(
+        self, state: EpochState, permit: Permit, cause: bytes, *, by_ballot: bool, spared: bool = False
     ) -> dict[str, Any]:
         """Apply an effect that has passed the door, or let it wait. Return its entry, or raise `LapsedEffect`."""
-        apply = partial(self._apply_at_once, spared=spared)
-        self.state, entry = apply_or_refer(state, effect, cause, apply, by_ballot=by_ballot)
+
+        def apply(current: EpochState, effect: DecidedEffect, decided: bytes) -> tuple[EpochState, dict[str, Any]]:
+            # An endorsement applies the effect that has waited for it.
+            permitted = permit if effect is permit.effect else permit_endorsed(state, effect)
+            return self.retractions.apply_permitted(current, self.number, permitted, decided, spared=spared)
+
+        self.state, entry = apply_or_refer(state, permit.effect, cause, apply, by_ballot=by_ballot)
         return entry
 
-    def _apply_at_once(
-        self, state: EpochState, effect: Any, cause: bytes, *, spared: bool = False
+    def _apply_released(
+        self, state: EpochState, effect: DecidedEffect, cause: bytes
     ) -> tuple[EpochState, dict[str, Any]]:
-        return self.retractions.apply(state, self.number, effect, cause, spared=spared)
+        return self.retractions.apply_permitted(state, self.number, permit_endorsed(self.state, effect), cause)
 
     def record_decision(self, effect: dict[str, Any], cause: bytes, *, is_quiet: bool = False) -> None:
         """Add a decided change to the record of the next epoch, and apply its consequences.
@@ -106,7 +118,7 @@ class EpochDraft:
         state, ended = end_mandates(state)
         self.state, returned = return_unasked(state)
         self.record_effects([*ended, *returned])
-        if released := release_after_join(self.state, self._apply_at_once):
+        if released := release_after_join(self.state, self._apply_released):
             self.state, entry = released
             self.record_decision(entry, cause)
 
@@ -115,7 +127,7 @@ class EpochDraft:
         self.effects.extend(effects)
         self.size += sum(len(encode(effect)) for effect in effects)
 
-    def build_lapse_record(self, lapse: LapsedEffect, effect: Any) -> dict[str, Any]:
+    def build_lapse_record(self, lapse: LapsedEffect, effect: DecidedEffect | None) -> dict[str, Any]:
         """Return the entry for an effect that has lapsed."""
         return {
             "kind": "lapse",

@@ -12,6 +12,7 @@ from ..operations.committees import Dissolve, Form, Reform
 from ..operations.kinds import Adopt, CharterChange, Elect, Erase, Office, SetShares, TellersChange
 from ..operations.seats import Believe, ElectDelegates, HandUp, Instruct, Join, Mandated, Part, Recall, Suspend
 from .record import EpochState
+from .state import DecidedEffect, ProposedEffect
 
 __all__ = [
     "EffectSubject",
@@ -26,7 +27,7 @@ EffectSubject = tuple[Any, ...]
 _IGNORED_FIELDS: Final = ("why", "since", "until")
 
 
-def list_subjects(effect: Any) -> frozenset[EffectSubject]:
+def list_subjects(effect: ProposedEffect | DecidedEffect) -> frozenset[EffectSubject]:
     """Return the subjects of an effect (the change that a decision makes), such as `("office", "treasurer")`.
 
     Of two decisions about one subject, only one can be in force. Effects that happen once, such as a removal, have no
@@ -64,7 +65,7 @@ def list_subjects(effect: Any) -> frozenset[EffectSubject]:
     return frozenset()
 
 
-def list_settled_subjects(effect: Any) -> frozenset[EffectSubject]:
+def list_settled_subjects(effect: ProposedEffect | DecidedEffect) -> frozenset[EffectSubject]:
     """Return the subjects, such as an office, on which a decided change (`effect`) ends all competing motions.
 
     Adopting a text ends the motions to erase it, since it has to stay readable. Erasing a text ends no motions.
@@ -74,7 +75,7 @@ def list_settled_subjects(effect: Any) -> frozenset[EffectSubject]:
     return frozenset({("words", effect.version)}) if isinstance(effect, Adopt) else list_subjects(effect)
 
 
-def is_already_in_force(state: EpochState, effect: Any) -> bool:
+def is_already_in_force(state: EpochState, effect: ProposedEffect | DecidedEffect | None) -> bool:
     """Return whether a decision's effect would change nothing in this state of the council.
 
     This is the case if the text, the charter or the tellers already are as the effect would make them.
@@ -94,7 +95,7 @@ def is_already_in_force(state: EpochState, effect: Any) -> bool:
     return False
 
 
-def is_spent(state: EpochState, effect: Any) -> bool:
+def is_spent(state: EpochState, effect: ProposedEffect | DecidedEffect) -> bool:
     """Return whether an effect is in force, and what it replaces is not.
 
     Assents to it are then ignored. They would otherwise wait until the decision is undone, and repeat it.
@@ -105,10 +106,10 @@ def is_spent(state: EpochState, effect: Any) -> bool:
         return effect.replaces != effect.version
     if isinstance(effect, CharterChange):
         return effect.replaces != state.charter.digest() and encode(effect.charter) == encode(state.charter.data())
-    return bool(effect.replaces != state.tellers_digest())
+    return isinstance(effect, TellersChange) and effect.replaces != state.tellers_digest()
 
 
-def encode_normalized_effect(effect: Any, *, prompt: bool = False) -> bytes:
+def encode_normalized_effect(effect: ProposedEffect | DecidedEffect, *, prompt: bool = False) -> bytes:
     """Return a canonical encoding of a proposed change (effect), which is equal for all proposals of the same change.
 
     It ignores their reasons and the order in which they name members. The start of a delegate's term and the addresses

@@ -14,10 +14,13 @@ from ..federation.seats import SEAT_HANDLERS, remove_member
 from ..membership.roll import Member, NodeListing, build_tellers
 from ..operations.kinds import Admit, Erase, Office, Rekey, Remove, SetShares, TellersChange
 from .committees import COMMITTEE_HANDLERS
+from .door import Permit, permit_replacement, permit_unchecked
 from .record import ComposedEpoch, EpochState, LapsedEffect, seal_epoch
+from .state import DecidedEffect
 
 __all__ = [
     "apply_effect",
+    "apply_permitted",
     "build_member_entry",
     "compose_replacement",
     "is_key_used",
@@ -27,19 +30,24 @@ __all__ = [
 ]
 
 
-def apply_effect(state: EpochState, number: int, effect: Any) -> tuple[EpochState, dict[str, Any]]:
-    """Apply a decided change (`effect`), such as an admission, to the council's state.
+def apply_permitted(state: EpochState, number: int, permit: Permit) -> tuple[EpochState, dict[str, Any]]:
+    """Apply a change that has passed the door, such as an admission, to the council's state.
 
     Return the new state, and the change's entry for the signed record of epoch `number`. Raises `LapsedEffect` if the
     change no longer fits the state.
     """
-    return _EFFECT_HANDLERS[type(effect)](state, number, effect)
+    return _EFFECT_HANDLERS[type(permit.effect)](state, number, permit.effect)
 
 
-def predict_lapse(state: EpochState, effect: Any) -> str | None:
+def apply_effect(state: EpochState, number: int, effect: DecidedEffect) -> tuple[EpochState, dict[str, Any]]:
+    """Do what `apply_permitted` does, without the door's checks. Only for programs that use the library."""
+    return apply_permitted(state, number, permit_unchecked(effect))
+
+
+def predict_lapse(state: EpochState, effect: DecidedEffect) -> str | None:
     """Return why an effect, such as an admission, would lapse in `state` if it were decided now, or None."""
     try:
-        apply_effect(state, state.number + 1, effect)
+        apply_permitted(state, state.number + 1, permit_unchecked(effect))
     except LapsedEffect as lapse:
         return str(lapse)
     except UnknownRules:
@@ -122,12 +130,9 @@ def _apply_tellers_change(state: EpochState, number: int, effect: TellersChange)
     old = state.tellers_digest()
     if effect.replaces != old:
         raise LapsedEffect(lapse_reasons.TELLERS_CHANGED)
-    return replace_tellers(state, effect), _build_tellers_record(effect, old)
-
-
-def _build_tellers_record(effect: TellersChange, old: bytes) -> dict[str, Any]:
+    state = replace_tellers(state, effect)
     tellers = [teller.data() for teller in sorted(effect.tellers, key=lambda teller: teller.key)]
-    return {"kind": "tellers", "profile": effect.profile, "tellers": tellers, "replaces": old}
+    return state, {"kind": "tellers", "profile": effect.profile, "tellers": tellers, "replaces": old}
 
 
 def compose_replacement(previous: EpochState, effect: TellersChange, basis: Iterable[bytes]) -> ComposedEpoch | Refusal:
@@ -142,10 +147,10 @@ def compose_replacement(previous: EpochState, effect: TellersChange, basis: Iter
     if effect.replaces != previous.tellers_digest():
         return Refusal("replaces", "the tellers to replace are not the council's current tellers.")
     try:
-        after = replace_tellers(previous, effect)
+        after, entry = apply_permitted(previous, previous.number + 1, permit_replacement(effect))
     except LapsedEffect as lapse:
         return Refusal("tellers", f"these tellers cannot serve: {lapse}.")
-    record = {**_build_tellers_record(effect, previous.tellers_digest()), "by": "members"}
+    record = {**entry, "by": "members"}
     return seal_epoch(previous, basis, [record], replace(after, replaced=previous.number + 1))
 
 

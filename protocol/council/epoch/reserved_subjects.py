@@ -1,12 +1,13 @@
 """Enforce that only a general assembly can change a text or an office that one has decided on, or is about to."""
 
 from dataclasses import replace
-from typing import Any, Literal
+from typing import Literal
 
 from .. import lapse_reasons
 from ..lapse_reasons import ITEM_DECIDED
 from ..operations.kinds import Adopt, Office
 from .record import EpochState, LapsedEffect
+from .state import DecidedEffect
 
 __all__ = ["ITEM_DECIDED", "is_text_reserved", "list_holding_calls", "reserve_for_assemblies"]
 
@@ -24,7 +25,7 @@ def is_text_reserved(state: EpochState, proposal: bytes) -> bool:
 
 
 def reserve_for_assemblies(
-    state: EpochState, effect: Any, by: Literal["assembly", "ballot", "motion"], opened: int | None = None
+    state: EpochState, effect: DecidedEffect, by: Literal["assembly", "ballot", "motion"], opened: int | None = None
 ) -> EpochState:
     """Update `state.reserved`, the texts and offices that only an assembly can change, after a decision.
 

@@ -6,7 +6,6 @@ the one with more supporters wins.
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import Any
 
 from ...ids import Membership
 from ...log.causal_order import CausalOrder
@@ -14,6 +13,7 @@ from .decision_history import SettledSubject
 from .effect_subjects import EffectSubject, list_settled_subjects, list_subjects
 from .motions import MotionCount
 from .record import EpochState
+from .state import DecidedEffect, ProposedEffect
 
 __all__ = ["RivalDecisions", "count_against_rivals"]
 
@@ -27,7 +27,7 @@ class RivalDecisions:
     def __init__(self, settled: Mapping[EffectSubject, SettledSubject], order: CausalOrder) -> None:
         self.settled, self._order = dict(settled), order
 
-    def list_decisions(self, effect: Any) -> Iterator[SettledSubject]:
+    def list_decisions(self, effect: ProposedEffect | DecidedEffect) -> Iterator[SettledSubject]:
         """Yield the latest decisions on the subjects of an effect."""
         return (self.settled[subject] for subject in list_subjects(effect) if subject in self.settled)
 
@@ -37,14 +37,16 @@ class RivalDecisions:
             if last.motion == motion:
                 self.settled[subject] = replace(last, people=last.people | {member})
 
-    def support_effect(self, effect: Any, encoded: bytes, member: Membership) -> None:
+    def support_effect(self, effect: ProposedEffect | DecidedEffect, encoded: bytes, member: Membership) -> None:
         """Add a supporter to the decisions that had this effect, whose normalized form is `encoded`."""
         for subject in list_settled_subjects(effect):
             last = self.settled.get(subject)
             if last is not None and last.wish == encoded:
                 self.settled[subject] = replace(last, people=last.people | {member})
 
-    def list_unbeaten(self, state: EpochState, effect: Any, supporters: int) -> Iterator[tuple[bytes, int]]:
+    def list_unbeaten(
+        self, state: EpochState, effect: ProposedEffect | DecidedEffect, supporters: int
+    ) -> Iterator[tuple[bytes, int]]:
         """Yield the decisions on an effect's subjects that have at least so many supporters.
 
         Each is the id of the operation that completed it, and the number of its supporters.
@@ -52,7 +54,9 @@ class RivalDecisions:
         counts = ((last.by, _count_supporters(state, last)) for last in self.list_decisions(effect))
         return ((by, count) for by, count in counts if count >= supporters)
 
-    def is_ballot_outvoted(self, state: EpochState, ballot: bytes, voters: int, effect: Any, encoded: bytes) -> bool:
+    def is_ballot_outvoted(
+        self, state: EpochState, ballot: bytes, voters: int, effect: ProposedEffect | DecidedEffect, encoded: bytes
+    ) -> bool:
         """Return whether a conflicting decision, made after a ballot opened, overrides the ballot's result.
 
         It does if it has at least as many supporters as the ballot has voters. If two ballots have the same number of

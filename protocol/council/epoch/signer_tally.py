@@ -6,11 +6,11 @@ it needs there, no order decides anything. Signers are only ever added, so concu
 
 from collections import defaultdict
 from collections.abc import Iterable
-from typing import Any, Final
+from typing import Final
 
 from ...ids import Membership
 from ..federation.seats import absorb_carried_epochs
-from ..operations.kinds import Assent, Erasure, Invite, Move, Request, Uninvite, Withdraw, WithdrawProposal
+from ..operations.kinds import Assent, Effect, Erasure, Invite, Move, Request, Uninvite, Withdraw, WithdrawProposal
 from .motions import count_assents
 from .state import BallotAcceptance, EffectVote, EpochState, GoverningOperation, Motion
 from .twins import compute_twin_key
@@ -28,7 +28,7 @@ class SignerTally:
         self.may_decide = bool(head.history.waiting or head.acts or carried or needs_epoch)
         """False if the next epoch certainly has no effects."""
         self._head = head
-        self._motions: dict[bytes, tuple[bytes, Any]] = {}  # The twin key and the effect of each.
+        self._motions: dict[bytes, tuple[bytes, Effect]] = {}  # The twin key and the effect of each.
         self._signers: dict[bytes, set[Membership | None]] = defaultdict(set)
         self._needed: dict[bytes, int] = {}
         self._unknown_motions: set[bytes] = set()  # Assents to them were not counted.
