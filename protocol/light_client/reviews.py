@@ -63,7 +63,7 @@ def compute_question_id(subject: bytes, question: str) -> Digest:
 
 
 def apply_review(
-    before: Mapping[tuple[bytes, bytes], TextReview], effect: dict[str, Any]
+    before: Mapping[tuple[bytes, bytes], TextReview], effect: Mapping[str, Any]
 ) -> Mapping[tuple[bytes, bytes], TextReview]:
     """Return a council's reviews of its parent councils' texts, updated with one of its decisions.
 

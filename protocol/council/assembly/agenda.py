@@ -1,7 +1,7 @@
 """The agenda of an assembly, and whether a vote is the one that its item announced."""
 
 from dataclasses import dataclass
-from typing import Any, Final, Literal
+from typing import Final, Literal
 
 import msgspec
 
@@ -10,6 +10,7 @@ from ...ids import Membership
 from ...log.operation import ContentRef
 from ...tellers.ballot_question import BallotQuestion
 from ...text import is_blank, quote
+from ..epoch.state import ProposedEffect
 from ..operations.assemblies import CallAssembly, ConveneAssembly, OpenItem
 from ..operations.kinds import Adopt, Elect
 from .charter_rules import AssemblyRules
@@ -146,7 +147,12 @@ def can_bar_members(how: str, rules: AssemblyRules) -> bool:
 
 
 def check_item_terms(
-    body: OpenItem, title: ContentRef, item: AgendaItem, begins: int, effect: Any, rules: AssemblyRules
+    body: OpenItem,
+    title: ContentRef,
+    item: AgendaItem,
+    begins: int,
+    effect: ProposedEffect | None,
+    rules: AssemblyRules,
 ) -> Refusal | None:
     """Return a refusal if the ballot on an agenda item differs from what the agenda announced, otherwise None.
 
@@ -187,7 +193,7 @@ def check_item_terms(
     return None
 
 
-def _is_announced(body: OpenItem, item: AgendaItem, effect: Any) -> bool:
+def _is_announced(body: OpenItem, item: AgendaItem, effect: ProposedEffect | None) -> bool:
     """Return whether the ballot on an agenda item would adopt the text, or fill the office, that the agenda names.
 
     If the item names neither, the ballot must have no effect. A `changeable` item may adopt another version.

@@ -1,14 +1,13 @@
 """How an epoch applies the results of an assembly that was called with `assembly.convene`, and holds its texts."""
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from msgspec import structs
 
 from ...ids import Membership
 from .. import lapse_reasons
 from ..charter import TELLER_PROFILES
+from ..epoch_entry import EpochEntry
 from ..operations.kinds import Adopt, Office
 from .agenda_state import AgendaNotice, ItemRound, TextHold
 from .record import EpochState, GoverningOperation
@@ -63,7 +62,7 @@ def _list_present(state: EpochState, elected: Office) -> tuple[Membership, ...]:
     return tuple(Membership(member) for member in elected.members if member in state.members)
 
 
-def record_result(state: EpochState, round: ItemRound, decided: object, effect: Mapping[str, Any]) -> EpochState:
+def record_result(state: EpochState, round: ItemRound, decided: object, effect: EpochEntry) -> EpochState:
     """Return `state` with one more result on an agenda item. A rejected text is reserved for assemblies.
 
     decided: the change that the vote asked for.
@@ -79,7 +78,7 @@ def record_result(state: EpochState, round: ItemRound, decided: object, effect: 
 
 def apply_notice(
     state: EpochState, number: int, fact: GoverningOperation, notice: AgendaNotice
-) -> tuple[EpochState, dict[str, Any] | None]:
+) -> tuple[EpochState, EpochEntry | None]:
     """Count a teller's signature towards the beginning or the end of the hold of an agenda's texts.
 
     Return the new state, and the entry for the record of epoch `number` if the hold begins or ends.
@@ -89,7 +88,8 @@ def apply_notice(
     counts = fact.time <= notice.due if hold.epoch is None else hold.held and is_end
     if not counts or all(teller.key != fact.author for teller in state.tellers):
         return state, None
-    hold, effect = replace(hold, signed=hold.signed | {fact.author}), None
+    hold = replace(hold, signed=hold.signed | {fact.author})
+    effect: EpochEntry | None = None
     if has_teller_quorum(state, hold):
         hold = replace(hold, held=False) if hold.held else TextHold(hold.proposals, number, held=True)
         effect = {"kind": "agenda", "call": notice.call, "held": hold.held, "reason": fact.id}

@@ -1,12 +1,12 @@
 """Apply the certified result of a ballot to the next epoch, if it passes the door (7.8)."""
 
 from dataclasses import replace
-from typing import Any
 
 from msgspec import structs
 
 from .. import lapse_reasons
 from ..charter import UnknownRules
+from ..epoch_entry import EpochEntry
 from .agenda_effects import find_round_lapse, record_result
 from .committees import apply_committee_decision
 from .decision_history import SettledSubject
@@ -56,7 +56,7 @@ def _apply_once(
     decision: Decision,
     permit: Permit | None,
     dropped: list[bytes],
-) -> dict[str, Any]:
+) -> EpochEntry:
     """Apply a result unless its agenda item has one already, and return its entry. Raises `LapsedEffect`."""
     if decision.item is not None:
         if decision.item in draft.state.items:
@@ -81,7 +81,7 @@ def _apply_result(
     decision: Decision,
     permit: Permit | None,
     dropped: list[bytes],
-) -> dict[str, Any]:
+) -> EpochEntry:
     outcome = _get_outcome(decision)
     if decision.committee is not None:
         return _apply_committee_result(draft, decision, decision.committee)
@@ -102,7 +102,7 @@ def _apply_result(
 
 def _apply_effect(
     draft: EpochDraft, motions: OpenMotions, certificate: bytes, decision: Decision, permit: Permit
-) -> dict[str, Any]:
+) -> EpochEntry:
     if _is_outvoted(draft, motions, decision, permit.effect):
         raise LapsedEffect(lapse_reasons.DECIDED_OTHERWISE)
     if decision.round is not None:
@@ -121,7 +121,7 @@ def _apply_effect(
     return entry
 
 
-def _apply_committee_result(draft: EpochDraft, decision: Decision, committee: str) -> dict[str, Any]:
+def _apply_committee_result(draft: EpochDraft, decision: Decision, committee: str) -> EpochEntry:
     state, entry = apply_committee_decision(draft.state, decision.ballot, committee, decision.opened)
     members = state.committees[committee].members
     if any(member in state.members and member not in members for member in _get_outcome(decision).asked):

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable
 from dataclasses import replace
-from typing import Any, Final
+from typing import Final
 
 from .. import lapse_reasons
+from ..epoch_entry import EpochEntry
 from ..federation.entry_into_force import release_endorsed
 from ..federation.mandates import end_mandates
 from ..federation.reviews import apply_second_readings, suspend_reviewer
@@ -18,7 +19,7 @@ MAX_LAPSES: Final = 200
 
 
 def conclude_epoch(
-    previous: EpochState, basis: Iterable[bytes], state: EpochState, effects: list[dict[str, Any]], old: list[bytes]
+    previous: EpochState, basis: Iterable[bytes], state: EpochState, effects: list[EpochEntry], old: list[bytes]
 ) -> ComposedEpoch:
     """Finish the council's next signed state (epoch) after its decisions were applied, and return its record.
 

@@ -8,11 +8,12 @@ and an `EpochDraft` has the result. The rules `folkmoot/1` and `/2` have a path 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Final, Literal
+from typing import Final, Literal
 
 from ...ids import Membership
 from ...log.causal_order import CausalOrder
 from ..charter import TELLER_PROFILES, UnknownRules
+from ..epoch_entry import EpochEntry
 from ..federation.adopted_texts import AdoptedText
 from ..federation.carried_epochs import CarriedEpochs
 from ..federation.seats import absorb_carried_epochs
@@ -111,7 +112,7 @@ class DecisionSequence:
         self._start([*previous.history.waiting, *facts])
 
     @property
-    def effects(self) -> list[dict[str, Any]]:
+    def effects(self) -> list[EpochEntry]:
         """The effects of the decisions, in order."""
         return self._draft.effects
 

@@ -2,12 +2,13 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any, Final
+from typing import Final
 
 from ...codec import encode
 from ...ids import Membership
 from ...log.causal_order import CausalOrder
 from .. import lapse_reasons
+from ..epoch_entry import EpochEntry
 from ..federation.mandates import end_mandates
 from ..federation.waiting_effects import apply_or_refer, release_after_join, return_unasked
 from ..operations.committees import prune_committees
@@ -33,10 +34,8 @@ MAX_EPOCH_DECISIONS: Final = 96
 MAX_EFFECTS: Final = 64 * 1024
 """The size in bytes of an epoch's encoded effects at which it takes no more decisions. The rest wait for the next."""
 
-_JOINING_EFFECTS: Final = {"admit": "membership", "seat": "seat", "return": "membership"}
-"""The kinds of changes by which a member or another council's seat joins or returns -> the field of their description
-that names the member or seat.
-"""
+_JOINING_EFFECTS: Final = frozenset({"admit", "seat", "return"})
+"""The kinds of changes by which a member or another council's seat joins or returns."""
 
 
 class EpochDraft:
@@ -58,35 +57,33 @@ class EpochDraft:
         self.delayed = {fact.id for fact in history.waiting}
         self.late: dict[bytes, bytes] = {}
         self.fresh: set[Membership] = set()  # Members who join or return in this epoch only count if they agree.
-        self.effects: list[dict[str, Any]] = []
+        self.effects: list[EpochEntry] = []
         self.decision_count = self.size = 0
         self.needs_epoch = False
 
     def apply_effect(
         self, state: EpochState, effect: DecidedEffect, cause: bytes, *, by_ballot: bool, spared: bool = False
-    ) -> dict[str, Any]:
+    ) -> EpochEntry:
         """Do what `apply_permitted` does, without the door's checks. Only for programs that use the library."""
         return self.apply_permitted(state, permit_unchecked(effect), cause, by_ballot=by_ballot, spared=spared)
 
     def apply_permitted(
         self, state: EpochState, permit: Permit, cause: bytes, *, by_ballot: bool, spared: bool = False
-    ) -> dict[str, Any]:
+    ) -> EpochEntry:
         """Apply an effect that has passed the door, or let it wait. Return its entry, or raise `LapsedEffect`."""
 
-        def apply(current: EpochState, effect: DecidedEffect, decided: bytes) -> tuple[EpochState, dict[str, Any]]:
+        def apply_now(current: EpochState, effect: DecidedEffect, decided: bytes) -> tuple[EpochState, EpochEntry]:
             # An endorsement applies the effect that has waited for it.
             permitted = permit if effect is permit.effect else permit_endorsed(state, effect)
             return self.retractions.apply_permitted(current, self.number, permitted, decided, spared=spared)
 
-        self.state, entry = apply_or_refer(state, permit.effect, cause, apply, by_ballot=by_ballot)
+        self.state, entry = apply_or_refer(state, permit.effect, cause, apply_now, by_ballot=by_ballot)
         return entry
 
-    def _apply_released(
-        self, state: EpochState, effect: DecidedEffect, cause: bytes
-    ) -> tuple[EpochState, dict[str, Any]]:
+    def _apply_released(self, state: EpochState, effect: DecidedEffect, cause: bytes) -> tuple[EpochState, EpochEntry]:
         return self.retractions.apply_permitted(state, self.number, permit_endorsed(self.state, effect), cause)
 
-    def record_decision(self, effect: dict[str, Any], cause: bytes, *, is_quiet: bool = False) -> None:
+    def record_decision(self, effect: EpochEntry, cause: bytes, *, is_quiet: bool = False) -> None:
         """Add a decided change to the record of the next epoch, and apply its consequences.
 
         People who left lose their offices, their places in committees and their mandates.
@@ -104,7 +101,7 @@ class EpochDraft:
             and self.rules.newcomers_count_only_if_assenting
             and not self.previous.forming
         ):
-            self.fresh.add(effect[_JOINING_EFFECTS[effect["kind"]]])
+            self.fresh.add(Membership(effect["seat"]) if effect["kind"] == "seat" else effect["membership"])
         # One member can ask for an endorsement again and again.
         is_quiet = is_quiet or (self.rules.one_door and effect["kind"] == "returned")
         if effect["kind"] not in QUIET_EFFECTS and not is_quiet:
@@ -122,12 +119,12 @@ class EpochDraft:
             self.state, entry = released
             self.record_decision(entry, cause)
 
-    def record_effects(self, effects: Sequence[dict[str, Any]]) -> None:
+    def record_effects(self, effects: Sequence[EpochEntry]) -> None:
         """Add entries to the record that do not call for an epoch by themselves."""
         self.effects.extend(effects)
         self.size += sum(len(encode(effect)) for effect in effects)
 
-    def build_lapse_record(self, lapse: LapsedEffect, effect: DecidedEffect | None) -> dict[str, Any]:
+    def build_lapse_record(self, lapse: LapsedEffect, effect: DecidedEffect | None) -> EpochEntry:
         """Return the entry for an effect that has lapsed."""
         return {
             "kind": "lapse",

@@ -27,7 +27,7 @@ EffectSubject = tuple[Any, ...]
 _IGNORED_FIELDS: Final = ("why", "since", "until")
 
 
-def list_subjects(effect: ProposedEffect | DecidedEffect) -> frozenset[EffectSubject]:
+def list_subjects(effect: ProposedEffect | DecidedEffect | None) -> frozenset[EffectSubject]:
     """Return the subjects of an effect (the change that a decision makes), such as `("office", "treasurer")`.
 
     Of two decisions about one subject, only one can be in force. Effects that happen once, such as a removal, have no

@@ -2,12 +2,13 @@
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from ...errors import Malformed, Refusal
 from ...ids import Membership
 from .. import lapse_reasons
 from ..charter import TELLER_PROFILES, UnknownRules, parse_charter
+from ..epoch_entry import EntryKind, EpochEntry
 from ..federation.entry_into_force import ADOPTION_HANDLERS
 from ..federation.reviews import REVIEW_HANDLERS
 from ..federation.seats import SEAT_HANDLERS, remove_member
@@ -30,7 +31,7 @@ __all__ = [
 ]
 
 
-def apply_permitted(state: EpochState, number: int, permit: Permit) -> tuple[EpochState, dict[str, Any]]:
+def apply_permitted(state: EpochState, number: int, permit: Permit) -> tuple[EpochState, EpochEntry]:
     """Apply a change that has passed the door, such as an admission, to the council's state.
 
     Return the new state, and the change's entry for the signed record of epoch `number`. Raises `LapsedEffect` if the
@@ -39,7 +40,7 @@ def apply_permitted(state: EpochState, number: int, permit: Permit) -> tuple[Epo
     return _EFFECT_HANDLERS[type(permit.effect)](state, number, permit.effect)
 
 
-def apply_effect(state: EpochState, number: int, effect: DecidedEffect) -> tuple[EpochState, dict[str, Any]]:
+def apply_effect(state: EpochState, number: int, effect: DecidedEffect) -> tuple[EpochState, EpochEntry]:
     """Do what `apply_permitted` does, without the door's checks. Only for programs that use the library."""
     return apply_permitted(state, number, permit_unchecked(effect))
 
@@ -65,12 +66,12 @@ def is_key_used(state: EpochState, device: bytes) -> bool:
     return device in state.devices_ever or device in state.serving()
 
 
-def build_member_entry(kind: str, member: Member, **fields: Any) -> dict[str, Any]:
+def build_member_entry(kind: EntryKind, member: Member, **fields: Any) -> EpochEntry:
     """Return the entry in an epoch's record for a change that concerns one member."""
-    return {"kind": kind, "membership": member.membership, **fields}
+    return cast("EpochEntry", {"kind": kind, "membership": member.membership, **fields})
 
 
-def _apply_admission(state: EpochState, number: int, effect: Admit) -> tuple[EpochState, dict[str, Any]]:
+def _apply_admission(state: EpochState, number: int, effect: Admit) -> tuple[EpochState, EpochEntry]:
     if effect.request not in state.requests:
         raise LapsedEffect(lapse_reasons.REQUEST_USED)
     invitation_id, time, request = state.requests[effect.request]
@@ -101,7 +102,7 @@ def _apply_admission(state: EpochState, number: int, effect: Admit) -> tuple[Epo
     )
 
 
-def _apply_removal(state: EpochState, number: int, effect: Remove) -> tuple[EpochState, dict[str, Any]]:
+def _apply_removal(state: EpochState, number: int, effect: Remove) -> tuple[EpochState, EpochEntry]:
     member = state.members.get(Membership(effect.membership))
     if member is None:
         raise LapsedEffect(lapse_reasons.MEMBERSHIP_ENDED)
@@ -110,7 +111,7 @@ def _apply_removal(state: EpochState, number: int, effect: Remove) -> tuple[Epoc
     return remove_member(state, member.membership), build_member_entry("remove", member)
 
 
-def _apply_rekey(state: EpochState, number: int, effect: Rekey) -> tuple[EpochState, dict[str, Any]]:
+def _apply_rekey(state: EpochState, number: int, effect: Rekey) -> tuple[EpochState, EpochEntry]:
     member = state.members.get(Membership(effect.membership))
     if member is None or member.seat is not None or member.person != effect.replaces:
         raise LapsedEffect(lapse_reasons.OLD_KEY_REPLACED)
@@ -126,7 +127,7 @@ def _apply_rekey(state: EpochState, number: int, effect: Rekey) -> tuple[EpochSt
     return replace_member(state, changed), build_member_entry("rekey", member, **fields)
 
 
-def _apply_tellers_change(state: EpochState, number: int, effect: TellersChange) -> tuple[EpochState, dict[str, Any]]:
+def _apply_tellers_change(state: EpochState, number: int, effect: TellersChange) -> tuple[EpochState, EpochEntry]:
     old = state.tellers_digest()
     if effect.replaces != old:
         raise LapsedEffect(lapse_reasons.TELLERS_CHANGED)
@@ -150,7 +151,7 @@ def compose_replacement(previous: EpochState, effect: TellersChange, basis: Iter
         after, entry = apply_permitted(previous, previous.number + 1, permit_replacement(effect))
     except LapsedEffect as lapse:
         return Refusal("tellers", f"these tellers cannot serve: {lapse}.")
-    record = {**entry, "by": "members"}
+    record: EpochEntry = {**entry, "by": "members"}
     return seal_epoch(previous, basis, [record], replace(after, replaced=previous.number + 1))
 
 
@@ -177,31 +178,31 @@ def replace_tellers(state: EpochState, effect: TellersChange) -> EpochState:
     return replace(state, profile=effect.profile, tellers=tellers, charter=charter, amendment=amendment)
 
 
-def _apply_erasure(state: EpochState, number: int, effect: Erase) -> tuple[EpochState, dict[str, Any]]:
+def _apply_erasure(state: EpochState, number: int, effect: Erase) -> tuple[EpochState, EpochEntry]:
     target = (effect.operation, effect.attachment)
     if target in state.erased:
         raise LapsedEffect(lapse_reasons.ALREADY_ERASED)
-    record = {"kind": "erase", "operation": effect.operation, "attachment": effect.attachment}
+    record: EpochEntry = {"kind": "erase", "operation": effect.operation, "attachment": effect.attachment}
     return replace(state, erased=state.erased | {target}), record
 
 
-def _apply_office(state: EpochState, number: int, effect: Office) -> tuple[EpochState, dict[str, Any]]:
+def _apply_office(state: EpochState, number: int, effect: Office) -> tuple[EpochState, EpochEntry]:
     holders = tuple(Membership(m) for m in effect.members if m in state.members)
     if effect.members and not holders:
         raise LapsedEffect(lapse_reasons.CHOSEN_MEMBERS_LEFT)
-    record = {"kind": "office", "office": effect.office, "members": list(holders)}
+    record: EpochEntry = {"kind": "office", "office": effect.office, "members": list(holders)}
     return replace(state, offices={**state.offices, effect.office: holders}), record
 
 
-def _apply_shares(state: EpochState, number: int, effect: SetShares) -> tuple[EpochState, dict[str, Any]]:
+def _apply_shares(state: EpochState, number: int, effect: SetShares) -> tuple[EpochState, EpochEntry]:
     new_shares = {Membership(member): shares for member, shares in effect.shares if member in state.members}
     if not new_shares:
         raise LapsedEffect(lapse_reasons.CHOSEN_MEMBERS_LEFT)
-    record = {"kind": "shares", "shares": [[member, shares] for member, shares in new_shares.items()]}
+    record: EpochEntry = {"kind": "shares", "shares": [[member, shares] for member, shares in new_shares.items()]}
     return replace(state, shares={**state.shares, **new_shares}), record
 
 
-_EFFECT_HANDLERS: Final[dict[type, Callable[..., tuple[EpochState, dict[str, Any]]]]] = {
+_EFFECT_HANDLERS: Final[dict[type, Callable[..., tuple[EpochState, EpochEntry]]]] = {
     Admit: _apply_admission,
     Remove: _apply_removal,
     Rekey: _apply_rekey,

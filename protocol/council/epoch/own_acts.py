@@ -1,10 +1,10 @@
 """The changes that members make alone: to their devices, programs, nodes and presence, and by leaving (7.12)."""
 
 from dataclasses import replace
-from typing import Any
 
 from ...ids import Membership
 from ...keys import ENROLMENT_DOMAIN, LEAVE_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, verify
+from ..epoch_entry import EpochEntry
 from ..federation.seats import remove_member
 from ..membership.roll import Member, NodeListing, Program
 from ..operations.kinds import (
@@ -30,7 +30,7 @@ def is_revocation_signed(council: bytes, person: bytes, body: RevokeDevice) -> b
     return verify(person, REVOCATION_DOMAIN, revocation_message(council, body.membership, body.device), body.grant)
 
 
-def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochState, dict[str, Any] | None]:
+def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochState, EpochEntry | None]:
     """Apply a member's operation that needs no decision of the council.
 
     With it, the member enrols or revokes a device, a program or a node, leaves, declares an absence, or returns.
@@ -87,7 +87,7 @@ def apply_own_act(state: EpochState, fact: GoverningOperation) -> tuple[EpochSta
 
 def _enrol_key(
     state: EpochState, member: Member, body: EnrolDevice | EnrolProgram
-) -> tuple[EpochState, dict[str, Any] | None]:
+) -> tuple[EpochState, EpochEntry | None]:
     """Add the key of a member's device or program. Return the new state, and the entry for the epoch's record.
 
     The entry is None and the state unchanged if the key was used before, a proof is not valid, or the member has

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 import msgspec
 
@@ -10,12 +9,13 @@ from ...ids import Membership
 from ...light_client.mandate import Mandate, remove_delegate
 from .. import lapse_reasons
 from ..epoch.record import EpochState, LapsedEffect
+from ..epoch_entry import EpochEntry
 from ..operations.seats import Mandated, Recall
 from .term_limits import TermHistory
 
 __all__ = ["end_mandates", "give_mandate", "list_eligible_delegates", "recall_delegate"]
 
-Step = tuple[EpochState, dict[str, Any]]
+Step = tuple[EpochState, EpochEntry]
 
 
 def list_eligible_delegates(state: EpochState) -> dict[bytes, int | None]:
@@ -67,7 +67,7 @@ def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
     if limits is not None and any(rotation.terms(delegate.person) > limits.terms for delegate in delegates):
         raise LapsedEffect(lapse_reasons.TERM_LIMIT_REACHED)
     mandate = Mandate(tuple((delegate.person, delegate.device) for delegate in delegates), effect.since, effect.until)
-    record = {
+    record: EpochEntry = {
         "kind": "mandate",
         "parent": effect.parent,
         "delegates": [msgspec.to_builtins(delegate, builtin_types=(bytes,)) for delegate in delegates],
@@ -87,7 +87,7 @@ def recall_delegate(state: EpochState, number: int, effect: Recall) -> Step:
     mandate = state.mandates.get(effect.parent)
     if mandate is None or effect.person not in dict(mandate.delegates):
         raise LapsedEffect(lapse_reasons.NO_MANDATE)
-    record = {"kind": "recall", "parent": effect.parent, "person": effect.person}
+    record: EpochEntry = {"kind": "recall", "parent": effect.parent, "person": effect.person}
     return _remove_delegate(state, effect.parent, effect.person), record
 
 
@@ -106,12 +106,12 @@ def _remove_delegate(state: EpochState, parent: bytes, person: bytes) -> EpochSt
     return replace(state, mandates=mandates, rotations=rotations)
 
 
-def end_mandates(state: EpochState) -> tuple[EpochState, list[dict[str, Any]]]:
+def end_mandates(state: EpochState) -> tuple[EpochState, list[EpochEntry]]:
     """End the mandates (rights to represent the council in a parent) of people who can no longer be delegates.
 
     Return the new state, and the entries for the epoch's record, from which the parent councils learn of the changes.
     """
-    effects: list[dict[str, Any]] = []
+    effects: list[EpochEntry] = []
     if not state.mandates:
         return state, effects
     eligible = list_eligible_delegates(state)

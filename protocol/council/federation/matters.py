@@ -4,10 +4,11 @@ A parent's text about a matter only binds the councils that have delegated that 
 """
 
 from dataclasses import replace
-from typing import Any, Final
+from typing import Final
 
 from .. import lapse_reasons
 from ..epoch.record import EpochState, LapsedEffect
+from ..epoch_entry import EpochEntry
 from ..operations.seats import HandUp
 
 __all__ = ["MAX_MATTERS", "apply_hand_up", "list_bound_seats"]
@@ -16,7 +17,7 @@ MAX_MATTERS: Final = 64
 """The highest number of subjects on which a council can let one parent council decide."""
 
 
-def apply_hand_up(state: EpochState, number: int, effect: HandUp) -> tuple[EpochState, dict[str, Any]]:
+def apply_hand_up(state: EpochState, number: int, effect: HandUp) -> tuple[EpochState, EpochEntry]:
     """Delegate a subject (matter) to a parent council, which then decides on it, or take it back.
 
     Return the new state, and the change's entry for the signed record of epoch `number`. Taking back a subject that was
@@ -25,7 +26,7 @@ def apply_hand_up(state: EpochState, number: int, effect: HandUp) -> tuple[Epoch
     if effect.parent not in state.parents:
         raise LapsedEffect(lapse_reasons.NOT_A_PARENT)
     key = (effect.parent, effect.matter)
-    record = {"kind": "hand-up", "parent": effect.parent, "matter": effect.matter, "handed": effect.handed}
+    record: EpochEntry = {"kind": "hand-up", "parent": effect.parent, "matter": effect.matter, "handed": effect.handed}
     if not effect.handed:
         return replace(state, matters=state.matters - {key}), record
     if key in state.matters:
