@@ -1,7 +1,6 @@
 """Say whether an operation has done what it was signed for, as far as the logs on this node show."""
 
-from collections.abc import Mapping
-from typing import Any, Final
+from typing import Final
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.referrals import find_entry_referral
@@ -24,6 +23,7 @@ from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.epoch.record import OWN_ACT_BODIES
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.epochs_to_carry import is_on_branch
 from protocol.council.operations.kinds import OPERATION_KINDS, Adopt, Move
 from protocol.ids import format_operation_id
@@ -73,10 +73,10 @@ def _follow_motion(service: CouncilSource, council: Council, id: bytes) -> Progr
     if settled is not None and settled[1]["kind"] != "lapse":
         return _follow_decision(service, council, *settled)
 
-    def is_equal(entry: Mapping[str, Any]) -> bool:
+    def is_equal(entry: EpochEntry) -> bool:
         assert isinstance(fact.body, Move)
         is_change = entry["kind"] not in ("lapse", "decision") and "reason" in entry
-        return is_change and is_already_done(council, entry["reason"], dict(entry), fact.body.effect)
+        return is_change and is_already_done(council, entry["reason"], entry, fact.body.effect)
 
     for epoch, entry in reversed(council.settled.values()):
         if epoch <= council.dag.epoch[council.dag.rows[id]]:
@@ -93,7 +93,7 @@ def _follow_motion(service: CouncilSource, council: Council, id: bytes) -> Progr
     return _UNRECORDED if motion.waits is None else ProgressAnswer.pending(f"The motion waits: {motion.waits}.")
 
 
-def _follow_decision(service: CouncilSource, council: Council, epoch: int, entry: Mapping[str, Any]) -> ProgressAnswer:
+def _follow_decision(service: CouncilSource, council: Council, epoch: int, entry: EpochEntry) -> ProgressAnswer:
     """Return the progress of a decision, given the number of its epoch and the entry in that epoch's record."""
     if (referral := find_entry_referral(council, entry)) is not None:
         if referral.end is None:
@@ -113,7 +113,7 @@ def _follow_decision(service: CouncilSource, council: Council, epoch: int, entry
     return _IN_FORCE
 
 
-def _has_reached_parent(service: CouncilSource, council: Council, epoch: int, entry: Mapping[str, Any]) -> bool:
+def _has_reached_parent(service: CouncilSource, council: Council, epoch: int, entry: EpochEntry) -> bool:
     """Return whether the common council knows of a mandate or a recall, or need not because there is no seat yet."""
     if (parent := service.councils.get(entry["parent"])) is None:
         return bool(entry["kind"] == "mandate")  # A council chooses its delegates before it may read that log.

@@ -15,6 +15,7 @@ from node.api.schemas import PersonAnswer
 from node.web.admin.restored_backup import find_backup_time
 from node.web.visits import Visit, VisitDependency
 from protocol.council.epoch.own_acts import is_revocation_signed
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.members import RevokeDevice
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id, parse_did_key, parse_operation_id
@@ -68,12 +69,11 @@ def list_revocations(visit: VisitDependency) -> list[Revocation]:
     return revocations[:_MAX_REVOCATIONS]
 
 
-def _build_revocation(visit: Visit, effect: dict[str, object]) -> Revocation:
-    kind, membership = _KINDS[str(effect["kind"])], effect["membership"]
-    assert isinstance(membership, bytes)
+def _build_revocation(visit: Visit, effect: EpochEntry) -> Revocation:
+    kind, membership = _KINDS[effect["kind"]], effect["membership"]
     envelope = None
-    if kind == "phone" and isinstance(reason := effect["reason"], bytes):
-        envelope = visit.service.find_envelope(visit.council.id, reason)
+    if kind == "phone":
+        envelope = visit.service.find_envelope(visit.council.id, effect["reason"])
     if envelope is None:
         return Revocation(kind, format_operation_id(membership))  # type: ignore[arg-type]  # a value of `_KINDS`
     body = envelope.operation.body

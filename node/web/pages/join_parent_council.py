@@ -164,7 +164,7 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
         return Redirect(f"{visit.path}/question/{referral.subject.hex()}")
     best = max(
         mandate_motions,
-        key=lambda motion: (len(motion.effect.delegates), len(council.count(motion).yes), motion.time),
+        key=lambda motion: (len(motion.get_effect(Mandated).delegates), len(council.count(motion).yes), motion.time),
         default=None,
     )
     asked = [
@@ -175,7 +175,7 @@ def _render_question(visit: Visit, parent: str) -> Response[str]:
     resumes = [motion for motion in group_twins(council).pending if resume and motion.effect == Resume(council.id)]
     asked[1:1] = resumes[:1]
     names, twins = visit.names, [id for motion in asked for id in group_twins(council).list_group(motion.id)]
-    delegates = [] if best is None else list(best.effect.delegates)
+    delegates = [] if best is None else list(best.get_effect(Mandated).delegates)
     mandate = next((entry for entry in list_mandates(visit.service, council) if entry.parent == parent), None)
     counts = [council.count(motion) for motion in asked if find_prior_join_motion(council, motion) is None]
     weakest = min(counts, key=lambda count: len(count.yes), default=None)
@@ -229,10 +229,10 @@ def _list_mandate_motions(visit: Visit, parent: bytes) -> list[Motion]:
     return [
         motion
         for motion in candidates
-        if motion.effect.since > mandate.since
+        if (effect := motion.get_effect(Mandated)).since > mandate.since
         or (
-            motion.effect.since == mandate.since
-            and motion.effect.delegates[0].person != mandate.delegates[0][0]
+            effect.since == mandate.since
+            and effect.delegates[0].person != mandate.delegates[0][0]
             and visit.council.count(motion).yes
         )
     ]

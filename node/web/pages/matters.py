@@ -24,6 +24,7 @@ from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.epoch.record import Motion
+from protocol.council.operations.seats import HandUp
 from protocol.ids import format_operation_id, parse_operation_id
 
 _KEY_LENGTH: Final = 12
@@ -131,7 +132,7 @@ def _hash_matter(matter: str) -> str:
 def _build_parent_section(visit: Visit, parent: bytes) -> _ParentSection:
     council, parent_council = visit.council, visit.service.councils.get(parent)
     motions = list_matter_motions(council, parent)
-    to_take_back = {motion.effect.matter for motion in motions if not motion.effect.handed}
+    to_take_back = {motion.get_effect(HandUp).matter for motion in motions if not motion.get_effect(HandUp).handed}
     latest = {period.matter: period for period in list_matter_periods(council) if period.parent == parent}
 
     def build_row(period: MatterPeriod) -> _HandedRow:

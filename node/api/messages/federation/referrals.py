@@ -1,6 +1,5 @@
 """Find the decisions that a council referred to its member councils, and what became of them. Texts are not included."""
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final, Literal
 from weakref import WeakKeyDictionary
@@ -8,6 +7,8 @@ from weakref import WeakKeyDictionary
 from node.api.messages.failure_reasons import NOT_ENDORSED, SUPERSEDED
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.epoch.state import DecidedEffect, ProposedEffect
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.waiting_effects import has_to_wait
 from protocol.council.operations.kinds import Adopt, CharterChange, Move
 
@@ -20,7 +21,7 @@ _OUTDATED_BALLOT: Final = (
     lapse_reasons.SAME_DECIDED,
 )
 """The reasons for a lapse that concern only the ballot, and not the decision that it asked about."""
-_SUPERSEDED_ENTRY: Final = {"kind": "lapse", "why": SUPERSEDED}
+_SUPERSEDED_ENTRY: Final[EpochEntry] = {"kind": "lapse", "why": SUPERSEDED}
 _CACHE: "WeakKeyDictionary[Council, tuple[bytes, list[Referral]]]" = WeakKeyDictionary()
 """A council -> the digest of its latest epoch, and its referrals up to that one."""
 
@@ -39,7 +40,7 @@ class Referral:
     effect: dict[str, Any]
     epoch: int
     reason: bytes
-    end: tuple[int, dict[str, Any]] | None = None
+    end: tuple[int, EpochEntry] | None = None
 
     @property
     def state(self) -> Literal["waits", "in force", "returned", "lapsed"]:
@@ -56,26 +57,26 @@ class Referral:
         """Why the decision did not take effect, in English; None if it did, or still waits."""
         if self.end is None or self.state == "in force":
             return None
-        return NOT_ENDORSED if self.state == "returned" else str(self.end[1]["why"])
+        return NOT_ENDORSED if self.state == "returned" else self.end[1]["why"]
 
 
-def needs_endorsement(council: Council, effect: object) -> bool:
+def needs_endorsement(council: Council, effect: ProposedEffect | DecidedEffect) -> bool:
     """Return whether a motion's effect would wait for the member councils if it were decided now."""
     if isinstance(effect, Adopt | CharterChange):
         return council.head.refers
     return has_to_wait(council.head, effect, by_ballot=False)
 
 
-def is_referred(entry: Mapping[str, Any]) -> bool:
+def is_referred(entry: EpochEntry) -> bool:
     """Return whether an entry of an epoch's record lets a text, a charter or another effect wait."""
     return entry["kind"] == "referred" or "referred" in entry
 
 
-def get_referred_subject(entry: Mapping[str, Any]) -> bytes | None:
+def get_referred_subject(entry: EpochEntry) -> bytes | None:
     """Return the subject of the effect or charter that an entry of an epoch's record lets wait, or None."""
     if entry["kind"] == "referred":
-        return bytes(entry["subject"])
-    return bytes(entry["charter"]) if entry["kind"] == "charter" and "referred" in entry else None
+        return entry["subject"]
+    return entry["charter"] if entry["kind"] == "charter" and "referred" in entry else None
 
 
 def find_referral(council: Council, subject: bytes | None, until: int | None = None) -> Referral | None:
@@ -84,14 +85,14 @@ def find_referral(council: Council, subject: bytes | None, until: int | None = N
     return next((one for one in matches if until is None or one.epoch <= until), None)
 
 
-def find_entry_referral(council: Council, entry: Mapping[str, Any]) -> Referral | None:
+def find_entry_referral(council: Council, entry: EpochEntry) -> Referral | None:
     """Return the referral that an entry of an epoch's record began, or None."""
     if get_referred_subject(entry) is None:
         return None
     return next((one for one in list_referrals(council) if one.reason == entry.get("reason")), None)
 
 
-def get_latest_entry(council: Council, entry: Mapping[str, Any]) -> Mapping[str, Any]:
+def get_latest_entry(council: Council, entry: EpochEntry) -> EpochEntry:
     """Return the entry with which a referred decision took effect or was refused. For all others, return `entry`."""
     referral = find_entry_referral(council, entry)
     return entry if referral is None or referral.end is None or referral.state == "lapsed" else referral.end[1]
@@ -144,7 +145,7 @@ def _read_referrals(council: Council) -> list[Referral]:
     return referrals
 
 
-def _read_effect(council: Council, entry: Mapping[str, Any]) -> dict[str, Any]:
+def _read_effect(council: Council, entry: EpochEntry) -> dict[str, Any]:
     """Return the effect that an entry lets wait. That of a charter is in its motion or ballot."""
     if entry["kind"] == "referred":
         return dict(entry["effect"])

@@ -19,7 +19,7 @@ from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES,
 from protocol.council.council import Council
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
-from protocol.council.operations.kinds import CharterChange, Office, Rekey, Remove, SetShares, TellersChange
+from protocol.council.operations.kinds import CharterChange, Effect, Office, Rekey, Remove, SetShares, TellersChange
 from protocol.council.operations.seats import HandUp, Join, Mandated, Part, Recall, SeatChild
 from protocol.council.rules import Rules, get_rules
 from protocol.light_client.mandate import Mandate
@@ -41,12 +41,14 @@ _MAX_NAMED_RULES: Final = 2
 """The number of changed rules that the short question about a new charter names."""
 
 
-def preview_assent_count(council: Council, effect: Any) -> MotionCount:
+def preview_assent_count(council: Council, effect: Effect) -> MotionCount:
     """Count how many members, out of how many, would have to agree to a change (`effect`) if it were proposed now."""
     return council.count(Motion(b"", council.head.number, effect, {}))
 
 
-def format_motion_question(council: Council, names: PeopleNames, effect: Any, language: Language) -> str | None:
+def format_motion_question(
+    council: Council, names: PeopleNames, effect: Effect | None, language: Language
+) -> str | None:
     """Return a motion as a question for a heading, such as `Should we allow secret votes?`
 
     Return None for the kinds of motions that other modules describe.
@@ -112,7 +114,9 @@ def format_motion_question(council: Council, names: PeopleNames, effect: Any, la
             return None
 
 
-def format_short_question(council: Council, names: PeopleNames, effect: Any, language: Language) -> str | None:
+def format_short_question(
+    council: Council, names: PeopleNames, effect: Effect | None, language: Language
+) -> str | None:
     """Return a motion as a question for lists and notifications, which do not show the details.
 
     For a new charter, the first changed rules follow the question. Return None for the kinds of motions that other
@@ -188,7 +192,9 @@ def describe_open_motion(council: Council, names: PeopleNames, id: bytes) -> lis
     return [] if motion is None else list_motion_consequences(council, names, motion.effect, names.language)
 
 
-def list_motion_consequences(council: Council, names: PeopleNames, effect: Any, language: Language) -> list[str]:
+def list_motion_consequences(
+    council: Council, names: PeopleNames, effect: Effect | None, language: Language
+) -> list[str]:
     """Return sentences that tell members what happens if a motion passes, such as that a removed member cannot vote.
 
     effect: the change that the motion proposes.

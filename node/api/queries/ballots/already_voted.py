@@ -1,10 +1,10 @@
 """Find the members who have already voted on a proposed change, so that they are not asked about it again."""
 
 from collections import defaultdict
-from typing import Any
 
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import encode_normalized_effect
+from protocol.council.epoch.state import ProposedEffect
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Admit, Adopt
 
@@ -32,7 +32,7 @@ class PriorVotes:
     def _get_depth(self, operation: bytes) -> int:
         return self._dag.depth[self._dag.rows[operation]]
 
-    def voters_since(self, request: bytes, effect: Any) -> frozenset[bytes]:
+    def voters_since(self, request: bytes, effect: ProposedEffect) -> frozenset[bytes]:
         """Return the members who have voted on a change (`effect`) after it was requested.
 
         request: the id of the operation that proposed or requested the change.
@@ -43,7 +43,7 @@ class PriorVotes:
         )
 
 
-def _get_effect_key(effect: Any) -> bytes:
+def _get_effect_key(effect: ProposedEffect) -> bytes:
     """Return a key by which proposed changes are compared.
 
     It is equal if they adopt the same text or admit the same person, even if other fields differ. Otherwise the whole

@@ -45,6 +45,7 @@ from node.parsing.pledges import PledgeTotal, list_gaps_without_largest, subtrac
 from protocol.codec import decode
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect
 from protocol.council.operations.seats import ElectDelegates
@@ -232,14 +233,17 @@ def _describe_count(
 
 def _list_dropped_options(council: Council, ballot: Ballot, fields: dict[str, Any]) -> list[int]:
     """List the winning options of an election whose candidates the door has dropped."""
-    _, entry = find_epoch_effect(council, ballot) or (0, {})
+    if (found := find_epoch_effect(council, ballot)) is None:
+        return []
+    _, entry = found
     has_no_winner = entry.get("why") == lapse_reasons.NO_WINNER_BACKED
     if not has_no_winner and "dropped" not in entry:
         return []
     candidates, dropped = list_candidates(ballot.body), set(entry.get("dropped", ()))
     if isinstance(read_effect(ballot.body.effect), Elect):  # A candidate may have left and joined again.
         first = council.branch.persons.first
-        candidates, dropped = [one and first(Membership(one)) for one in candidates], set(map(first, dropped))
+        candidates = [one and first(Membership(one)) for one in candidates]
+        dropped = {first(Membership(one)) for one in dropped}
     winners = (one for one in fields["result"]["elected"] if candidates[one] is not None)
     return [one for one in winners if has_no_winner or candidates[one] in dropped]
 
@@ -357,7 +361,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
 
 
 def _list_departed_winners(
-    ballot: Ballot, question: BallotQuestion, result: dict[str, Any], epoch_effect: tuple[int, dict[str, Any]] | None
+    ballot: Ballot, question: BallotQuestion, result: dict[str, Any], epoch_effect: tuple[int, EpochEntry] | None
 ) -> list[str]:
     """List the winning options of an election whose members the epoch did not give the office."""
     if epoch_effect is None or not result:
@@ -460,7 +464,7 @@ def _elects_people(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bo
     return bool(elected) and all(option.casefold() in voter_names for option in elected)
 
 
-def find_epoch_effect(council: Council, ballot: Ballot) -> tuple[int, dict[str, Any]] | None:
+def find_epoch_effect(council: Council, ballot: Ballot) -> tuple[int, EpochEntry] | None:
     """Return the number of the epoch that processed a ballot's result, and the change that the result made.
 
     An epoch is a numbered, signed state of the council. The change is plain data. None if no epoch has processed the
@@ -474,7 +478,7 @@ def _describe_no_effect(
     names: PeopleNames,
     ballot: Ballot,
     certified: VerifiedDecision,
-    epoch_effect: tuple[int, dict[str, Any]] | None,
+    epoch_effect: tuple[int, EpochEntry] | None,
 ) -> str | None:
     """Return a clause that says why the result of a ballot is not in force.
 
@@ -520,7 +524,7 @@ def _find_no_effect_reason(ballot: Ballot, certified: VerifiedDecision) -> str |
 
 
 def _find_lapse_reason(
-    council: Council, ballot: Ballot, certified: VerifiedDecision, epoch_effect: tuple[int, dict[str, Any]] | None
+    council: Council, ballot: Ballot, certified: VerifiedDecision, epoch_effect: tuple[int, EpochEntry] | None
 ) -> str | None:
     """Return why the change that a ballot approved is not applied, or that the council overruled a committee's ballot.
 

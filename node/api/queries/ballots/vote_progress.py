@@ -1,7 +1,6 @@
 """Say whether a vote or an instruction counts, and whether a ballot has its final result."""
 
-from collections.abc import Mapping
-from typing import Any, Final
+from typing import Final
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.queries.ballots.ballot_results import find_counted_votes
@@ -13,6 +12,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.log import ProgressAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.seat_votes import Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
@@ -97,7 +97,7 @@ def _find_vote_failure(
 
 
 def build_instruction_progress(
-    service: CouncilSource, council: Council, epoch: int, entry: Mapping[str, Any]
+    service: CouncilSource, council: Council, epoch: int, entry: EpochEntry
 ) -> ProgressAnswer:
     """Return whether an instruction that `council` has decided counts in its common council's ballot.
 

@@ -14,6 +14,7 @@ from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
+from protocol.council.operations.kinds import Adopt
 from protocol.ids import Membership
 
 _MAX_COPIES: Final = 4
@@ -109,8 +110,9 @@ def _map_support(council: Council, proposal: Proposal, motions: Iterable[Motion]
     adopted = council.head.adopted.get(proposal.id)
     support = dict[bytes, MotionCount]()
     for motion in motions:
-        version = motion.effect.version
-        if version in proposal.versions and motion.effect.replaces == (None if adopted is None else adopted.version):
+        effect = motion.get_effect(Adopt)
+        version = effect.version
+        if version in proposal.versions and effect.replaces == (None if adopted is None else adopted.version):
             count = council.count(motion)
             if version not in support or len(count.yes) > len(support[version].yes):
                 support[version] = count

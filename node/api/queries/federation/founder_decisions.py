@@ -4,7 +4,7 @@ Her own node refuses to mix other decisions into the start, but she can run any 
 councils check the signed epochs themselves.
 """
 
-from collections.abc import Mapping, Set
+from collections.abc import Set
 from itertools import takewhile
 from typing import Any, Final
 
@@ -16,6 +16,7 @@ from node.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.kinds import CharterChange, Move
 from protocol.ids import Membership
 
@@ -38,7 +39,7 @@ def describe_lone_decisions(service: CouncilSource, parent: Council) -> list[str
     return [_describe_entry(service, parent, names, entry) for entry in list_lone_decisions(parent)]
 
 
-def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames, entry: Mapping[str, Any]) -> str:
+def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames, entry: EpochEntry) -> str:
     if entry["kind"] != "charter":
         return describe_effect(service, parent, names, entry)
     # The usual sentence speaks of "our rules", which readers would take for those of their commune.
@@ -51,9 +52,9 @@ def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames,
 
 
 @cached_by_epochs
-def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
+def list_lone_decisions(parent: Council) -> list[EpochEntry]:
     """List the entries of epochs by which a council's founder alone changed something that a start does not change."""
-    links, entries = parent.branch.links, list[Mapping[str, Any]]()
+    links, entries = parent.branch.links, list[EpochEntry]()
     founder = Membership(parent.id)
     alone = {link.digest for link in links if link.members.keys() == {founder}}
     if parent.charters[0].template == "federation":  # The fellow founders that she has admitted may be her own keys.
@@ -79,7 +80,7 @@ def list_lone_decisions(parent: Council) -> list[Mapping[str, Any]]:
     return entries
 
 
-def _is_decided_by(parent: Council, link: BranchEpoch, entry: Mapping[str, Any], people: Set[Membership]) -> bool:
+def _is_decided_by(parent: Council, link: BranchEpoch, entry: EpochEntry, people: Set[Membership]) -> bool:
     """Return whether only these people took part in a decision, or they sufficed to replace the tellers."""
     if entry.get("by") == "members":
         members = parent.branch.links[link.number - 1].members
@@ -91,7 +92,7 @@ def _is_decided_by(parent: Council, link: BranchEpoch, entry: Mapping[str, Any],
     return bool(signers) and signers <= people
 
 
-def _belongs_to_start(parent: Council, link: BranchEpoch, entry: Mapping[str, Any]) -> bool:
+def _belongs_to_start(parent: Council, link: BranchEpoch, entry: EpochEntry) -> bool:
     """Return whether an entry admits a fellow founder, picks member councils' tellers, or prepares a belief.
 
     A fellow founder comes before the first seat, and does not stay after the founder has handed over.

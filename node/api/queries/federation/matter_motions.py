@@ -46,7 +46,8 @@ def list_matter_motions(council: Council, parent: bytes) -> list[Motion]:
     ]
     by_change: dict[tuple[str, bool], Motion] = {}
     for motion in sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.time, motion.id)):
-        by_change.setdefault((motion.effect.matter, motion.effect.handed), motion)
+        effect = motion.get_effect(HandUp)
+        by_change.setdefault((effect.matter, effect.handed), motion)
     return list(by_change.values())
 
 
@@ -63,9 +64,12 @@ def draft_matter_motion(
     if parent not in council.head.parents:
         raise Refused("matter-parent", "Your council does not belong to that common council.")
     handed_up = sorted(matter for target, matter in council.head.matters if target == parent)
-    motions = [motion for motion in list_matter_motions(council, parent) if motion.effect.handed == handed]
+    motions = [motion for motion in list_matter_motions(council, parent) if motion.get_effect(HandUp).handed == handed]
     others = [] if above is None else [*group_seats_by_matter(above), *group_texts_by_matter(above)]
-    known, name = [*handed_up, *others, *(motion.effect.matter for motion in motions)], normalized_name(typed)
+    known, name = (
+        [*handed_up, *others, *(motion.get_effect(HandUp).matter for motion in motions)],
+        normalized_name(typed),
+    )
     matter = (
         typed
         if typed in handed_up
@@ -79,5 +83,5 @@ def draft_matter_motion(
         raise Refused("matter-kept", f"Your council has not handed up {matter!r}.")
     if handed and len(handed_up) >= MAX_MATTERS:
         raise Refused("matter-many", f"A council can hand up at most {MAX_MATTERS} matters.")
-    existing = next((motion for motion in motions if motion.effect.matter == matter), None)
+    existing = next((motion for motion in motions if motion.get_effect(HandUp).matter == matter), None)
     return MatterDraft(matter, None if existing is None else format_operation_id(existing.id))

@@ -1,7 +1,6 @@
 """Committees as the API shows them: who may decide on what, and what they decided."""
 
-from collections.abc import Mapping
-from typing import Any, Literal
+from typing import Literal
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.people import PeopleNames
@@ -12,6 +11,7 @@ from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.committees import ComingAnswer, CommitteeAnswer, CommitteeDecision
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.committees import Committee
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
@@ -74,7 +74,7 @@ def _group_decisions(service: CouncilSource, council: Council) -> dict[str, list
 
 
 def _build_decision(
-    service: CouncilSource, council: Council, ballot: Ballot, epoch: int, effect: Mapping[str, Any]
+    service: CouncilSource, council: Council, ballot: Ballot, epoch: int, effect: EpochEntry
 ) -> CommitteeDecision:
     state: Literal["stands", "set aside", "lapsed"] = "stands" if ballot.id in council.head.resolved else "set aside"
     result = build_ballot_result(service, council, ballot)

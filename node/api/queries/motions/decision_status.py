@@ -1,7 +1,7 @@
 """Find out whether a decision is in force: its changes may have been replaced, or never took effect."""
 
-from collections.abc import Mapping, Sequence
-from typing import Any, Final
+from collections.abc import Sequence
+from typing import Final
 
 from node.api.messages.effects import find_unendorsed_subject
 from node.api.messages.failure_reasons import describe_failure
@@ -14,13 +14,14 @@ from node.federation.endorsement_ballots import find_endorsement_ballot
 from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.adopted_texts import EndorsementResult
 from protocol.ids import Membership, digest
 
 NOT_IN_FORCE_YET: Final = "Not in force yet: the member councils have to agree first"
 
 
-def find_end_reason(council: Council, names: PeopleNames, epoch: int, effect: Mapping[str, Any]) -> str | None:
+def find_end_reason(council: Council, names: PeopleNames, epoch: int, effect: EpochEntry) -> str | None:
     """Return why a decision is no longer valid, as a clause such as `our rules have changed again since`.
 
     None while it is valid.
@@ -37,7 +38,7 @@ def find_end_reason(council: Council, names: PeopleNames, epoch: int, effect: Ma
     )
 
 
-def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effect: Mapping[str, Any]) -> str | None:
+def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effect: EpochEntry) -> str | None:
     """Describe that a decision is no longer in force, or not yet, and why.
 
     An example is `No longer valid: ben is no longer a member`. Returns None if the decision is in force.
@@ -57,7 +58,7 @@ def describe_not_in_force(council: Council, names: PeopleNames, epoch: int, effe
     return f"{'No longer in force' if effect['kind'] in ('adopt', 'charter') else 'No longer valid'}: {reason}"
 
 
-def has_failed_endorsement(council: Council, epoch: int, effect: Mapping[str, Any]) -> bool:
+def has_failed_endorsement(council: Council, epoch: int, effect: EpochEntry) -> bool:
     """Return whether a text that this council adopted needed its member councils' consent, and too few gave it.
 
     They give this consent (endorsement) in a ballot. False until that ballot has a result.
@@ -76,7 +77,7 @@ def has_failed_endorsement(council: Council, epoch: int, effect: Mapping[str, An
     return isinstance(result, EndorsementResult) and not result.given
 
 
-def _find_text_end_reason(council: Council, language: Language, epoch: int, effect: Mapping[str, Any]) -> str | None:
+def _find_text_end_reason(council: Council, language: Language, epoch: int, effect: EpochEntry) -> str | None:
     """Return why a decision about a text, the charter, a committee or another council no longer holds, or None.
 
     epoch: the number of the council's signed state that put the decision into effect.
@@ -135,7 +136,7 @@ def _describe_departures(names: PeopleNames, departed: Sequence[bytes]) -> str:
     )
 
 
-def _list_round_winners(council: Council, effect: Mapping[str, Any]) -> Sequence[Membership]:
+def _list_round_winners(council: Council, effect: EpochEntry) -> Sequence[Membership]:
     """List whom a round of an election at an assembly added to an office. Empty for other changes of an office.
 
     Such a result holds as long as these members have the office, whoever else has it.
@@ -154,7 +155,7 @@ def _list_round_winners(council: Council, effect: Mapping[str, Any]) -> Sequence
     )
 
 
-def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effect: Mapping[str, Any]) -> str | None:
+def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effect: EpochEntry) -> str | None:
     """Return why a decision about a person's membership or role, or about the tellers, no longer holds, or None.
 
     epoch: the number of the council's signed state that put the decision into effect.
@@ -203,7 +204,7 @@ def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effe
     return None
 
 
-def _find_mandate_end_reason(head: EpochState, language: Language, effect: Mapping[str, Any]) -> str | None:
+def _find_mandate_end_reason(head: EpochState, language: Language, effect: EpochEntry) -> str | None:
     """Return why a decision that appointed a delegate to a parent council is no longer in force, or None if it is.
 
     head: the council's latest state.

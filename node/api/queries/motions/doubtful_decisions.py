@@ -11,7 +11,7 @@ from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.epoch import door
 from protocol.council.epoch.consent import Consent
-from protocol.council.epoch.state import EpochState
+from protocol.council.epoch.state import DecidedEffect, EpochState
 from protocol.council.operations.kinds import Move
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_consent import read_consent
@@ -73,7 +73,9 @@ def _is_unchecked(council: Council, cause: bytes) -> bool:
     return entry["kind"] != "lapse" and not council.charters[epoch - 1].behaviour.one_door
 
 
-def _describe_doubt(council: Council, epoch: int, effect: object, consent: Consent, language: Language) -> str | None:
+def _describe_doubt(
+    council: Council, epoch: int, effect: DecidedEffect | None, consent: Consent, language: Language
+) -> str | None:
     before, after = council.branch.links[epoch - 1 : epoch + 1]
     state = replace(council.head, number=before.number, charter=council.charters[before.number], offices=before.offices)
     # The states within an epoch are not kept, so a decision is judged with and without those who left in it.
@@ -82,7 +84,7 @@ def _describe_doubt(council: Council, epoch: int, effect: object, consent: Conse
     return _format_doubt(faults[0], language) if all(faults) else None
 
 
-def _find_fault(state: EpochState, effect: object, consent: Consent, language: Language) -> str:
+def _find_fault(state: EpochState, effect: DecidedEffect | None, consent: Consent, language: Language) -> str:
     if why := door.find_fault(state, effect, consent):
         return describe_failure(why, language) if effect is not None or why == lapse_reasons.TOO_FEW_ASKED else ""
     _, dropped = door.drop_unbacked_winners(state, effect, consent)

@@ -43,13 +43,11 @@ def list_lost_assents(service: CouncilSource, council: Council, me: bytes) -> li
         ]
         if not my_devices or not member.devices.isdisjoint(my_devices):
             continue
-        effect = motion.effect
-        proposal = council.talk.proposals.get(effect.proposal) if isinstance(effect, Adopt) else None
-        if proposal is not None and all(effect.version not in one.ids for one in statuses.list_open(proposal)):
-            continue
-        title = (
-            None if proposal is None else proposal_title(service, council, proposal, proposal.versions[effect.version])
-        )
-        version = None if proposal is None else effect.version
+        effect, title, version = motion.effect, None, None
+        if isinstance(effect, Adopt) and (proposal := council.talk.proposals.get(effect.proposal)) is not None:
+            version = effect.version
+            if all(version not in one.ids for one in statuses.list_open(proposal)):
+                continue
+            title = proposal_title(service, council, proposal, proposal.versions[version])
         lost.append(LostAssent(motion.id, title, describe_motion(service, council, names, effect), version))
     return lost

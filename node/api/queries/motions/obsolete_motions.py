@@ -15,6 +15,8 @@ from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.epoch.effects import predict_lapse
 from protocol.council.epoch.record import EpochState, Motion
+from protocol.council.epoch.state import DecidedEffect
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.mandates import list_eligible_delegates
 from protocol.council.federation.seats import find_applicant
 from protocol.council.operations.ballot_effects import read_effect
@@ -104,7 +106,7 @@ def _find_unreachable_reason(council: Council, motion: Motion) -> str | None:
     return "all others together are too few" if count.needed > len(others) else None
 
 
-def predict_lapse_reason(council: Council, effect: object, *, by_vote: bool) -> str | None:
+def predict_lapse_reason(council: Council, effect: DecidedEffect, *, by_vote: bool) -> str | None:
     """Return why a proposed change (`effect`) would not happen if it were decided now. None if it would.
 
     by_vote: whether a ballot decides on it, and not a motion. Withdrawals are then ignored under the rules `folkmoot/3`
@@ -172,7 +174,7 @@ def _list_proposed_effects(council: Council) -> Iterator[object]:
     yield from (read_effect(ballot.body.effect) for ballot in council.box.running.values())
 
 
-def is_already_done(council: Council, reason: bytes, done: dict[str, object], effect: Effect) -> bool:
+def is_already_done(council: Council, reason: bytes, done: EpochEntry, effect: Effect) -> bool:
     """Return whether an earlier decision made the change that a motion asks for, such as giving Ana the same office.
 
     effect: the change that the motion proposes.
@@ -180,13 +182,10 @@ def is_already_done(council: Council, reason: bytes, done: dict[str, object], ef
     reason: the id of the motion, or of the signed result of a ballot, that caused `done`.
     """
     if isinstance(effect, Office) and done["kind"] == "office":
-        members = done["members"]
-        assert isinstance(members, list)
-        is_same_office = normalized_name(str(done["office"])) == normalized_name(effect.office)
-        return is_same_office and set(members) == set(effect.members)
+        is_same_office = normalized_name(done["office"]) == normalized_name(effect.office)
+        return is_same_office and set(done["members"]) == set(effect.members)
     if isinstance(effect, Mandated) and done["kind"] == "mandate" and done["parent"] == effect.parent:
         elected = done["delegates"]
-        assert isinstance(elected, list)
         # A difference in substitutes alone is no reason to choose the same delegates for the same period again.
         wanted, term_ms = (
             [delegate.person for delegate in effect.delegates],

@@ -13,6 +13,7 @@ from node.api.queries.cache import cached_by_epochs
 from protocol.council.council import Council
 from protocol.council.epoch.effects import compose_replacement
 from protocol.council.epoch.record import ComposedEpoch
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.kinds import TellersChange
 from protocol.errors import Malformed
 from protocol.ids import Membership
@@ -88,7 +89,7 @@ def _find_last_decision(council: Council) -> int:
     return 0
 
 
-def _list_participants(council: Council, effect: dict[str, Any]) -> set[Membership | None]:
+def _list_participants(council: Council, effect: EpochEntry) -> set[Membership | None]:
     """Return the members who assented to an effect of an epoch, or voted on it."""
     if effect["kind"] == "lapse":
         return set()

@@ -87,9 +87,10 @@ def add_changes(visit: Visit, row: DecisionRow) -> DecisionRow:
         return row
     proposal, version = adopted
     for effect in council.branch.links[decision.epoch].effects:
-        if effect.get("version") == version.id and effect.get("replaces") in council.talk.proposal_of:
+        replaced = effect.get("replaces")
+        if effect.get("version") == version.id and replaced in council.talk.proposal_of:
             origin = ProposalStatuses(visit.service, council, visit.names).find_origin(proposal, version)
             whose = visit.names.language.gettext("A change by %(name)s.", name=visit.names.person(origin.author).name)
-            differences = compare_versions(visit.service, council, effect["replaces"], version.id, quick=True)
+            differences = compare_versions(visit.service, council, replaced, version.id, quick=True)
             return row._replace(words=f"{whose} {row.words}", differences=differences)
     return row
