@@ -15,7 +15,7 @@ from protocol.council.epoch.twins import compute_twin_key
 from protocol.council.federation.adopted_texts import PendingEffect
 from protocol.council.operations.kinds import Office, Remove
 from protocol.log.causal_order import CausalOrder
-from tests.small_councils import World
+from tests.support.councils.small_councils import World
 
 ROOT = Path(__file__).parents[4]
 WRAPPERS = {"effects.apply_effect", "draft.apply_effect", "retractions.apply"}
