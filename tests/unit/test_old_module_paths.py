@@ -4,7 +4,7 @@ from importlib import import_module
 
 import pytest
 
-from protocol._moved import MOVED, RENAMED
+from protocol._former_names import MOVED, RENAMED
 
 
 @pytest.mark.parametrize("old", MOVED)
