@@ -6,12 +6,12 @@ Each such council has a process of its own. The server accepts the phones' conne
 import ssl
 import time
 from contextlib import suppress
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 import trio
 
-from node.api.context import NodeContext
 from node.api.http_connection_limits import ConnectionLimits
 from node.api.server import serve as serve_http
 from node.api.token_auth import Receive, Scope, Send
@@ -58,19 +58,7 @@ class RoomPages:
     def __init__(self, node: Node, room: HostedRoom) -> None:
         address, links = HallAddress(room.address.removeprefix("https://")), SignInLinks()
         links.outside = address.origin
-        local = NodeContext(
-            node.service,
-            node.peer_connections,
-            node.teller,
-            node.carrier,
-            node.keys,
-            node.config,
-            0,
-            node.started_at,
-            node.clock,
-            node.arrival_counts,
-            links,
-        )
+        local = replace(node.build_context(0), hall=links)
         self.hall: Final = Hall(local, address, links)
         self._sessions_path = node.config.hall_path / "sessions.json"
         self._faults = node.arrival_counts.faults

@@ -1,1 +1,1 @@
-"""What a node claims on this computer before it runs: its data folder and its ports."""
+"""The steps of starting a node: it claims its data folder and its ports, and creates its parts."""

@@ -188,7 +188,7 @@ async def test_member_gets_two_names_tried_at_public_addresses_and_a_stranger_no
         sender.send_nowait(host)
         raise OSError("not public")
 
-    monkeypatch.setattr("node.run.connect_to_public", refuse)
+    monkeypatch.setattr("node.startup.network.connect_to_public", refuse)
     member = listen_as(ADA)
     async with run_hosts(host_settings(1), member) as hosts, run_home(tmp_path, BEN, world, connect=None) as (_, ben):
         for host, domain in zip(hosts, ("stranger", "ada"), strict=True):

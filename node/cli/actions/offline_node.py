@@ -17,7 +17,6 @@ from typing import TypeVar
 import trio
 
 from node.api.app import build_application
-from node.api.context import NodeContext
 from node.api.server import open_listener, serve
 from node.api.token_auth import ensure_token
 from node.client import Client
@@ -88,18 +87,7 @@ async def _serve_api(config: Config, opened: Config, token: str) -> AsyncIterato
     async with open_node(opened, passive=True) as node, trio.open_nursery() as nursery:
         with closing(open_listener(0)) as listener:
             port: int = listener.getsockname()[1]
-            context = NodeContext(
-                node.service,
-                node.peer_connections,
-                node.teller,
-                node.carrier,
-                node.keys,
-                config,
-                port,
-                node.started_at,
-                node.clock,
-                node.arrival_counts,
-            )
+            context = replace(node.build_context(port), config=config)  # Answers name the original files.
             await nursery.start(serve, build_application(context, token), listener, node.arrival_counts.faults)
             yield port
             nursery.cancel_scope.cancel()

@@ -1,0 +1,116 @@
+"""Open a data folder, and create the parts of a node that need no network."""
+
+import contextlib
+import gc
+import logging
+import os
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from node.councils.council_service import CouncilService
+from node.councils.intake_metrics import ArrivalCounts
+from node.councils.signature_pool import SignaturePool, get_default_pool_size
+from node.errors import Refused, StoreFailed
+from node.home.config import Config
+from node.home.keystore import NodeKeys
+from node.home.start_record import ShutdownKind, ShutdownRecord, check_database_present, load_node_keys, record_start
+from node.p2p.retry_interval import RetryIntervals
+from node.startup.home_lock import lock_home
+from node.storage.store import Store
+from node.support.system import read_steady_clock
+from node.tellers.ballot_key_file import BallotKeyFile
+from node.tellers.clock import Clock, read_wall_clock
+from node.tellers.restored_teller import RecoveryTimeouts
+from node.tellers.teller import Teller
+from protocol.keys import derive_public_key
+
+log = logging.getLogger("folkmoot")
+
+
+@dataclass(frozen=True, slots=True)
+class StoredState:
+    """What a node has loaded from its data folder: its keys, its councils, and the teller that counts their votes."""
+
+    keys: NodeKeys
+    store: Store
+    clock: Clock
+    arrival_counts: ArrivalCounts
+    signature_pool: SignaturePool
+    service: CouncilService
+    teller: Teller
+
+
+@contextmanager
+def open_stored_state(
+    config: Config, clock: Callable[[], int], intervals: RetryIntervals, *, rests: bool, passive: bool
+) -> Iterator[StoredState]:
+    """Lock a data folder and load its councils. When the context ends, close the database and record the shutdown.
+
+    Raise `Refused` if the folder is in use, or its database is unusable. `node.run.open_node` explains the arguments.
+    """
+    config.prepare()
+    with lock_home(config) as killed_pid:
+        with contextlib.suppress(OSError):  # If the disk is full, the database reports that more clearly.
+            config.lock_path.write_bytes(b"%d" % os.getpid())
+        if killed_pid is not None:
+            log.warning(
+                "The node that ran here before (process %d) did not stop by itself: it was killed, the computer ran out of "
+                "memory or lost power, or the lines above give the cause. Nothing that it had accepted was lost.",
+                killed_pid,
+            )
+        if (refusal := check_database_present(config)) is not None:
+            raise refusal
+        shutdown_record = ShutdownRecord(config)
+        try:
+            store = Store(config.database_path)
+        except Refused:
+            shutdown_record.record_shutdown()
+            raise
+        try:
+            keys = load_node_keys(config, store)
+            node_key, teller_key = derive_public_key(keys.host_seed), derive_public_key(keys.teller_seed)
+            # A clock that the caller passed counts as steady.
+            node_clock = Clock(
+                store, clock, read_steady_clock if clock is read_wall_clock else clock, saves=not passive
+            )
+            arrival_counts = ArrivalCounts()
+            faults = arrival_counts.faults
+            pool_size = 0 if passive else config.settings.examiners
+            signature_pool = SignaturePool(
+                pool_size if isinstance(pool_size, int) else get_default_pool_size(), faults=faults
+            )
+            service = CouncilService(store, clock, node_key, teller_key, examining=signature_pool, faults=faults)
+            _load_councils(service)
+            shutdown_kind = shutdown_record.classify(config, store)
+            teller = Teller(
+                service,
+                store,
+                keys.teller_seed,
+                restored=shutdown_kind is ShutdownKind.COPIED,
+                cut_off=shutdown_kind is ShutdownKind.CUT_OFF,
+                clock=node_clock,
+                ballot_keys=BallotKeyFile(config.home),
+                faults=faults,
+                patience=RecoveryTimeouts(intervals.recall, intervals.recall_most),
+                asks_parents=not rests,
+            )
+            if not passive:
+                record_start(config, store, node_key)
+                shutdown_record.mark_handled()
+            yield StoredState(keys, store, node_clock, arrival_counts, signature_pool, service, teller)
+        finally:
+            store.close()
+            shutdown_record.record_shutdown()
+
+
+def _load_councils(service: CouncilService) -> None:
+    load_start = time.monotonic()
+    try:
+        count = service.load()
+        # The loaded logs are never freed. Scanning them would pause the node for about 30 ms per collection.
+        gc.freeze()
+    except StoreFailed as error:
+        raise Refused("store", str(error)) from error
+    log.info("%d operations of %d councils in %.1f s", count, len(service.councils), time.monotonic() - load_start)
