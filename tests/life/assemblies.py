@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from node.api.messages.discussion.attachments import attachment_text
 from node.api.queries.ballots import proxies
-from node.api.queries.ballots.ballots import is_open
+from node.api.queries.ballots.ballot_states import is_open
 from node.features.assembly import queries
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from node.features.assembly.evening_pages import list_winners

@@ -9,7 +9,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.api.queries.ballots.ballots import was_cut_off
+from node.api.queries.ballots.ballot_states import was_cut_off
 from node.p2p import steady_peers
 from node.p2p.steady_peers import ConnectionTimes
 from node.run import read_clock

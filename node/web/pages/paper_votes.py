@@ -16,6 +16,7 @@ from node.api.pending.ballots import build_vote_requests
 from node.api.pending.inbox import list_inbox_items
 from node.api.pending.leaving import list_unsettled_items
 from node.api.queries.ballots import ballots
+from node.api.queries.ballots.ballot_states import is_open
 from node.api.queries.ballots.proxies import is_barred
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.schemas import FileAnswer
@@ -108,7 +109,7 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
     papers = [
         await _build_paper_ballot(visit, ballot, member)
         for ballot in list(visit.council.box.running.values())
-        if member in ballot.roll and not ballot.drawn and ballots.is_open(visit.service, visit.council, ballot)
+        if member in ballot.roll and not ballot.drawn and is_open(visit.service, visit.council, ballot)
         if not (ballot.secret and is_barred(ballot, member))
     ]
     papers.sort(key=lambda paper: paper.line.deadline)

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from node.api.messages.people import short_key
 from node.api.pending.registry import list_pending_items
-from node.api.queries.ballots.ballots import is_open
+from node.api.queries.ballots.ballot_states import is_open
 from node.api.queries.discussion.proposals import build_proposal_answer
 from node.api.queries.motions.assent_operations import build_assent_plan
 from node.cli.actions.discussion.proposals import check_not_reserved

@@ -7,8 +7,8 @@ from typing import Final, NamedTuple
 from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import find_counted_votes, has_lapsed, is_voted_down
+from node.api.queries.ballots.ballot_states import is_open
 from node.api.queries.ballots.ballot_texts import list_ballot_versions
-from node.api.queries.ballots.ballots import is_open
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.discussion.alternatives import is_same_wording
 from node.api.queries.discussion.hidden_comments import is_hidden

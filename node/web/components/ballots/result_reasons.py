@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlencode
 
-from node.api.messages.ballots.ballot_status import is_unconfirmed_lot
+from node.api.messages.ballots.ballot_outcomes import is_unconfirmed_lot
 from node.api.messages.ballots.budget_results import (
     describe_completion,
     describe_shares,

@@ -3,7 +3,7 @@
 from typing import Final, Literal, NamedTuple
 
 from node.api.messages.federation.referrals import find_waiting
-from node.api.queries.ballots.ballots import is_open
+from node.api.queries.ballots.ballot_states import is_open
 from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, find_way
 from node.api.queries.motions.motion_drafts import build_motion_plan
 from node.web.visits import Visit

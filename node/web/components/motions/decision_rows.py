@@ -3,7 +3,7 @@
 from typing import Final, NamedTuple
 
 from node.api.messages import status
-from node.api.messages.ballots.ballot_status import describe_lot
+from node.api.messages.ballots.ballot_outcomes import describe_lot
 from node.api.messages.ballots.elections import describe_candidates
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.motions.assignments import describe_assignment
