@@ -15,7 +15,8 @@ from node.api.messages.discussion.attachments import list_operation_files
 from node.api.schemas import Accepted
 from node.api.streaming import stream_attachment
 from node.errors import Refused
-from node.web.visits import BrowserRequest, Visit, VisitDependency
+from node.web.cookies import BrowserRequest
+from node.web.visits import Visit, VisitDependency
 from protocol.codec import decode
 from protocol.errors import Malformed
 from protocol.ids import parse_operation_id

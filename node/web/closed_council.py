@@ -5,9 +5,10 @@ from litestar.params import FromPath
 from litestar.response import Stream
 
 from node.api.streaming import build_stream
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.saved_pages import SavedPages
-from node.web.visits import AccessDenied, BrowserRequest, HallDependency, VisitDependency
+from node.web.visits import AccessDenied, HallDependency, VisitDependency
 from protocol.ids import format_operation_id
 
 _GONE = 410

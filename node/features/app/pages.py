@@ -20,9 +20,10 @@ from node.features.app.app_html import build_app_headers, decode_app_html, inser
 from node.features.app.changes_queries import get_app_changes
 from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
 from node.hooks import SharedItem
+from node.web.cookies import BrowserRequest
 from node.web.rendering import get_reader, render_page
 from node.web.server.request_guard import CONTENT_SECURITY_POLICY
-from node.web.visits import AccessDenied, BrowserRequest, Visit, VisitDependency
+from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE: Final = "/c/{council:str}/a/{proposal:str}"

@@ -9,9 +9,10 @@ from markupsafe import Markup
 from node import hooks
 from node.errors import Refused
 from node.features.assembly import queries
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.static_files import load_static_text
-from node.web.visits import BrowserRequest, HallDependency, VisitDependency
+from node.web.visits import HallDependency, VisitDependency
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Envelope

@@ -57,7 +57,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         edit=None,
         edits="",
         before=[],
-        unread=visit.hall.list_muted_suffixes(visit.browser),
+        unread=visit.hall.cookies.list_muted_suffixes(visit.browser),
         address=f"{visit.path}/ideas/{question.ask}#{idea.idea}",
         ask=question.ask,
         title=idea.title if idea.state in ("shown", "more") else None,

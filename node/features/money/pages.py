@@ -109,7 +109,7 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
     reader = get_reader(visit)
     debts = group_debts_by_currency(visit.council)
     money = paid.build_money(visit.service, visit.council, visit.names, visit.me, _MAX_SHOWN, debts)
-    households = visit.hall.get_households(visit.browser)
+    households = visit.hall.cookies.get_households(visit.browser)
     later_debts, day = messages.list_later_debts(money), today(reader.now, reader.language.zone).isoformat()
     bills = [_build_bill_view(visit, bill, reader) for bill in money.bills]
     payments = [_build_entry_view(visit, entry, reader) for entry in money.given]
@@ -259,7 +259,7 @@ def set_household(visit: VisitDependency, data: JSONBody[HouseholdRequest]) -> R
     The grouping is stored in a cookie, so other members do not see it.
     """
     selected = frozenset(member for member in visit.council.head.members if format_operation_id(member) in data.people)
-    cookie = visit.hall.get_households(visit.browser)
+    cookie = visit.hall.cookies.get_households(visit.browser)
     remaining = [household - selected for household in parse_households(visit.council, cookie)]
     # Keep the households of other councils, since a membership belongs to only one.
     others = [item for item in cookie.split("-") if item and not parse_households(visit.council, item)]
@@ -269,7 +269,9 @@ def set_household(visit: VisitDependency, data: JSONBody[HouseholdRequest]) -> R
         if len(members) > 1
     ]
     response = Response(Accepted())
-    response.cookies.append(visit.hall.build_households_cookie("-".join([*others, *encoded][-_MAX_HOUSEHOLDS:])))
+    response.cookies.append(
+        visit.hall.cookies.build_households_cookie("-".join([*others, *encoded][-_MAX_HOUSEHOLDS:]))
+    )
     return response
 
 

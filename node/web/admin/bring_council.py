@@ -15,9 +15,10 @@ from node.api.queries.node_key_proofs import build_key_proofs
 from node.errors import Refused
 from node.web.admin.first_council import get_local_user
 from node.web.auth.local_users import save_administrator
+from node.web.cookies import BrowserRequest
 from node.web.council_move import HomeComputer, MovingCouncil, format_move_text, parse_move_text
 from node.web.rendering import render_public_page
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.ids import parse_operation_id
 
 

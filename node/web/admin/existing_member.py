@@ -19,7 +19,8 @@ from node.serialization.key_offers import DevicePass
 from node.support.hall_requests import parse_hall_origin, post_to_hall
 from node.web.admin.first_council import can_begin_council, check_no_council, get_local_user
 from node.web.auth.local_users import save_administrator
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.cookies import BrowserRequest
+from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.codec import encode
 from protocol.council.operations.kinds import EnrolNode
 from protocol.errors import Malformed

@@ -20,7 +20,8 @@ from node.serialization.invitation_ticket import Ticket, TicketNode, format_tick
 from node.web.admin.first_council import check_no_council, get_local_user
 from node.web.auth.invitation_codes import InvitationCode
 from node.web.auth.local_users import save_administrator
-from node.web.visits import AccessDenied, BrowserRequest, HallDependency, Visit
+from node.web.cookies import BrowserRequest
+from node.web.visits import AccessDenied, HallDependency, Visit
 from protocol.codec import encode
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id

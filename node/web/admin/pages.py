@@ -45,9 +45,10 @@ from node.web.admin.restored_backup import list_newer_copies
 from node.web.admin.restored_backup import list_restored_councils as back_here
 from node.web.admin.start_over import can_start_over
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.stays_on import StaysOnQuestion
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.visits import AccessDenied, Hall, HallDependency
 
 _CHUNK_BYTES: Final = 1 << 18
 _MAX_PASSPHRASE_BYTES: Final = 1 << 14  # More than a terminal accepts.

@@ -9,10 +9,11 @@ from node.api.schemas import Accepted
 from node.web.admin.first_council import get_local_user, has_join_request
 from node.web.auth.local_users import is_administrator, save_administrator
 from node.web.components.qr_codes import render_qr_code
+from node.web.cookies import BrowserRequest
 from node.web.log_copies import is_copied
 from node.web.open_rescue import RESCUE_MS
 from node.web.rendering import render_public_page
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.council.council import Council
 
 

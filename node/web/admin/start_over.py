@@ -12,7 +12,8 @@ from node.api.schemas import Accepted
 from node.errors import Refused
 from node.home.replace_home import confirm_incoming_home, create_fresh_home, prepare_incoming_home
 from node.web.auth.local_users import find_request_user, is_administrator, save_administrator
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.cookies import BrowserRequest
+from node.web.visits import AccessDenied, Hall, HallDependency
 
 _LEASED_NAMES_FILE: Final = "gate/names.json"
 """The file with the host names that this node lends to other groups' web servers, if it forwards connections to them.

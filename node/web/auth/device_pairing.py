@@ -16,7 +16,8 @@ from node.api.schemas import Accepted
 from node.api.schemas.hall import ClaimAnswer, ClaimAsked
 from node.web.auth.invitation_codes import parse_digits
 from node.web.auth.sign_in import OwnMembership
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.cookies import BrowserRequest
+from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.ids import format_did_key, format_operation_id, parse_did_key
 
 _PROOF_WAIT_SECONDS = 20.0

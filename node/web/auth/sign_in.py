@@ -22,9 +22,10 @@ from node.web.auth.invitation_codes import VALID_DAYS, parse_digits
 from node.web.auth.key_renewals import KeyRenewal
 from node.web.auth.new_phones import LostPhone, NewPhone
 from node.web.components.members.expected_people import remember_invited_person
+from node.web.cookies import BrowserRequest
 from node.web.error_messages import build_refusal_response
 from node.web.log_copies import is_copied
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency, VisitDependency
+from node.web.visits import AccessDenied, Hall, HallDependency, VisitDependency
 from protocol.council.council import Council
 from protocol.council.operations.kinds import enrolment_message
 from protocol.errors import Malformed
@@ -244,7 +245,7 @@ async def sign_in(hall: HallDependency, request: BrowserRequest, data: JSONBody[
     if is_locked_out:
         return build_refusal_response(status, "standing", language)
     councils = [format_operation_id(one.id) for one, _ in hall.list_device_memberships(device) if is_copied(one)]
-    cookie = hall.build_session_cookie(hall.sessions.create_session(device, brief=data.brief))
+    cookie = hall.cookies.build_session_cookie(hall.sessions.create_session(device, brief=data.brief))
     return Response({"done": True, "councils": councils}, cookies=[cookie])
 
 
@@ -254,7 +255,7 @@ def sign_out(hall: HallDependency, request: BrowserRequest) -> Response[Accepted
     if (device := hall.find_device(request)) is not None and hall.can_store_pages(request):
         hall.push_subscriptions.unsubscribe(device)
     hall.end_session(request)
-    return Response(Accepted(), cookies=[hall.build_session_cookie("")])
+    return Response(Accepted(), cookies=[hall.cookies.build_session_cookie("")])
 
 
 @post("/open", status_code=200, sync_to_thread=False)
@@ -282,7 +283,7 @@ def open_code(hall: HallDependency, request: BrowserRequest, data: JSONBody[Code
         raise AccessDenied
     if (rule := hall.check_uses_left(code)) is not None:
         return build_refusal_response(403, rule, hall.get_language(request))
-    return Response(CodeResult(), cookies=[hall.build_invitation_cookie(digits, VALID_DAYS * 86_400)])
+    return Response(CodeResult(), cookies=[hall.cookies.build_invitation_cookie(digits, VALID_DAYS * 86_400)])
 
 
 @post("/knock", status_code=200)
@@ -444,13 +445,13 @@ async def add_new_keys(
         raise AccessDenied
     await hall.check_proof(renewal.build_effect(bytes(32)).proven)
     if code is None or is_retry:  # This is a retry after a lost response, and the code is used up.
-        return Response(AdmissionStatus(), cookies=[hall.build_invitation_cookie("", 0)])
+        return Response(AdmissionStatus(), cookies=[hall.cookies.build_invitation_cookie("", 0)])
     if renewal.device in hall.service.councils[code.council].head.devices_ever:
         return Response(AdmissionStatus(ended=True))
     hall.key_renewals.add_renewal(renewal)
     hall.service.signal_change()
     hall.invitation_codes.remove_key_renewal(membership)
-    return Response(AdmissionStatus(), cookies=[hall.build_invitation_cookie("", 0)])
+    return Response(AdmissionStatus(), cookies=[hall.cookies.build_invitation_cookie("", 0)])
 
 
 def _parse_hex(text: str) -> bytes:

@@ -14,8 +14,9 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.schemas.news import DecidedAnswer
 from node.councils.visitor_view import VisitorView
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_guest_page
-from node.web.visits import BrowserRequest, Hall
+from node.web.visits import Hall
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 

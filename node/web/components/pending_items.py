@@ -62,7 +62,7 @@ def list_waiting(visit: Visit) -> list[tuple[Visit, TurnAnswer]]:
     Each comes with a `Visit` to the council that asks, which can be a parent council in which the reader is a delegate.
     Members who are away are only asked to confirm others' new keys.
     """
-    now, opened = get_reader(visit).now, visit.hall.get_opened_pages(visit.browser)
+    now, opened = get_reader(visit).now, visit.hall.cookies.get_opened_pages(visit.browser)
     is_away = visit.me in list_absent_members(visit.council)
     waiting = [
         (item_visit, item)

@@ -76,7 +76,7 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
         asked=any(
             appeal.body.on == id and visit.me not in responders for appeal, responders in list_appeals(visit.council)
         ),
-        unread=visit.hall.list_muted_suffixes(visit.browser),
+        unread=visit.hall.cookies.list_muted_suffixes(visit.browser),
         address=_get_comment_path(visit, id),
         message=read_message(visit, id, is_secret=True) if id in remarks or id in visit.council.talks.said else None,
     )
@@ -92,10 +92,10 @@ def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response
     if member not in visit.council.head.members or member == visit.me:
         raise AccessDenied
     suffix = data.member[-MEMBER_SUFFIX_LENGTH:]
-    suffixes = [other for other in visit.hall.list_muted_suffixes(visit.browser) if other != suffix]
+    suffixes = [other for other in visit.hall.cookies.list_muted_suffixes(visit.browser) if other != suffix]
     response = Response(Accepted())
     suffixes += [suffix] if data.muted else []
-    response.cookies.append(visit.hall.build_muted_cookie(suffixes))
+    response.cookies.append(visit.hall.cookies.build_muted_cookie(suffixes))
     AlertChoices(visit).save_muted(suffixes)
     return response
 

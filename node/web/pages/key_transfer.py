@@ -5,8 +5,9 @@ Browsers store keys by address, so the pages at the new address cannot read the 
 
 from litestar import Response, get
 
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
-from node.web.visits import AccessDenied, BrowserRequest, HallDependency
+from node.web.visits import AccessDenied, HallDependency
 
 
 @get("/along", sync_to_thread=False)

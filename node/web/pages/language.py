@@ -6,8 +6,9 @@ from litestar.params import JSONBody
 
 from node.api.schemas import Accepted
 from node.i18n.languages import list_languages
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
-from node.web.visits import BrowserRequest, HallDependency
+from node.web.visits import HallDependency
 from protocol.errors import Malformed
 
 
@@ -28,7 +29,7 @@ def set_language(hall: HallDependency, data: JSONBody[LanguageChoice]) -> Respon
     """Store the chosen language in the browser."""
     if data.code not in list_languages():
         raise Malformed("request", "There is no such language here.")
-    return Response(Accepted(), cookies=[hall.build_language_cookie(data.code)])
+    return Response(Accepted(), cookies=[hall.cookies.build_language_cookie(data.code)])
 
 
 ROUTES = [set_language, show_languages]

@@ -5,9 +5,10 @@ from litestar import Response, get
 from node.api.messages.members.consequences import list_leaving_consequences
 from node.api.pending.leaving import list_forfeited_votes, list_unsettled_items
 from node.web.auth.key_export import find_export_command
+from node.web.cookies import BrowserRequest
 from node.web.delegate_roles import list_group_visits
 from node.web.rendering import get_reader, render_page, render_public_page
-from node.web.visits import AccessDenied, BrowserRequest, HallDependency, VisitDependency
+from node.web.visits import AccessDenied, HallDependency, VisitDependency
 from protocol.council.epoch.teller_owners import list_owned_tellers
 
 

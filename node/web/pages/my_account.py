@@ -49,7 +49,7 @@ def show_account(visit: VisitDependency) -> Response[str]:
     if visit.council.head.members[visit.me].seat is not None:
         return _render_delegate_account(visit)
     signed = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS)
-    this_device, muted_suffixes = format_did_key(visit.device), visit.hall.list_muted_suffixes(visit.browser)
+    this_device, muted_suffixes = format_did_key(visit.device), visit.hall.cookies.list_muted_suffixes(visit.browser)
     operations = [(operation, device.device == this_device) for device in signed.devices for operation in device.deeds]
     operations.sort(key=lambda entry: -entry[0].time)
     mailbox = visit.hall.mailboxes.find_mailbox(visit.me)

@@ -14,7 +14,7 @@ from protocol.ids import parse_operation_id
 def mark_text_read(visit: VisitDependency, version: FromPath[str]) -> Response[Accepted]:
     """Have this browser compare later versions with this one."""
     remember_version(visit, Basis(parse_operation_id(version), "read"))
-    return Response(Accepted(), cookies=[visit.hall.build_seen_texts_cookie(visit.seen_texts)])
+    return Response(Accepted(), cookies=[visit.hall.cookies.build_seen_texts_cookie(visit.seen_texts)])
 
 
 ROUTES = [mark_text_read]

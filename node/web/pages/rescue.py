@@ -7,11 +7,12 @@ from litestar import Response, get, post
 from litestar.params import FromQuery, RawBody
 
 from node.errors import Refused
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.replaced_server import receive_replacement
 from node.web.rescue_exchange import RescueRequest, answer_phone, find_old_origin
 from node.web.server.request_guard import CONTENT_SECURITY_POLICY
-from node.web.visits import AccessDenied, BrowserRequest, HallDependency
+from node.web.visits import AccessDenied, HallDependency
 from protocol.codec import decode, encode
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id

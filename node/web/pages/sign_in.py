@@ -19,9 +19,10 @@ from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum
 from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request
 from node.web.admin.start_over import is_founder_alone
 from node.web.components.first_evening import find_rules_vote
+from node.web.cookies import BrowserRequest
 from node.web.rendering import render_public_page
 from node.web.static_files import get_static_path
-from node.web.visits import AccessDenied, BrowserRequest, Hall, HallDependency
+from node.web.visits import AccessDenied, Hall, HallDependency
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Rekey
 from protocol.ids import format_operation_id
@@ -99,7 +100,7 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
         raise AccessDenied
     if hall.find_membership(council, hall.find_device(request)) is not None:
         # Otherwise the invitation's cookie would make this the member's first page after the session has ended.
-        return Redirect("/", cookies=[hall.build_invitation_cookie("", 0)])
+        return Redirect("/", cookies=[hall.cookies.build_invitation_cookie("", 0)])
     summary = next(
         entry
         for entry in councils.list_invitations(hall.service, council)
@@ -111,7 +112,7 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
         hall,
         request,
         "join.html",
-        invitation_code=hall.get_entered_code(request),
+        invitation_code=hall.cookies.get_entered_code(request),
         founding=is_founding_charter(charter),
         rules_vote=None if vote is None else vote.get_end(vote.current, hall.local.clock()),
         line=councils.build_council_line(hall.service, council),
@@ -133,7 +134,7 @@ def _render_key_renewal(hall: Hall, request: BrowserRequest, council: Council, m
         hall,
         request,
         "key_renewal.html",
-        invitation_code=hall.get_entered_code(request),
+        invitation_code=hall.cookies.get_entered_code(request),
         line=councils.build_council_line(hall.service, council),
         member=PeopleNames(hall.service, council).person(membership),
         needed=preview_assent_count(council, Rekey(membership, b"", b"", b"", b"", b"")).needed,

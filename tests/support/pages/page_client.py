@@ -66,7 +66,9 @@ class PageClient:
         The arguments are those of `page`.
         """
         if who is not None:
-            cookie = self.hall.build_session_cookie(self.hall.sessions.create_session(who.device(device), brief=False))
+            cookie = self.hall.cookies.build_session_cookie(
+                self.hall.sessions.create_session(who.device(device), brief=False)
+            )
             cookies[cookie.key] = cookie.value or ""
         address = path[1:] if path.startswith("//") else f"/c/{format_operation_id(self.world.council.id)}{path}"
         status, headers, self.data = await _asked(
@@ -85,7 +87,7 @@ class PageClient:
 
         path: the full path on the server.
         """
-        cookie = self.hall.build_session_cookie(self.hall.sessions.create_session(who.device(0), brief=False))
+        cookie = self.hall.cookies.build_session_cookie(self.hall.sessions.create_session(who.device(0), brief=False))
         cookies = {cookie.key: cookie.value or ""}
         status, _, body = await _asked(self.app, self.hall.address.host, path, "en", cookies, self.adds)
         assert status == 200, body
@@ -108,7 +110,9 @@ class PageClient:
         """Post data as `press` does, and return the status and the bytes of the response."""
         cookies = {}
         if who is not None:
-            cookie = self.hall.build_session_cookie(self.hall.sessions.create_session(who.device(device), brief=brief))
+            cookie = self.hall.cookies.build_session_cookie(
+                self.hall.sessions.create_session(who.device(device), brief=brief)
+            )
             cookies[cookie.key] = cookie.value or ""
         address = path[1:] if path.startswith("//") else f"/c/{format_operation_id(self.world.council.id)}{path}"
         status, headers, body = await _asked(

@@ -338,7 +338,7 @@ async def test_a_household_settles_as_one_for_the_member_who_created_it(house: P
         record_payment(house, whom, who, whom, amount)
     await house.hears()
     ada, ben, cyd, dov = (format_operation_id(membership(house.world, who))[-16:] for who in (ADA, BEN, CYD, DOV))
-    name = house.hall.build_households_cookie("").key
+    name = house.hall.cookies.build_households_cookie("").key
     assert "Your household" not in await house.page(ADA, "/money")
     page = await house.page(ADA, "/money", **{name: f"{ben}.{cyd}"})
     assert "Ben and Cyd owe your household €13.00." in page

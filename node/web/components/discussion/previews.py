@@ -157,7 +157,7 @@ async def list_unused_suggestions(
     visit: Visit, proposal: Proposal, base: Version, used: Sequence[str]
 ) -> list[tuple[Source, Differences]]:
     """Return the suggestions since the last decision that `base` lacks, except hidden ones and those in `used`."""
-    council, muted = visit.council, visit.hall.list_muted_suffixes(visit.browser)
+    council, muted = visit.council, visit.hall.cookies.list_muted_suffixes(visit.browser)
     adopted = council.head.adopted.get(proposal.id)
     wanted = {
         format_operation_id(one.id): Compared(body.on, base.id, one.id)

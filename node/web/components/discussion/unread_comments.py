@@ -46,7 +46,7 @@ def get_reading(visit: Visit, subject: bytes) -> Reading:
 
 def find_muted(visit: Visit, members: Iterable[bytes | None]) -> set[bytes]:
     """Return those of these memberships that the reader has muted."""
-    muted = visit.hall.list_muted_suffixes(visit.browser)
+    muted = visit.hall.cookies.list_muted_suffixes(visit.browser)
     candidates = set(members) if muted else ()
     return {member for member in candidates if member and format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] in muted}
 

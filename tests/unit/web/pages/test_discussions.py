@@ -171,7 +171,7 @@ async def test_many_comments_mentions_or_talks_cause_one_line(tmp_path: Path) ->
         said, *talks = await ben.news()
         assert said.startswith("Cleo has mentioned you in “Talk 29”. Cleo also wrote in 29 other discussions.")
         assert len(talks) == 5
-        muted = house.hall.build_muted_cookie([text_id(world.member(CLEO))[-16:]])
+        muted = house.hall.cookies.build_muted_cookie([text_id(world.member(CLEO))[-16:]])
         ben.cookies[muted.key] = muted.value or ""
         assert await ben.news() == []
 

@@ -67,7 +67,7 @@ async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: P
     letter = parent.invite(ADA)
     async with open_pages(tmp_path / "hall", parent) as hall:
         digits = hall.hall.invitation_codes.add_invitation(parent.council.id, letter.id, letter.seed)
-        cookie = hall.hall.build_invitation_cookie(digits, 60)
+        cookie = hall.hall.cookies.build_invitation_cookie(digits, 60)
         hello = await hall.page(None, "//hello", **{cookie.key: digits})
         assert "In The valley, communes decide together" in hello
         assert "your vote counts as much as anyone" not in hello

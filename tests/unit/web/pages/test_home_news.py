@@ -136,7 +136,7 @@ async def test_rows_have_no_hidden_muted_or_erased_words(tmp_path):
     world.comment(BEN, talk, "Secret muted, @Cleo.")
     world.say(BEN, "talk.open", {"title": 0, "text": 0}, texts=("Secret talk, @Cleo",))
     async with open_pages(tmp_path, world) as house:
-        cleo, muted = Phone(house, CLEO), house.hall.build_muted_cookie([text_id(world.member(BEN))[-16:]])
+        cleo, muted = Phone(house, CLEO), house.hall.cookies.build_muted_cookie([text_id(world.member(BEN))[-16:]])
         cleo.cookies[muted.key] = muted.value
         for lines in (await cleo.news(), await cleo.topics()):
             assert "Secret" not in "".join(lines)

@@ -121,7 +121,7 @@ async def test_invitations_show_their_recipient_author_and_outcome(tmp_path: Pat
         arabic = await hall.page(BEN, f"/letters/{digits[2]}", "ar")
         # Without `dir`, the groups of digits would appear in reverse order.
         assert f'dir="ltr" id="digits">{first} {second} {third}' in arabic
-        cookie = hall.hall.build_invitation_cookie(digits[2], 60)
+        cookie = hall.hall.cookies.build_invitation_cookie(digits[2], 60)
         hello = await hall.page(None, "//hello", **{cookie.key: cookie.value or ""})
         assert "For Yusuf &amp; Leyla" in hello
         assert "Ben invited you." in hello
