@@ -82,7 +82,7 @@ _PICTURES: Final = (
     ),
     _Picture("us", "/us", "**Us**: all members by name, what they share, and how the council decides.", desk=True),
 )
-_README: Final = ("now", "talk", "proposals")
+_README: Final = ("federation", "asked", "proposal")
 """The screenshots that the README shows side by side."""
 
 

@@ -37,7 +37,7 @@ case "$*" in *is-enabled*) echo enabled;; *is-active*) exit 3;; esac
 
 @pytest.fixture(scope="module")
 def trixie(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """Create a Debian 13 system with what the README requires for `make deb`, and the package's dependencies."""
+    """Create a Debian 13 system with what the guide requires for `make deb`, and the package's dependencies."""
     if shutil.which("mmdebstrap") is None:
         pytest.skip("the package is built on a new Debian 13, which needs: sudo apt-get install mmdebstrap")
     system = tmp_path_factory.mktemp("systems") / "trixie"
@@ -51,7 +51,7 @@ def trixie(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture(scope="module")
 def package(trixie: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Build the package from this working tree, in the new system, with the README's command."""
+    """Build the package from this working tree, in the new system, with the guide's command."""
     folder = tmp_path_factory.mktemp("package")
     source, file = folder / "folkmoot", folder / "folkmoot.deb"
     subprocess.run(["git", "clone", "--quiet", "--depth=1", ROOT.as_uri(), source], check=True)

@@ -386,6 +386,8 @@ def test_no_file_mentions_the_folder_of_one_machine() -> None:
         text = path.read_text(errors="replace")
         if str(ROOT) in text:
             wrong.append(f"{relative_path(path)} names the folder of one machine")
+        if path.suffix == ".png":  # Compressed pixels can spell a short mark by chance.
+            continue
         marks = (mark for mark in ("TODO", "FIXME", "XXX") if mark in text)
         if path != Path(__file__) and any(re.search(rf"\b{mark}\b", text) for mark in marks):
             wrong.append(f"{relative_path(path)} leaves something unfinished")
