@@ -12,6 +12,7 @@ from node.errors import Refused
 
 _TIMEOUT_SECONDS: Final = 60.0
 _MAX_REPLY_BYTES: Final = 1 << 20
+_MAX_QUOTED_LENGTH: Final = 300
 _DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 _LOCAL_HOSTS: Final = ("localhost", "127.0.0.1")
 
@@ -53,8 +54,8 @@ def post_to_hall(origin: str, path: str, body: dict[str, Any]) -> Any:
         with closing(connect(parts.netloc, timeout=_TIMEOUT_SECONDS)) as connection:
             headers = {"origin": origin, "content-type": "application/json"}
             connection.request("POST", path, json.dumps(body), headers)
-            response = connection.getresponse()
-            reply = json.loads(response.read(_MAX_REPLY_BYTES))
+            with connection.getresponse() as response:
+                reply = json.loads(response.read(_MAX_REPLY_BYTES))
     except (OSError, http.client.HTTPException, ValueError, RecursionError) as fault:
         raise Refused(
             "hall-away",
@@ -63,8 +64,10 @@ def post_to_hall(origin: str, path: str, body: dict[str, Any]) -> Any:
     if response.status != HTTPStatus.OK:
         refusal = reply if isinstance(reply, dict) else {}
         is_away = response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
-        rule = "hall-away" if is_away else str(refusal.get("rule", "hall"))
-        raise Refused(rule, str(refusal.get("message", "The hall refused the request.")))
+        rule = "hall-away" if is_away else str(refusal.get("rule") or "hall")
+        # A server's words must not pass for this program's own advice.
+        words = " ".join(str(refusal.get("message", response.status)).split())[:_MAX_QUOTED_LENGTH]
+        raise Refused(rule, f"{origin} refused, and says: {words!r}")
     return reply
 
 

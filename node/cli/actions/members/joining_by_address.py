@@ -35,6 +35,7 @@ from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, SESSION_DOMAIN, d
 
 _T = TypeVar("_T")
 _POLL_SECONDS: Final = 2.0
+_MAX_MEMBERSHIPS: Final = 100
 
 
 class _Challenge(msgspec.Struct):
@@ -68,7 +69,7 @@ def join_by_address(
     """
     origin = parse_hall_origin(address)
     end_dry_run(f"ask {origin} to add this computer to your councils there")
-    _ask(origin, "/challenge", {}, _Challenge)  # A mistyped address fails before anyone types 24 words.
+    ask_hall(origin, "/challenge", {}, _Challenge)  # A mistyped address fails before anyone types 24 words.
     caller, memberships = _identify(caller, origin, words_fd, language)
     _, keys = unlock_keys(caller)
     client = connect_or_start_node(caller.config())
@@ -124,9 +125,11 @@ def _identify(
 
 
 def _fetch_memberships(origin: str, person_seed: bytes, unknown: str) -> list[_Membership]:
-    memberships = _ask(origin, "/who", _sign_challenge(origin, person_seed), list[_Membership])
+    memberships = ask_hall(origin, "/who", sign_challenge(origin, person_seed), list[_Membership])
     if not memberships:
         raise Refused("unknown-member", f"No member at {origin} has {unknown}.")
+    if len(memberships) > _MAX_MEMBERSHIPS:
+        raise Refused("hall-address", f"{origin} lists you in {len(memberships)} councils, which is too many to add.")
     if any(one.free_nodes is None for one in memberships):
         raise Refused(
             "hall-version",
@@ -154,7 +157,7 @@ def _offer_device(origin: str, keys: Secrets, membership: _Membership) -> None:
         "possession": sign(keys.device_seed, POSSESSION_DOMAIN, message).hex(),
         "is_computer": True,
     }
-    if _ask(origin, "/phones", proofs, _Admission).ended:
+    if ask_hall(origin, "/phones", proofs, _Admission).ended:
         raise Refused(
             "device-ended",
             "This computer's key was removed from the council. To give it a new one, type this command with --as NEW-NAME.",
@@ -167,7 +170,7 @@ def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: fl
     while True:
         status = f"Open {origin} on your phone, and confirm the new computer there."
         try:
-            texts = _ask(origin, "/passes", _sign_challenge(origin, keys.device_seed), list[str])
+            texts = ask_hall(origin, "/passes", sign_challenge(origin, keys.device_seed), list[str])
         except Refused as refused:
             if refused.rule == "stranger":
                 message = (
@@ -177,7 +180,9 @@ def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: fl
             if refused.rule != "hall-away":
                 raise
             texts, status = [], str(refused)
-        if passes := [one for one in map(DevicePass.parse, texts) if format_operation_id(one.council) in councils]:
+        # Each pass makes this computer sign and dial, so a server gets only one for each council.
+        by_council = {format_operation_id(one.council): one for one in map(DevicePass.parse, texts)}
+        if passes := [one for council, one in by_council.items() if council in councils]:
             return passes
         if time.monotonic() >= deadline:
             raise Refused("time", f"Stopped waiting. {status} Then type this command again.")
@@ -187,14 +192,15 @@ def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: fl
         time.sleep(max(0, min(_POLL_SECONDS, deadline - time.monotonic())))
 
 
-def _sign_challenge(origin: str, seed: bytes) -> dict[str, Any]:
+def sign_challenge(origin: str, seed: bytes) -> dict[str, Any]:
     """Prove a key to the server. The signature covers its address, so it cannot use the proof at another server."""
-    challenge = _ask(origin, "/challenge", {}, _Challenge).challenge
+    challenge = ask_hall(origin, "/challenge", {}, _Challenge).challenge
     signature = sign(seed, SESSION_DOMAIN, encode([origin, bytes.fromhex(challenge)]))
     return {"key": format_did_key(derive_public_key(seed)), "challenge": challenge, "signature": signature.hex()}
 
 
-def _ask(origin: str, path: str, body: dict[str, Any], reply_type: type[_T]) -> _T:
+def ask_hall(origin: str, path: str, body: dict[str, Any], reply_type: type[_T]) -> _T:
+    """Return the server's answer. Raise `Refused` if it has another type, or with a refusal that is safe to print."""
     try:
         return msgspec.convert(post_to_hall(origin, path, body), reply_type)
     except msgspec.ValidationError as error:
