@@ -46,6 +46,13 @@ def can_offer_computer(visit: Visit) -> bool:
     return visit.service.node in list_member_nodes(visit.council) and _is_owner(visit)
 
 
+def is_at_added_computer(visit: Visit) -> bool:
+    """Return whether the reader sits at a computer of their own, other than the one on which the council began."""
+    council, node = visit.council, visit.service.node
+    is_first = any(teller.node == node for teller in council.branch.links[0].tellers)
+    return not visit.hall.address.secure and node in council.head.members[visit.me].nodes and not is_first
+
+
 def _is_owner(visit: Visit) -> bool:
     """Return whether the reader administers this computer, or has listed it as their own in a commune.
 

@@ -29,7 +29,7 @@ from node.web.components.tellers.tellers import (
     list_teller_status,
 )
 from node.web.rendering import get_reader, render_page
-from node.web.stays_on import can_offer_computer
+from node.web.stays_on import can_offer_computer, is_at_added_computer
 from node.web.visits import Visit, VisitDependency
 from protocol.council.council import Council
 from protocol.council.operations.kinds import TellersChange
@@ -72,6 +72,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         counts=tellers,
         ours=next((teller for teller in tellers if teller.here), None),
         may=is_eligible,
+        is_own_computer=is_at_added_computer(visit),
         can_offer=is_eligible and can_offer_computer(visit),
         is_offered=get_stays_on(local.service),
         offered=_list_offered_computers(visit),
