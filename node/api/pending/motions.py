@@ -94,10 +94,11 @@ def _list_possible_supporters(snapshot: CouncilSnapshot, motion: Motion, count: 
     """Return the members whose inbox should ask them to sign a motion: normally all members.
 
     If the motion has no valid signature left, only those are asked whose signature was voided by a later decision or
-    vote. All are still asked if the motion admits a council, or a supporter just lost the phone that signed.
+    vote. All are still asked if the motion admits a council, if a member asks for their own new key, or if a supporter
+    just lost the phone that signed.
     """
     # A council that asked for a seat is still waiting, even if no one supports it now.
-    if count.yes or isinstance(motion.effect, SeatChild):
+    if count.yes or isinstance(motion.effect, SeatChild) or _is_own_renewal(snapshot, motion):
         return snapshot.members
     others = snapshot.members - {_find_subject_member(motion)}
     if any(list_own_assents(snapshot.council, motion, member) for member in others):
@@ -106,6 +107,18 @@ def _list_possible_supporters(snapshot: CouncilSnapshot, motion: Motion, count: 
         member for assent, (member, _) in motion.assents.items() if snapshot.council.ended(motion, assent) is not None
     }
     return frozenset(ended) & snapshot.members
+
+
+def _is_own_renewal(snapshot: CouncilSnapshot, motion: Motion) -> bool:
+    """Return whether a member asks for their own new key, from a device that has not been removed since."""
+    if not isinstance(motion.effect, Rekey):
+        return False
+    members = snapshot.council.head.members
+    return any(
+        member == motion.effect.membership and member in members and device in members[member].devices
+        for assent, (member, device) in motion.assents.items()
+        if assent not in motion.withdrawn
+    )
 
 
 def _build_item(

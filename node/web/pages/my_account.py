@@ -15,6 +15,7 @@ from node.api.schemas.news import DeedAnswer
 from node.web.auth.key_export import find_export_command
 from node.web.components.members.waiting_phone import describe_unconfirmed
 from node.web.rendering import render_page
+from node.web.stays_on import is_at_added_computer
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit, VisitDependency
 from protocol.council.epoch.teller_owners import list_owned_tellers
 from protocol.council.operations.kinds import Move
@@ -102,10 +103,9 @@ def _reveal_calendar(visit: Visit) -> str | None:
 
 
 def _can_renew_here(visit: Visit) -> bool:
-    """Return whether the reader has added this computer, and enough other members exist to accept a new key."""
-    head, node = visit.council.head, visit.service.node
-    is_added = node in head.members[visit.me].nodes and all(teller.node != node for teller in head.tellers)
-    return is_added and len(head.members.keys() - {visit.me}) > 1 and not visit.council.charter.chooses
+    """Return whether the reader sits at a computer that they have added, and enough others can accept a new key."""
+    others = visit.council.head.members.keys() - {visit.me}
+    return is_at_added_computer(visit) and len(others) > 1 and not visit.council.charter.chooses
 
 
 def _render_delegate_account(visit: Visit) -> Response[str]:

@@ -557,6 +557,27 @@ def test_a_member_who_lost_her_key_gets_a_new_one(hall: Hall) -> None:
     assert (done.code, "Use the new key" in done.err) == (1, True)
 
 
+@pytest.mark.slow
+def test_a_member_proposes_her_own_new_key(hall: Hall) -> None:
+    def propose(*args: str):
+        return hall.home.moot("--as", "ben", "motion", "rekey", *args, passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
+
+    hall.home.person("fresh")
+    assert [propose().code, propose("mootdevice1", "--to", "fresh").code] == [2, 2]
+    assert "A member already uses" in propose("--to", "ana").err
+    assert "at least two other members" in propose("--to", "fresh").err
+    let_cleo_in(hall)
+    assert propose("--to", "fresh", "--dry-run").code == 0
+    moved = propose("--to", "fresh", "--json").json["motion"]
+    assert "ben has new keys" in hall.home.moot("--as", "ana").out
+    hall.sign("ben", "motion", "withdraw", moved)
+    assert "ben has new keys" not in hall.home.moot("--as", "ana").out
+    assert hall.sign("ana", "assent", moved, "--json").json["met"] is False
+    hall.sign("cleo", "assent", moved, *WAIT)
+    hall.sign("fresh", "propose", "Back", "--text", "again")
+    assert "Use the new key" in hall.moot("ben", "propose", "x", "--text", "y").err
+
+
 def test_another_member_can_enrol_a_device_but_not_its_node(hall: Hall) -> None:
     from node.home.keystore import Keystore
     from tests.support.nodes.homes import CHEAP

@@ -46,11 +46,12 @@ def list_terms(council: Council, names: PeopleNames, effect: Mapping[str, Any], 
     if kind == "office" and len(effect["members"]) > MAX_NAMED_PEOPLE:
         lines.append(format_member_names(names, effect["members"]))
     if kind in _CODED_KINDS:
-        lines.append(names.language.gettext("Code: %(code)s", code=_format_code(effect)))
+        lines.append(names.language.gettext("Code: %(code)s", code=format_effect_code(effect)))
     return lines
 
 
-def _format_code(effect: Mapping[str, Any]) -> str:
+def format_effect_code(effect: Mapping[str, Any]) -> str:
+    """Return the code by which people compare what words cannot say about an effect, such as its keys."""
     terms: object = effect
     if effect["kind"] == "tellers":
         terms = [effect["profile"], sorted((teller["key"] + teller["node"]).hex() for teller in effect["tellers"])]

@@ -1,0 +1,51 @@
+"""Let a member who still has their key propose its replacement, so that the others only have to agree."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+from node.api.messages.motions.signed_terms import format_effect_code
+from node.cli.actions.motions.motions import propose_or_assent
+from node.cli.actions.signing import unlock_keys, unlock_signer
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import print_notes
+from node.errors import Refused
+from protocol.council.operations.kinds import Rekey, enrolment_message
+from protocol.ids import parse_did_key, parse_operation_id
+from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+
+_MIN_MEMBERS: Final = 3
+
+
+def propose_own_key(caller: CommandContext, new_name: str, params: Mapping[str, Any]) -> None:
+    """Propose, with the user's present key, that the key `new_name` on this computer replaces it.
+
+    params: the options of the command.
+    """
+    keystore = caller.keystore()
+    new_name = keystore.pick_name(new_name)
+    others = [name for name in keystore.names() if name != new_name]
+    if caller.name is None and len(others) == 1:
+        caller = replace(caller, name=others[0])
+    signer = unlock_signer(caller, members_only=True)
+    if keystore.person(new_name).person in {member.person for member in signer.roll}:
+        raise Refused("rekey-same", f"A member already uses the key {new_name}. Create a new one: moot key new NAME")
+    if len(signer.roll) < _MIN_MEMBERS:
+        raise Refused("alone", "Your key cannot be replaced here, because at least two other members have to agree.")
+    _, keys = unlock_keys(replace(caller, name=new_name))
+    membership = parse_operation_id(signer.me.membership)
+    message = enrolment_message(membership, keys.person, keys.device)
+    effect = Rekey(
+        membership=membership,
+        person=keys.person,
+        device=keys.device,
+        grant=sign(keys.person_seed, ENROLMENT_DOMAIN, message),
+        possession=sign(keys.device_seed, POSSESSION_DOMAIN, message),
+        replaces=parse_did_key(signer.me.person),
+    )
+    next_step = (
+        f"Add --as {new_name} to your commands. To add your phone again without the words, see: moot device add --help"
+    )
+    propose_or_assent(signer, effect, (), params, next_step)
+    # Anyone who knows the old words could propose another key in the same name.
+    print_notes([f"Tell the others to agree only if their page shows this code: {format_effect_code(effect.data())}"])

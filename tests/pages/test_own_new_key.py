@@ -1,0 +1,51 @@
+"""Tests: a member replaces her key on her laptop, in a council whose other members have only browsers."""
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from protocol.council.charter import NEWEST_RULES
+from tests.pages.laptops import open_laptop
+from tests.pages.valleys import LEA, MAX, UMA, follow_links, press_button, run_commune
+from tests.support.nodes.homes import PASSPHRASE
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = pytest.mark.long
+
+
+def test_laptop_and_phone_sign_again_after_a_new_key(
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
+    with (
+        run_commune(tmp_path, warm_moot, browser, "Hill", LEA, MAX, UMA, rules=[NEWEST_RULES]) as hill,
+        open_laptop(tmp_path / "laptop", warm_moot) as laptop,
+    ):
+        phone, home, address = hill.of(LEA), laptop.home, hill.phones.url
+        laptop.join(address, LEA.seed, phone)
+        home.sign("key", "new", "fresh")
+        moved = home.moot("motion", "rekey", "--to", "fresh", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
+        assert moved.code == 0, moved.err
+        for who in (MAX, UMA):
+            other = hill.of(who)
+            follow_links(other, "Take a look")
+            expect(other.get_by_text(f"Code: {moved.err.split()[-1]}")).to_be_visible()
+            press_button(other, "Yes")
+        home.client().wait(None, lambda: "no open motions" in home.moot("motion", "list").out or None, 60)
+
+        phone.goto(f"{address}/phone")
+        phone.get_by_text("My key is on a computer").click()
+        press_button(phone, "Show what to type")
+        typed = phone.locator("#type samp")
+        expect(typed).to_be_visible()
+        with laptop.start(*typed.inner_text().split()[1:], "--as", "fresh", "--passphrase-fd", "0") as command:
+            try:
+                print(PASSPHRASE, file=command.stdin, flush=True)
+                press_button(phone, "Yes, it’s me")
+                expect(phone.get_by_role("navigation", name="Hill")).to_be_visible()
+            finally:
+                command.terminate()
+        phone.goto(f"{phone.url}/me")
+        phone.get_by_label("Phone number, address or doorbell").fill("The blue door")
+        phone.locator("#reach").get_by_role("button", name="Save").click()
+        expect(phone.locator("#deeds")).to_contain_text("on this device")
