@@ -13,10 +13,9 @@ from node.api.messages.people import PeopleNames
 from node.api.messages.phrases import format_member_names
 from node.api.messages.reader_context import MAX_NAMED_PEOPLE
 from node.i18n.languages import Language, gettext_noop
-from protocol.codec import encode
+from node.serialization.effect_code import format_effect_code
 from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES
 from protocol.council.council import Council
-from protocol.ids import digest
 
 _CODED_KINDS: Final = ("erase", "overrule", "rekey", "tellers")
 _UNITS: Final = {"durations": 86_400, "limits": 1 << 20}
@@ -48,14 +47,6 @@ def list_terms(council: Council, names: PeopleNames, effect: Mapping[str, Any], 
     if kind in _CODED_KINDS:
         lines.append(names.language.gettext("Code: %(code)s", code=format_effect_code(effect)))
     return lines
-
-
-def format_effect_code(effect: Mapping[str, Any]) -> str:
-    """Return the code by which people compare what words cannot say about an effect, such as its keys."""
-    terms: object = effect
-    if effect["kind"] == "tellers":
-        terms = [effect["profile"], sorted((teller["key"] + teller["node"]).hex() for teller in effect["tellers"])]
-    return digest(encode(terms))[:8].hex("-", 2)
 
 
 def _list_charter_terms(

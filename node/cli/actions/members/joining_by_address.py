@@ -77,9 +77,7 @@ def join_by_address(
     begun = listed | {one.council for one in client.get("/v1/joining", list[JoinAnswer]) if one.state != "refused"}
     possible = {one.council: one for one in memberships if one.free_nodes or one.council in begun}
     if len(possible) < len(memberships):
-        full = (
-            f"A council at {origin} allows you no more computers. On one of your others, remove one: moot node revoke"
-        )
+        full = f"A council at {origin} allows you no more computers. On one of your others, remove one: moot node revoke PEERID"
         if not possible:
             raise Refused("pass-nodes", full)
         click.echo(full, err=True)

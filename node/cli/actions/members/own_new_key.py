@@ -4,12 +4,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from node.api.messages.motions.signed_terms import format_effect_code
 from node.cli.actions.motions.motions import propose_or_assent
 from node.cli.actions.signing import unlock_keys, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_notes
 from node.errors import Refused
+from node.serialization.effect_code import format_effect_code
 from protocol.council.operations.kinds import Rekey, enrolment_message
 from protocol.ids import parse_did_key, parse_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
@@ -43,9 +43,7 @@ def propose_own_key(caller: CommandContext, new_name: str, params: Mapping[str, 
         possession=sign(keys.device_seed, POSSESSION_DOMAIN, message),
         replaces=parse_did_key(signer.me.person),
     )
-    next_step = (
-        f"Add --as {new_name} to your commands. To add your phone again without the words, see: moot device add --help"
-    )
+    next_step = f"Add --as {new_name} to your commands. On your phone, press “Set up this phone”, then “My key is on a computer”."
     propose_or_assent(signer, effect, (), params, next_step)
     # Anyone who knows the old words could propose another key in the same name.
     print_notes([f"Tell the others to agree only if their page shows this code: {format_effect_code(effect.data())}"])

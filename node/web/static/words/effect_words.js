@@ -26,7 +26,7 @@ async function quoteTitle(id, records) {
   return !Number.isInteger(title) && replaces ? quoteTitle(replaces, records) : `“${readText(operation, title) ?? "…"}”`;
 }
 
-// Return a line with a code for what words cannot say, such as keys (node/api/messages/motions/signed_terms.py). A motion and
+// Return a line with a code for what words cannot say, such as keys (node/serialization/effect_code.py). A motion and
 // a replacement for the same tellers have the same code.
 async function formatCode(effect) {
   const terms = effect.kind === "tellers" ? [effect.profile, effect.tellers.map(({ key, node }) => hex(key) + hex(node)).sort()] : effect;
