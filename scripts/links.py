@@ -18,7 +18,14 @@ _MARKDOWN = MarkdownIt("commonmark").enable("table")
 
 def list_sources() -> list[Path]:
     """Return the Markdown files for readers, sorted."""
-    patterns = ("*.md", "protocol/*.md", "docs/**/*.md", "tests/life/README.md", "tests/interop/libp2p/README.md")
+    patterns = (
+        "*.md",
+        "protocol/*.md",
+        "docs/**/*.md",
+        "tests/life/README.md",
+        "tests/vectors/README.md",
+        "tests/interop/libp2p/README.md",
+    )
     return sorted(path for pattern in patterns for path in ROOT.glob(pattern))
 
 

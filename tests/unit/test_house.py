@@ -503,6 +503,7 @@ def test_every_page_can_be_reached_from_the_first() -> None:
     while new := {page for at in reached for page in links.list_linked_files(at) if page.suffix == ".md"} - reached:
         reached |= new
     assert set(links.list_sources()) <= reached, "link it from docs/index.md"
+    assert reached <= set(links.list_sources()), "the site needs every linked page: add it to list_sources"
 
 
 def test_a_broken_link_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
