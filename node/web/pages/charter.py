@@ -10,13 +10,13 @@ from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
 from node.api.messages.motions.charter_prices import list_charter_warnings
-from node.api.messages.motions.motion_details import (
+from node.api.messages.motions.motion_details import preview_assent_count
+from node.api.messages.motions.rule_changes import (
     READERS,
     SHARES,
     describe_rule_changes,
     format_share,
     list_new_behaviours,
-    preview_assent_count,
 )
 from node.api.messages.phrases import EARLIER_TASK_NAMES, TASKS
 from node.api.messages.phrases import format_task as called

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.motions.motion_details import describe_rule_changes
+from node.api.messages.motions.rule_changes import describe_rule_changes
 from node.documents.charter_text import describe_assemblies
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from node.i18n.languages import Language

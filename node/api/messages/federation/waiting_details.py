@@ -12,7 +12,7 @@ from node.api.messages.federation.waiting_effects import (
     format_effect_title,
     get_variant,
 )
-from node.api.messages.motions.motion_details import describe_rule_changes
+from node.api.messages.motions.rule_changes import describe_rule_changes
 from node.api.messages.people import short_council, short_key
 from node.api.messages.phrases import format_term
 from node.api.messages.tellers.tellers import describe_handover

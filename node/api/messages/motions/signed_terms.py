@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
 from node.api.messages.motions.charter_diff import find_charter_data
-from node.api.messages.motions.motion_details import FIELD_TEXTS, describe_rule_changes, get_value, list_changed_paths
+from node.api.messages.motions.rule_changes import FIELD_TEXTS, describe_rule_changes, get_value, list_changed_paths
 from node.api.messages.people import PeopleNames
 from node.api.messages.phrases import format_member_names
 from node.api.messages.reader_context import MAX_NAMED_PEOPLE

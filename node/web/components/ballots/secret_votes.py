@@ -12,7 +12,8 @@ from node.api.messages.ballots.secret_ballots import (
     format_administrators,
     format_secret_label,
 )
-from node.api.messages.motions.motion_details import describe_vote_observers, preview_assent_count
+from node.api.messages.motions.motion_details import preview_assent_count
+from node.api.messages.motions.rule_changes import describe_vote_observers
 from node.api.messages.rule_versions import (
     CHOICES_WARNING,
     FORMER_TELLER_WARNING,

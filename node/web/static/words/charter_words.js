@@ -1,4 +1,4 @@
-// Describe the differences between two charters, with the sentences of node/api/messages/motions/motion_details.py.
+// Describe the differences between two charters, with the sentences of node/api/messages/motions/rule_changes.py.
 import { hex } from "../base/ids.js";
 import { gettext, ngettext } from "../base/phone_words.js";
 import { isSame } from "../proofs/proof_signatures.js";

@@ -3,8 +3,9 @@
 from copy import deepcopy
 from typing import Any, cast
 
-from node.api.messages.motions.motion_details import describe_rule_changes, format_motion_question, format_share
+from node.api.messages.motions.motion_details import format_motion_question
 from node.api.messages.motions.motions import describe_motion
+from node.api.messages.motions.rule_changes import describe_rule_changes, format_share
 from node.api.messages.people import PeopleNames
 from node.councils.council_service import CouncilService
 from node.i18n.languages import load_language

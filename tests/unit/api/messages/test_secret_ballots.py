@@ -17,11 +17,11 @@ from node.api.messages.ballots.secret_ballots import (
     list_secrecy_notes,
 )
 from node.api.messages.motions.motion_details import (
-    describe_rule_changes,
     format_motion_question,
     format_short_question,
     list_motion_consequences,
 )
+from node.api.messages.motions.rule_changes import describe_rule_changes
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.queries.ballots.ballot_results import build_ballot_result, build_result_line
