@@ -13,8 +13,12 @@ from node.client.teller_offers import set_stays_on
 from node.client.waiting import require, retry
 from node.home.keystore import NodeKeys
 from tests.support.councils.small_councils import seed
+from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.support.nodes.node_processes import NodeProcess
+from tests.support.nodes.two_computers import RUNS, SPANS, wait_until
+from tests.unit.cli.test_delegate_screens import read_screen
+from tests.unit.cli.test_printed_advice import type_advice
 from tests.walkthroughs.terminal import Step, Terminal
 
 from .earlier_releases import WAIT, WITHOUT_OUTBOX, Installation, extract_release
@@ -32,9 +36,11 @@ def open_person(home: Home, name: str = "ana") -> Person:
 class Valley:
     """Communes of Ana, Ben and Cleo, each on a computer that stays on. `commands` counts what they have typed."""
 
-    def __init__(self, stack: ExitStack, folder, names) -> None:
+    def __init__(self, stack: ExitStack, folder, names, clock=None) -> None:
         self.running = {name: stack.enter_context(ExitStack()) for name in names}
-        self.homes = {name: self.running[name].enter_context(run_in_thread(folder / name)).home for name in names}
+        self.homes = {
+            name: self.running[name].enter_context(run_in_thread(folder / name, clock)).home for name in names
+        }
         self.commands, self.codes, self.founder = 0, {}, self.homes["Alder"]
         for name, home in self.homes.items():
             for person in ("ana", "ben", "cleo"):
@@ -93,7 +99,35 @@ def test_four_communes_of_three_get_four_tellers_in_ten_commands(tmp_path):
         assert "moot seat grant" in valley.founder.moot(*START, passphrase=PASSPHRASE).err
         valley.running["Alder"].close()
         valley.adopt_text(*NAMES[1:])
-        valley.read(valley.homes["Dale"], 2)
+        valley.read(dale := valley.homes["Dale"], 2)
+        wait_until(dale, lambda: "3 of 4 reached" in read_screen(dale, "federation", "show"))
+        tellers = dict(re.findall(r"─ (\w+) [^─]*?(✓ on|✗ no reply)", read_screen(dale, "federation", "show")))
+        assert tellers == dict.fromkeys(NAMES, "✓ on") | {"Alder": "✗ no reply"}
+
+
+def test_one_of_two_communes_is_told_how_to_believe_the_other(tmp_path):
+    with use_clock() as clock, ExitStack() as stack:
+        valley = Valley(stack, tmp_path, NAMES[:2], clock)
+        alder, birch = valley.homes.values()
+        valley.found_and_apply("--min", "2", "--reason", "few", *SPANS)
+        valley.type("Alder", *START, *valley.codes.values(), *WAIT)
+        valley.read(birch)
+        for who in ("ana", "ben"):
+            birch.sign("--as", who, "council", "tellers", "replace", "--same", "-c", "Birch")
+        wait_until(alder, lambda: "seat believe Birch -c Valley" in read_screen(alder, "seat", "list", "-c", "Valley"))
+        assert "seat believe bafyrei" in alder.moot("seat", "list", "-c", "Valley").out
+        believe = ("--as", "ana", "seat", "believe", "Birch", "-c", "Valley")
+        wait_until(birch, lambda: "seat believe" in birch.moot("seat", "list", "-c", "Valley").out)
+        assert re.search("This motion cannot pass.* --in 7d", birch.sign(*believe).err)
+        told = alder.moot(*believe, passphrase=PASSPHRASE).err
+        assert "neither can decide alone" in told
+        type_advice(alder, told.replace("moot ", "moot --as ana "), "moot --as ana seat believe", **{"7d": RUNS})
+        for home in (alder, birch):
+            wait_until(home, lambda home=home: "To vote" in home.moot("--as", "ana", "ballot", "show", "Accept").out)
+            home.sign("--as", "ana", "ballot", "cast", "Accept", "yes", "-c", "Valley")
+        wait_until(alder, lambda: "2 of 2" in alder.moot("ballot", "list", "-c", "Valley").out)
+        with clock.hurrying():
+            wait_until(alder, lambda: "seat believe" not in alder.moot("seat", "list", "-c", "Valley").out)
 
 
 def test_founder_sees_the_plan_and_starts_without_a_computer_that_is_off(tmp_path):

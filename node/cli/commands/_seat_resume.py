@@ -13,6 +13,7 @@ from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
+from node.cli.terminal.selection import council_argument
 from node.errors import Refused
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Effect
@@ -46,7 +47,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
     repair = _fetch_repair(signer)
     if repair.obstacle is not None:
         advice = (
-            f" To propose them: moot motion charter --rules folkmoot/7 -c {short_id(repair.needs_rules)}"
+            f" To propose them: moot motion charter --rules folkmoot/7 -c {council_argument(signer.client, repair.needs_rules)}"
             if repair.needs_rules
             else ""
         )
@@ -92,7 +93,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
         counts.append("The repair is decided. To see whether the common council has followed: moot doctor")
     if after is not None:
         counts.append(
-            f"Once enough members have agreed, apply again: moot seat apply FILE -c {short_id(signer.council.council)}"
+            f"Once enough members have agreed, apply again: moot seat apply FILE -c {council_argument(signer.client, signer.council.council)}"
         )
     caller.print_answer(rest, "\n".join(counts) or "As far as this computer knows, there is nothing to repair.")
 

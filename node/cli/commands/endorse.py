@@ -9,6 +9,7 @@ from node.cli.actions.federation.endorsement_opening import open_endorsement_bal
 from node.cli.actions.federation.endorsement_output import show_endorsement, show_endorsements
 from node.cli.actions.federation.endorsements import (
     answer_parent_council,
+    fetch_labels,
     list_endorsements,
     pick_endorsement,
     pick_text_to_answer,
@@ -72,8 +73,9 @@ def list_(caller: CommandContext) -> None:
         ended: The latest decisions other than texts that no longer wait, as a list of EndorsementAnswer objects.
     """
 
-    endorsements = list_endorsements(connect_to_node(caller), caller.council)
-    return print_json(endorsements) if caller.as_json else show_endorsements(endorsements)
+    client = connect_to_node(caller)
+    endorsements = list_endorsements(client, caller.council)
+    return print_json(endorsements) if caller.as_json else show_endorsements(endorsements, fetch_labels(client))
 
 
 @command.command("show", short_help="Show which councils have approved or refused a text.")
@@ -95,7 +97,7 @@ def show(caller: CommandContext, text: str) -> None:
     client = connect_to_node(caller)
     answer = pick_endorsement(client, caller.council, text)
     changes = fetch_changes(client, answer.council, [answer.subject] if answer.proposal else [])
-    return print_json(answer) if caller.as_json else show_endorsement(answer, changes)
+    return print_json(answer) if caller.as_json else show_endorsement(answer, changes, fetch_labels(client))
 
 
 @command.command("ask", short_help="Ask the member councils to approve a text of your common council.")

@@ -12,10 +12,11 @@ from node.api.schemas.ballots import BallotAnswer, BallotLine
 from node.api.schemas.endorsements import EndorsementsAnswer
 from node.cli.actions.ballots.ballots import find_ballot_url, format_vote_command, pick_ballot, quoted_title
 from node.cli.actions.federation.endorsement_output import describe_answer_command, select_actionable, show_endorsements
-from node.cli.actions.federation.endorsements import list_endorsements
+from node.cli.actions.federation.endorsements import fetch_labels, list_endorsements
 from node.cli.actions.federation.reviews import show_reviews
 from node.cli.actions.pending_items import can_vote, list_due_assents, list_local_signers, list_unanswered_reviews
 from node.cli.actions.signing import connect_to_node
+from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
@@ -25,6 +26,7 @@ from node.cli.terminal.formatting import (
     pluralize,
     print_json,
     print_lines,
+    print_wrapped,
     short_id,
 )
 from node.cli.terminal.selection import pick_council
@@ -90,15 +92,15 @@ def command(caller: CommandContext, ballot: str | None) -> None:
             {"ballots": reminders, "assents": assents, "endorsements": endorsements, "reviews": questions}
         )
     if not reminders:
-        print_lines("No vote is open.")
+        print_wrapped("No vote is open.")
     for reminder in reminders:
         _print_reminder(reminder)
     for finding in assents:
-        print_lines(finding.message)
+        print_wrapped(finding.message)
         if finding.advice:
-            print_lines(f"  {finding.advice}")
+            print_wrapped(make_pasteable(f"  {finding.advice}"))
     if endorsements is not None and (endorsements.waits or endorsements.asked):
-        show_endorsements(endorsements)
+        show_endorsements(endorsements, fetch_labels(client))
     show_reviews(questions)
     return None
 
@@ -190,11 +192,11 @@ def _print_reminder(reminder: dict[str, Any]) -> None:
     time_left = format_time_left(reminder["deadline"])
     heading = f"{quoted_title(reminder['title'])} {'is over' if time_left == 'over' else f'ends {time_left}'}"
     if not missing:
-        print_lines(f"{heading}: everyone has voted.")
+        print_wrapped(f"{heading}: everyone has voted.")
         return
     local_names = reminder["here"]
     verb = "uses" if len(local_names) == 1 else "use"
     local_note = f" This includes {join_english_names(local_names)}, who {verb} this computer." if local_names else ""
-    print_lines(f"{heading}: {pluralize(len(missing), 'member has', 'members have')} not voted.{local_note}")
-    print_lines("  A reminder that you can send:")
-    print_lines(indent(reminder["text"], 4))
+    print_wrapped(f"{heading}: {pluralize(len(missing), 'member has', 'members have')} not voted.{local_note}")
+    print_wrapped("  A reminder that you can send:")
+    print_lines(make_pasteable(indent(reminder["text"], 4)))

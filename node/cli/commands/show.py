@@ -15,6 +15,7 @@ from node.api.schemas import (
     ProposalLine,
     Resolved,
 )
+from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.decisions import SuggestionAnswer
 from node.api.schemas.federation_state import QuestionProgress
 from node.api.schemas.talks import TalkAnswer, TalkLine
@@ -36,7 +37,7 @@ from node.cli.actions.federation.question_progress import fetch_progress, show_s
 from node.cli.actions.output import get_member_reader, get_voter_reader, show_motion, show_operation
 from node.cli.actions.signing import connect_to_node
 from node.cli.actions.wait_for_effect import wait_for_motion, wait_until
-from node.cli.terminal.advice import print_advice
+from node.cli.terminal.advice import is_read_at_terminal, print_advice
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext, details_option
 from node.cli.terminal.formatting import (
@@ -326,7 +327,20 @@ def _pick_item(client: Client, query: str, council: str, wait: bool, seconds: fl
             return bool(client.get("/v1/resolve", list[Resolved], what=query, council=council)) or None
 
         wait_until(client, council, poll, seconds, "nothing with this name has arrived here yet")
-    return pick_operation(client, query, council, prefer_open=True)
+    return pick_operation(client, query, council, prefer_open=True, narrow=lambda found: _drop_endorsing(client, found))
+
+
+def _drop_endorsing(client: Client, matches: list[Resolved]) -> list[Resolved]:
+    """At a terminal, leave out the ballots in which member councils endorse a proposal that matches too."""
+    proposals = {match.id for match in matches if match.kind in PROPOSAL_KINDS}
+
+    def is_endorsing(match: Resolved) -> bool:
+        asked = client.get(f"/v1/councils/{match.council}/ballots/{match.id}", BallotAnswer).endorsement
+        return asked is not None and asked.proposal in proposals
+
+    if not proposals or not is_read_at_terminal():
+        return matches
+    return [match for match in matches if match.kind != "ballot.open" or not is_endorsing(match)]
 
 
 def _wait_for_proposal(

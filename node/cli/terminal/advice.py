@@ -1,14 +1,53 @@
-"""Print advice whose commands are about the council that the running command has chosen among several."""
+"""Print advice whose commands can be pasted, and name the council that was chosen among several."""
 
+import re
+import sys
 from typing import Final
 
 import click
 
-from node.cli.terminal.formatting import print_wrapped
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import clean_text, print_wrapped
 from node.support.advised_commands import add_council_option
+from node.support.system.shell import quote_argument
 
 _CHOSEN: Final = "folkmoot.chosen"
 _BETWEEN_COUNCILS: Final = ("seat", "mandate", "review", "endorse")
+_CHOICES: Final = re.compile(
+    r"""(moot\ (?:[\w-]+\ |'[^']*'\ )+?)
+    ( (?:[\w-]+\ ?\|\ ?)+[\w-]+                                          # yes | no
+    | (?:"[^"]*"(?::|\ for\ every|\ \(best)|nothing:).+?(?=\ -c\ |\.\ |$)  # an example with its explanation
+    )""",
+    re.VERBOSE,
+)
+"""Matches a command up to its possible answers, as `describe_answer_format` and pending items write them."""
+
+
+def is_read_at_terminal() -> bool:
+    """Return whether all output goes to a terminal, and is not JSON."""
+    ctx = click.get_current_context(silent=True)
+    is_json = ctx is not None and ctx.ensure_object(CommandContext).as_json
+    return not is_json and sys.stdout.isatty() and sys.stderr.isatty()
+
+
+def make_pasteable(hint: str) -> str:
+    """For a terminal, give a line of their own to commands that stand side by side, and to a command's choices.
+
+    A shell would read `yes | no` as a pipeline, and run the command with `yes`.
+    """
+    if not is_read_at_terminal():
+        return hint
+    new_line = "\n" + " " * (len(hint) - len(hint.lstrip(" ")))
+    hint = re.sub(r"(?<=\S) {6}(?=moot )", new_line, hint)
+    if (match := _CHOICES.search(hint)) is None:
+        return hint
+    choices = match[2] if '"' in match[2] else " or ".join(re.sub(r" ?\| ?", ", ", match[2]).rsplit(", ", 1))
+    return _CHOICES.sub(r"\1CHOICE", hint) + f"{new_line}  CHOICE is {choices}."
+
+
+def quote_at_terminal(text: str, piped: str = "{}") -> str:
+    """Return a member's words as one shell argument. A pipe gets them in the format `piped`."""
+    return quote_argument(clean_text(text)) if is_read_at_terminal() else piped.format(text)
 
 
 def remember_council(council: str) -> None:

@@ -52,6 +52,12 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         assert "✓ Delegates ─ ● Communes ─ ○ In force" in question
         assert "0 communes say yes, with 0 people. It takes 1, with 2. ○ not yet Mill" in question
         assert read_screen(mill, "show", overview.partition("moot show ")[2].split()[0]) == question
+        assert read_screen(mill, "show", "Water") == question
+        assert "matches several" in mill.moot("show", "Water").err
+        assert "moot endorse 'Water rules' CHOICE CHOICE is yes, no or abstain." in read_screen(mill, "endorse")
+        assert "moot endorse 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
+        assert "moot endorse bafyrei" in valley.look("endorse")
+        assert " | " not in overview + read_screen(mill, "remind")
         assert "●" not in valley.look("show", "Water rules", "-c", "mill")
         valley.decide(*question.rpartition("moot ")[2].split())
         wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))

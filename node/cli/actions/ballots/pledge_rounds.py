@@ -12,6 +12,7 @@ from node.api.schemas import CharterAnswer, MemberAnswer
 from node.api.schemas.ballots import BallotAnswer, BallotLine
 from node.api.schemas.votes import SecrecyAnswer
 from node.cli.actions.signing import Signer
+from node.cli.terminal.advice import quote_at_terminal
 from node.errors import Refused
 from protocol.tellers.question_fields import BallotQuestion
 
@@ -109,9 +110,10 @@ def format_own_pledges(signer: Signer, parent_ballot: BallotAnswer) -> str:
         and (line.title or "").casefold() == title
     ]
     if not matches:
+        title = quote_at_terminal(parent_ballot.title or "TITLE", "'{}'")
         raise Refused(
             "need-below",
-            f"Ask your own members first, with the same title: moot ballot open '{parent_ballot.title}' --need {question.needs[0].each(parent_ballot.people)}",
+            f"Ask your own members first, with the same title: moot ballot open {title} --need {question.needs[0].each(parent_ballot.people)}",
         )
     latest = max(matches, key=lambda line: line.deadline)
     assert latest.brief is not None

@@ -10,6 +10,7 @@ from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.endorsement_output import describe_answer_command
 from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import describe_offline_tellers, make_timeout_refusal
+from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import (
@@ -84,7 +85,7 @@ def open_endorsement_ballot(
         if endorsement.concerned
         else f"At least {endorsement.needed} of them have to endorse it, representing at least {endorsement.people_needed} of {endorsement.people} people."
     )
-    print_lines(describe_answer_command(endorsement))
+    print_lines(make_pasteable(describe_answer_command(endorsement)))
     return None
 
 

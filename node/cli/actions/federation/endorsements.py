@@ -4,7 +4,7 @@ Some councils have other councils as members. Some texts that they adopt come in
 member councils endorse them.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from node.api.schemas import CouncilLine
@@ -15,10 +15,17 @@ from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.federation.instructions import instruct_seat
 from node.cli.actions.federation.mandates import find_own_council, put_to_ballot
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, format_deadline, indent, print_lines, print_notes, short_id
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
+from node.cli.terminal.selection import (
+    PROPOSAL_KINDS,
+    TYPEABLE_TITLE,
+    format_council_argument,
+    pick_council,
+    pick_operation,
+)
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import find_by_title, is_copied_id
@@ -27,6 +34,7 @@ if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
 
 _ASKABLE_STATES = ("waits", "returned", "lapsed")
+_COMMAND_WORDS = ("answer", "ask", "list", "show", "yes", "no", "abstain")
 
 
 # --- choosing a text -----------------------------------------------------------------------------------
@@ -55,6 +63,26 @@ def _match_texts(texts: Sequence[EndorsementAnswer], query: str) -> list[Endorse
         lambda text: [_bare(text.title)],
         lambda text: [id for id in (text.subject, text.proposal, text.ballot) if id],
     )
+
+
+def fetch_labels(client: Client) -> Callable[[str], str]:
+    """Return a function that says how a hint for this computer names a text, its ballot or a council, given the id.
+
+    A terminal gets the title or name if it is unique and safe to paste. Otherwise it is the short id.
+    """
+    if not is_read_at_terminal():
+        return short_id
+    pending, councils = list_endorsements(client, None), client.get("/v1/councils", list[CouncilLine])
+    texts = [*pending.waits, *(row.endorsement for row in pending.asked)]
+
+    def label(id: str) -> str:
+        title = next((_bare(text.title) for text in texts if id in (text.subject, text.ballot)), "")
+        is_safe = TYPEABLE_TITLE.fullmatch(title) and title.casefold() not in _COMMAND_WORDS and not is_copied_id(title)
+        if is_safe and len({(text.council, text.subject) for text in _match_texts(texts, title)}) == 1:
+            return f"'{title}'"
+        return format_council_argument(councils, id)
+
+    return label
 
 
 def _match_questions(rows: Sequence[AskedAnswer], query: str) -> list[AskedAnswer]:

@@ -15,7 +15,7 @@ from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.delegates import list_mandates
 from node.cli.actions.motions.charter import parse_mandate_duration
 from node.cli.actions.signing import Signer
-from node.cli.terminal.advice import print_advice
+from node.cli.terminal.advice import make_pasteable, print_advice, quote_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
     clean_text,
@@ -145,7 +145,7 @@ def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], params: di
     print_lines(
         f"{pluralize(answer.people, 'member')} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
     )
-    print_lines(f"  moot ballot cast {short_id(ballot)} {answer.question.how}")
+    print_lines(make_pasteable(f"  moot ballot cast {short_id(ballot)} {answer.question.how}"))
 
 
 def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str, effect: dict[str, Any]) -> str | None:
@@ -169,7 +169,7 @@ def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str
     supporters = len({assent.member.membership for motion in matching for assent in motion.assents if assent.counts})
     if supporters < needed:
         return f"As a petition for a vote, this has {supporters} of the {needed} supporters needed."
-    return f"This has enough supporters for a vote. To start it: moot mandate recall {delegate_name} --in 1d"
+    return f"This has enough supporters for a vote. To start it: moot mandate recall {quote_at_terminal(delegate_name)} --in 1d"
 
 
 # --- showing ------------------------------------------------------------------------------------------

@@ -9,7 +9,7 @@ from typing import TypeVar
 from node.api.messages.federation.rescue_advice import advise_on_belief
 from node.api.schemas.seats import ApplicationAnswer, ArrivedAnswer, ParentAnswer, SeatAnswer, SeatsAnswer
 from node.cli.actions.wait_for_effect import describe_endorsement_step
-from node.cli.terminal.advice import print_advice
+from node.cli.terminal.advice import name_council, print_advice
 from node.cli.terminal.formatting import (
     clean_text,
     format_deadline,
@@ -22,6 +22,7 @@ from node.cli.terminal.formatting import (
     short_id,
     start_group,
 )
+from node.cli.terminal.selection import format_name_argument
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import find_by_name
@@ -127,31 +128,34 @@ def _pick_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
     return matches[0]
 
 
-def show_seats(name: str, answer: SeatsAnswer) -> None:
+def show_seats(name: str, answer: SeatsAnswer, own: str | None = None) -> None:
     """Print the councils that have or ask for a seat in a council, and those in which it has a seat itself.
 
     A seat is a council's place in another council.
-    """
 
+    own: what follows `-c` for this council, if not its short id.
+    """
+    own = own or short_id(answer.council)
+    names = {one.council: one.name for group in (answer.seats, answer.applications, answer.arrived) for one in group}
     if answer.seats:
         prefix = start_group(f"Member councils of {clean_text(name)}:")
         for seat in answer.seats:
-            _show_seat(seat, prefix)
+            _show_seat(seat, format_name_argument(names, seat.council), prefix)
     for application in answer.applications:
-        _show_application(application)
+        _show_application(application, format_name_argument(names, application.council))
     for arrived in answer.arrived:
-        _show_arrived(arrived)
+        _show_arrived(arrived, format_name_argument(names, arrived.council))
     for parent in answer.parents:
-        _show_parent(name, answer.council, parent)
+        _show_parent(name, answer.council, own, parent)
     if not (answer.seats or answer.applications or answer.arrived or answer.parents):
         print_wrapped(f"{clean_text(name)} has no member councils, and does not belong to a common council.")
     elif answer.seats and answer.people:
         _show_founders(answer)
     elif answer.people == 1 and (answer.applications or answer.arrived):
-        print_notes([f"To let them all in at once and hand over: moot federation start -c {short_id(answer.council)}"])
+        print_notes([f"To let them all in at once and hand over: moot federation start -c {own}"])
 
 
-def _show_seat(seat: SeatAnswer, prefix: str = "  ") -> None:
+def _show_seat(seat: SeatAnswer, label: str, prefix: str = "  ") -> None:
 
     print_wrapped(f"{prefix}{clean_text(seat.name)}  {short_id(seat.council)}")
     people = (
@@ -184,8 +188,8 @@ def _show_seat(seat: SeatAnswer, prefix: str = "  ") -> None:
     forged = sum(1 for refusal in seat.refused if refusal.rule == _FORGERY_RULE)
     if forged:
         times = "once" if forged == 1 else f"{forged} times"
-        print_wrapped(
-            f"    WARNING: someone has submitted decisions in its name that its counting computers did not sign, {times}. To see them: moot seat show {short_id(seat.council)}"
+        print_advice(
+            f"    WARNING: someone has submitted decisions in its name that its counting computers did not sign, {times}. To see them: moot seat show {label}"
         )
     for rival in seat.rivals:
         print_wrapped(
@@ -194,8 +198,8 @@ def _show_seat(seat: SeatAnswer, prefix: str = "  ") -> None:
     if seat.split and not seat.replaced:
         print_wrapped("    WARNING: its decisions do not count here. Ask its members to type: moot seat resume")
     if seat.replaced:
-        print_wrapped(
-            f"    new counting computers sign for it. If its members confirm this, agree to accept it: moot seat believe {short_id(seat.council)}"
+        print_advice(
+            f"    new counting computers sign for it. If its members confirm this, agree to accept it: moot seat believe {label}"
         )
 
 
@@ -205,7 +209,7 @@ def show_seat(seat: SeatAnswer) -> None:
     Operations that were submitted in its name and not accepted follow, each with the reason.
     """
 
-    _show_seat(seat)
+    _show_seat(seat, short_id(seat.council))
     print_lines(f"    its id: {seat.council}")
     if seat.refused:
         print_lines("    Submitted in its name, and not accepted:")
@@ -216,7 +220,7 @@ def show_seat(seat: SeatAnswer) -> None:
         print_lines(indent(refusal.why, 8))
 
 
-def _show_application(application: ApplicationAnswer) -> None:
+def _show_application(application: ApplicationAnswer, label: str) -> None:
 
     people = (
         "" if application.people is None else f", {pluralize(application.people, 'person', 'people')} by its own count"
@@ -225,8 +229,8 @@ def _show_application(application: ApplicationAnswer) -> None:
     if application.letter:
         print_lines(indent(application.letter))
     if application.replaced:
-        print_wrapped(
-            f"  New counting computers sign for it. What it has decided since then only counts here once this is accepted. If its members confirm it: moot seat believe {short_id(application.council)}"
+        print_advice(
+            f"  New counting computers sign for it. What it has decided since then only counts here once this is accepted. If its members confirm it: moot seat believe {label}"
         )
     if application.lacks:
         print_wrapped(f"  {describe_outdated_council(application)}")
@@ -237,7 +241,7 @@ def _show_application(application: ApplicationAnswer) -> None:
         print_wrapped(f"  The delegates agree. {describe_endorsement_step(application.waits)}")
     else:
         action = "To agree to that" if application.motions else "To propose that"
-        print_wrapped(f"  {action}: moot seat grant {short_id(application.council)}")
+        print_advice(f"  {action}: moot seat grant {label}")
 
 
 def describe_dead_end(application: ApplicationAnswer) -> str:
@@ -248,7 +252,7 @@ def describe_dead_end(application: ApplicationAnswer) -> str:
     return f"The earlier seat of {name} ended with decisions that this application lacks. If these were lost or forged, both councils need the newest rules. Ask for a new application once its members have agreed to this: moot seat resume -c {id} --after {application.ended_at}"
 
 
-def _show_arrived(application: ArrivedAnswer) -> None:
+def _show_arrived(application: ArrivedAnswer, label: str) -> None:
 
     people = (
         "" if application.people is None else f", {pluralize(application.people, 'person', 'people')} by its own count"
@@ -257,15 +261,15 @@ def _show_arrived(application: ArrivedAnswer) -> None:
     print_wrapped(
         f"  {describe_outdated_council(application)}"
         if application.lacks
-        else f"  To let it in: moot seat grant {short_id(application.council)}"
+        else name_council(f"  To let it in: moot seat grant {label}")
     )
 
 
-def _show_parent(name: str, council: str, parent: ParentAnswer) -> None:
+def _show_parent(name: str, council: str, own: str, parent: ParentAnswer) -> None:
 
     print_wrapped(f"{clean_text(name)} belongs to {clean_text(parent.name)}  {short_id(parent.council)}")
     if parent.split:
-        print_wrapped(f"  Its decisions do not count there. To repair this: moot seat resume -c {short_id(council)}")
+        print_wrapped(f"  Its decisions do not count there. To repair this: moot seat resume -c {own}")
     if parent.lost:
         print_wrapped("  It was removed from that council, and no longer has a seat.")
         print_advice("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave")
