@@ -11,7 +11,7 @@ from folkmoot.testing import hall_at
 from msgspec import inspect
 
 from node.api.schemas.votes import CastAsked, CastDraft
-from node.cli.commands._ballot_cast import _wait_for_vote_state
+from node.cli.commands.subcommands._ballot_cast import _wait_for_vote_state
 from node.client.fields import read_body
 from node.parsing.ballot_question import parse_question
 from node.parsing.choice import parse_choice, read_choice

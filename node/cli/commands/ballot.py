@@ -24,10 +24,10 @@ from node.cli.actions.discussion.proposals import describe_vote_start
 from node.cli.actions.output import get_voter_reader
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import describe_offline_tellers, is_counting_stopped, wait_until
-from node.cli.commands._ballot_cast import cast
-from node.cli.commands._ballot_open import open_
-from node.cli.commands._ballot_votes import votes
 from node.cli.commands.remind import command as remind
+from node.cli.commands.subcommands._ballot_cast import cast
+from node.cli.commands.subcommands._ballot_open import open_
+from node.cli.commands.subcommands._ballot_votes import votes
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_json, print_lines, short_id

@@ -7,7 +7,7 @@ import click
 from node.api.schemas.seats import BranchLine
 from node.cli.actions.federation.federation_output import fetch_activity, show_federation
 from node.cli.actions.signing import connect_to_node, is_node_stopped
-from node.cli.commands._federation_start import start
+from node.cli.commands.subcommands._federation_start import start
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_tree
 
