@@ -31,6 +31,7 @@ def show_margin(visit: VisitDependency) -> Response[str]:
         margin=margin,
         rows=rows,
         can_tidy=can_tidy,
+        can_continue=not council.charter.chooses,
         revived=list_revived_links(visit, quiet) if can_tidy and quiet else [],
         needed_after=[compute_removal_threshold(council.charter, margin.members - number) for number in fewer],
         smallest=council.charter.size.min if len(quiet) > spare_places else None,
