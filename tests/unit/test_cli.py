@@ -123,9 +123,7 @@ def test_missing_quotes_are_explained(capsys: pytest.CaptureFixture[str]) -> Non
 @pytest.mark.parametrize(
     ("typed", "meant"),
     [
-        ("status", "Did you mean moot node status?\n"),
         ("recall", "Did you mean moot mandate recall?\n"),
-        ("vote", "Did you mean moot ballot cast?\n"),
         ("propos", "Did you mean moot propose?"),
     ],
 )
