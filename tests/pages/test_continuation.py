@@ -103,12 +103,14 @@ def continue_council(hill) -> None:
     expect(phone.get_by_role("navigation", name="Hill 2")).to_be_visible()
 
 
-def test_locked_federation_continues_in_ten_presses_for_each_commune(tmp_path, warm_moot, browser):
+def test_locked_federation_continues_in_ten_presses_for_each_commune(tmp_path, real_time_moot, browser):
     worlds = {name: found_commune(name, *PEOPLE[name], rules=[NEWEST_RULES]) for name in RESCUES}
     valley = lock_valley(worlds)
     with ExitStack() as stack:
         hill, *others = (
-            stack.enter_context(run_hall(tmp_path, warm_moot, browser, world, *([] if RESCUES[name] else [valley])))
+            stack.enter_context(
+                run_hall(tmp_path, real_time_moot, browser, world, *([] if RESCUES[name] else [valley]))
+            )
             for name, world in worlds.items()
         )
         presses, copying = continue_federation(hill, *others), 1

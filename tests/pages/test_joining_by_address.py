@@ -88,7 +88,7 @@ def found_in_browser(phones: Phones) -> list[PhoneOwner]:
 
 
 def test_a_delegate_joins_in_four_steps_and_votes_above(
-    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with ExitStack() as stack:
         node, here = stack.enter_context(run_empty_node(tmp_path / "hill"))
@@ -96,11 +96,11 @@ def test_a_delegate_joins_in_four_steps_and_votes_above(
         lea, *_ = members = found_in_browser(hill.phones)
         monkeypatch.setitem(PEOPLE, "Hill", members)
         dock = stack.enter_context(
-            run_commune(tmp_path, warm_moot, browser, "Dock", *PEOPLE["Dock"], rules=[NEWEST_RULES])
+            run_commune(tmp_path, real_time_moot, browser, "Dock", *PEOPLE["Dock"], rules=[NEWEST_RULES])
         )
         found_valley([dock, hill], offers=False)
 
-        laptop = stack.enter_context(open_laptop(tmp_path / "laptop", warm_moot))
+        laptop = stack.enter_context(open_laptop(tmp_path / "laptop", real_time_moot))
         home, address = laptop.home, hill.of(lea).url
         assert "can now sign for you in Hill" in laptop.join(address, lea.seed, lea.phone)
         client = home.client()

@@ -15,11 +15,11 @@ pytestmark = pytest.mark.long
 
 
 def test_laptop_and_phone_sign_again_after_a_new_key(
-    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:
     with (
-        run_commune(tmp_path, warm_moot, browser, "Hill", LEA, MAX, UMA, rules=[NEWEST_RULES]) as hill,
-        open_laptop(tmp_path / "laptop", warm_moot) as laptop,
+        run_commune(tmp_path, real_time_moot, browser, "Hill", LEA, MAX, UMA, rules=[NEWEST_RULES]) as hill,
+        open_laptop(tmp_path / "laptop", real_time_moot) as laptop,
     ):
         phone, home, address = hill.of(LEA), laptop.home, hill.phones.url
         laptop.join(address, LEA.seed, phone)
