@@ -121,11 +121,7 @@ def test_missing_quotes_are_explained(capsys: pytest.CaptureFixture[str]) -> Non
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("typed", "meant"),
-    [
-        ("recall", "Did you mean moot mandate recall?\n"),
-        ("propos", "Did you mean moot propose?"),
-    ],
+    ("typed", "meant"), [("recall", "Did you mean moot mandate recall?\n"), ("propos", "Did you mean moot propose?")]
 )
 def test_unknown_command_suggests_the_right_one(capsys: pytest.CaptureFixture[str], typed: str, meant: str) -> None:
     done = Moot(capsys)(typed)
