@@ -36,7 +36,7 @@ _CONFIRMATION = re.compile(r"(.* \[y/N\]: )(\w+)")
 _VOTE_PROMPT = "Your vote: "
 _ERASED_VOTE = re.compile(rf"(?m)^{_VOTE_PROMPT}.*\n\x1b\[\dA\r\x1b\[J")
 """Matches a secret vote that the command removes from the screen after it was typed."""
-_WAITING_TEXT = b" Waiting for it. "
+_WAITING_TEXT = b"Waiting for it. "
 _IDLE_POLLS = 10
 """The number of consecutive polls without output after which the clock runs faster."""
 _SIMPLE_COMMAND = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
@@ -150,7 +150,9 @@ class Terminal:
             text = _SUMMARY.sub("", text)
         # The guides show neither the prompts nor the waiting message, whose time varies.
         return re.sub(
-            r"(?m)^.*[Pp]assphrase.*: \n|^Again: \n|^Your 24 recovery words: .*\n|^.* Waiting for it\. .*\n", "", text
+            r"(?m)^.*[Pp]assphrase.*: \n|^Again: \n|^Your 24 recovery words: .*\n|^.*\n(  .*\n)*Waiting for it\. .*\n",
+            "",
+            text,
         )
 
     def close(self) -> None:

@@ -7,14 +7,12 @@ import sys
 from collections.abc import Callable
 from typing import TypeVar
 
-import click
-
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.status import describe_lacking_classes, is_short_of_shares
 from node.api.messages.tellers.tellers import describe_unreachable_tellers
 from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
 from node.api.schemas.log import ProgressAnswer
-from node.cli.terminal.formatting import clean_text, short_id
+from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.client import Client
 from node.errors import Refused
 from node.i18n.languages import TERMINAL_LANGUAGE
@@ -28,9 +26,7 @@ def announce_wait(get_message: Callable[[], str]) -> None:
     get_message: returns the message. It is only called if there is a terminal.
     """
     if sys.stderr.isatty():
-        click.echo(
-            f"{get_message().rstrip()} Waiting for it. To stop waiting, press Ctrl+C: nothing is lost.", err=True
-        )
+        print_notes([get_message().rstrip(), "Waiting for it. To stop waiting, press Ctrl+C: nothing is lost."])
 
 
 def make_timeout_refusal(missing: str, hint: str = "") -> Refused:
@@ -119,7 +115,7 @@ def wait_for_motion(
 
     def announce() -> None:
         announce_wait(
-            lambda: f"{describe_motion_status(fetch_motion(), no_say)} {describe_offline_tellers(client, path)}"
+            lambda: f"{describe_motion_status(fetch_motion(), no_say)}\n{describe_offline_tellers(client, path)}"
         )
 
     council = path.rpartition("/")[2]

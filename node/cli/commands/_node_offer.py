@@ -4,6 +4,7 @@ import click
 
 from node.cli.actions.stored_log import MAY_OFFER_NODE
 from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import print_notes
 from node.client import start
 
 
@@ -22,5 +23,5 @@ def offer_node(root: click.Context) -> bool:
     if not click.confirm("This needs Folkmoot to run here. Start it?", err=True):
         return False
     start(config)
-    click.echo("Folkmoot is running, and may need a moment to catch up. To stop it: moot node stop", err=True)
+    print_notes(["Folkmoot is running, and may need a moment to catch up. To stop it: moot node stop"])
     return True

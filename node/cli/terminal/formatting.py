@@ -24,6 +24,7 @@ _ID_PREFIX = "bafyrei"
 _SHORT_ID_LENGTH = 15
 _GAP = "  "
 _MIN_WRAPPED_WIDTH = 14
+_BELOW_BRANCHES = str.maketrans("├└─", "│  ")
 _ONE_LINE = str.maketrans(dict.fromkeys("\n\t\u2028\u2029", " "))
 # Characters that change the reading direction. A name that contains one can make a line appear to say something else.
 _BIDI_CONTROLS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
@@ -102,9 +103,9 @@ def style_text(text: str, stream: TextIO, **style: Any) -> str:
     return click.style(text, **style) if has_colour else text
 
 
-def terminal_width() -> int:
-    """Return how many columns stdout has. There is no limit in a pipe, or if the terminal does not tell its size."""
-    return get_terminal_size((sys.maxsize, 0)).columns if sys.stdout.isatty() else sys.maxsize
+def terminal_width(stream: TextIO | None = None) -> int:
+    """Return how many columns a stream has, by default stdout. A pipe or a terminal of unknown size has no limit."""
+    return get_terminal_size((sys.maxsize, 0)).columns if (stream or sys.stdout).isatty() else sys.maxsize
 
 
 def print_wrapped(lines: Iterable[str] | str, *, hang: int = 2, **style: Any) -> None:
@@ -113,12 +114,15 @@ def print_wrapped(lines: Iterable[str] | str, *, hang: int = 2, **style: Any) ->
     hang: by how many columns the rest of a line is indented further than its start.
     style: as for `style_text`.
     """
-    width = terminal_width()
-    for text in [lines] if isinstance(lines, str) else lines:
+    for part in _wrap_lines([lines] if isinstance(lines, str) else lines, terminal_width(), hang):
+        click.echo(style_text(part, sys.stdout, **style) if style else part)
+
+
+def _wrap_lines(texts: Iterable[str], width: int, hang: int) -> Iterator[str]:
+    for text in texts:
         for line in _strip_controls(text).split("\n"):
             margin = " " * (len(line) - len(line.lstrip(" ")) + hang)
-            for part in [line] if measure_width(line) <= width else wrap_text(line, width, margin):
-                click.echo(style_text(part, sys.stdout, **style) if style else part)
+            yield from [line] if measure_width(line) <= width else wrap_text(line, width, margin)
 
 
 def print_columns(rows: Sequence[Sequence[str]], headings: Sequence[str] = ()) -> None:
@@ -163,7 +167,8 @@ def _fit_columns(table: Sequence[Sequence[str]], limit: int) -> list[int] | None
 
 
 def _wrap_cell(cell: str, width: int) -> list[str]:
-    margin = " " * (len(cell) - len(cell.lstrip(" ")))
+    branches = cell[: len(cell) - len(cell.lstrip(" │├└─"))]
+    margin = branches.translate(_BELOW_BRANCHES)
     return [cell] if measure_width(cell) <= width else wrap_text(cell, width, margin)
 
 
@@ -192,7 +197,9 @@ def print_note_fields(fields: Mapping[str, str]) -> None:
     """Print labelled values to stderr, one on each line, with the values aligned."""
     width = max(map(len, fields), default=0) + 1
     for label, value in fields.items():
-        click.echo(f"{label + ':':<{width}} {style_text(clean_text(value), sys.stderr, bold=True)}", err=True)
+        parts = _wrap_lines([clean_text(value)], terminal_width(sys.stderr) - width - 1, hang=0)
+        for start, part in zip_longest([f"{label}:"], parts, fillvalue=""):
+            click.echo(f"{start:<{width}} {style_text(part, sys.stderr, bold=True)}", err=True)
 
 
 def _strip_controls(text: str) -> str:
@@ -262,9 +269,9 @@ def print_lines(lines: Iterable[str] | str) -> None:
 
 
 def print_notes(lines: Iterable[str]) -> None:
-    """Print lines to stderr, where they do not mix with a command's result."""
-    for line in lines:
-        click.echo(_strip_controls(line), err=True)
+    """Print lines to stderr, where they do not mix with a command's result. They are wrapped as in `print_wrapped`."""
+    for line in _wrap_lines(lines, terminal_width(sys.stderr), hang=2):
+        click.echo(line, err=True)
 
 
 def print_json(answer: "msgspec.Struct | Mapping[str, object]") -> None:

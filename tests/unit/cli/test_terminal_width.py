@@ -10,7 +10,14 @@ from pathlib import Path
 import pytest
 
 from node.api.schemas import CouncilLine
-from node.cli.terminal.formatting import print_columns, print_tree, print_wrapped, short_id
+from node.cli.terminal.formatting import (
+    print_columns,
+    print_note_fields,
+    print_notes,
+    print_tree,
+    print_wrapped,
+    short_id,
+)
 from node.cli.terminal.selection import format_council_argument
 from node.support.text_width import cut_text, measure_width, wrap_text
 from protocol.ids import format_operation_id
@@ -62,7 +69,11 @@ def test_a_pipe_has_no_width(capsys: pytest.CaptureFixture[str], monkeypatch: py
     monkeypatch.setenv("COLUMNS", "20")
     print_columns([[*ROWS[0], "", "last"]])
     print_wrapped(ROWS[0][1], bold=True)
-    assert capsys.readouterr().out.splitlines() == ["  ".join([*ROWS[0], "", "last"]), ROWS[0][1]]
+    print_notes([ROWS[0][1]])
+    print_note_fields({"Question": ROWS[0][1]})
+    out, errors = capsys.readouterr()
+    assert out.splitlines() == ["  ".join([*ROWS[0], "", "last"]), ROWS[0][1]]
+    assert errors.splitlines() == [ROWS[0][1], f"Question: {ROWS[0][1]}"]
 
 
 @pytest.mark.parametrize(
@@ -74,7 +85,8 @@ def test_a_command_is_never_cut_or_broken(command: str) -> None:
             print_wrapped(f"  To go on: {command}")
             print_columns([["Mill", f"To go on: {command}"]], ("council", "note"))
             print_tree([command], str, lambda _: [])
-        assert screen.getvalue().count(f"{command}\n") == 3
+            print_notes([f"To go on: {command}"])
+        assert screen.getvalue().count(f"{command}\n") == 4
 
 
 def test_wrapped_lines_stay_below_their_item() -> None:
@@ -82,6 +94,25 @@ def test_wrapped_lines_stay_below_their_item() -> None:
     with open_screen(12) as screen:
         print_tree(["Mill says yes", "Barn"], str, lambda _: [])
     assert screen.getvalue() == "├─ Mill says\n│  yes\n└─ Barn\n"
+
+
+def test_a_tree_in_a_table_keeps_its_branches() -> None:
+    with open_screen(19) as screen:
+        print_columns([["├─ Mill Street North", "12"], ["│  └─ The Old Bakery", "3"]])
+    assert screen.getvalue().splitlines() == ["├─ Mill Street   12", "│  North", "│  └─ The Old    3", "│     Bakery"]
+
+
+def test_a_long_title_cannot_imitate_a_line_of_the_summary() -> None:
+    with open_screen(26) as screen:
+        print_note_fields({"Question": "Shall we buy it? Answer: yes", "Answer": "no"})
+        print_notes(["    Shall we buy it today? Answer: yes"])
+    assert screen.getvalue().splitlines() == [
+        "Question: Shall we buy it?",
+        "          Answer: yes",
+        "Answer:   no",
+        "    Shall we buy it today?",
+        "      Answer: yes",
+    ]
 
 
 def test_a_hint_uses_only_names_that_are_unique_and_safe() -> None:

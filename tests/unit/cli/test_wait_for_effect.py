@@ -18,8 +18,17 @@ from tests.support.nodes.homes import PATIENCE, Home, open_service, run_in_threa
 ADA, BEN = Person("Ada"), Person("Ben")
 
 
+WAITING = "Waiting for it. To stop waiting, press Ctrl+C: nothing is lost."
+
+
+def read_lines(keyboard: int, count: int) -> list[str]:
+    with open(keyboard, encoding="utf-8", closefd=False) as screen:
+        return [screen.readline().rstrip() for _ in range(count)]
+
+
 @pytest.fixture
-def terminal() -> Iterator[tuple[int, IO[str]]]:
+def terminal(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[int, IO[str]]]:
+    monkeypatch.setenv("COLUMNS", "80")
     keyboard, screen = pty.openpty()
     with open(screen, "w", encoding="utf-8") as shown:
         yield keyboard, shown
@@ -31,11 +40,8 @@ def test_a_person_at_a_terminal_reads_why_the_command_waits(
 ) -> None:
     keyboard, shown = terminal
     monkeypatch.setattr(sys, "stderr", shown)
-    announce_wait(lambda: "1 of 2 so far.")
-    shown.flush()
-    assert (
-        os.read(keyboard, 200) == b"1 of 2 so far. Waiting for it. To stop waiting, press Ctrl+C: nothing is lost.\r\n"
-    )
+    announce_wait(lambda: "To follow it: moot endorse")
+    assert read_lines(keyboard, 2) == ["To follow it: moot endorse", WAITING]
 
 
 def test_no_command_waits_silently(
@@ -48,8 +54,7 @@ def test_no_command_waits_silently(
         assert (
             wait_until(node.home.client(), None, lambda: next(found), float(PATIENCE), "it is not here yet") == "here"
         )
-    shown.flush()
-    assert os.read(keyboard, 200).startswith(b"It is not here yet. Waiting for it. To stop waiting, press Ctrl+C")
+    assert read_lines(keyboard, 2) == ["It is not here yet.", WAITING]
 
 
 def test_waiting_ends_if_another_operation_had_the_same_effect(tmp_path: Path) -> None:

@@ -11,7 +11,6 @@ from collections.abc import Set
 from dataclasses import replace
 from typing import Annotated, Any, Final, TypeVar
 
-import click
 import msgspec
 
 from node.api.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
@@ -20,7 +19,7 @@ from node.cli.actions.members.device_passes import redeem_device_pass
 from node.cli.actions.signing import unlock_keys
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
-from node.cli.terminal.formatting import clean_text
+from node.cli.terminal.formatting import clean_text, print_notes
 from node.cli.terminal.passphrase import choose_passphrase
 from node.cli.terminal.recovery_input import read_person_seed
 from node.client import Client
@@ -80,7 +79,7 @@ def join_by_address(
         full = f"A council at {origin} allows you no more computers. On one of your others, remove one: moot node revoke PEERID"
         if not possible:
             raise Refused("pass-nodes", full)
-        click.echo(full, err=True)
+        print_notes([full])
     for membership in possible.values():
         _offer_device(origin, keys, membership)
     answers = []
@@ -92,10 +91,8 @@ def join_by_address(
             answer = redeem_device_pass(client, caller, device_pass)
         answers.append((device_pass.name, answer))
     if len(answers) < len(possible):
-        click.echo(
-            "Not all of your councils and groups there have confirmed this computer yet. Confirm it in each, and type this command again.",
-            err=True,
-        )
+        rest = "Not all of your councils and groups there have confirmed this computer yet. Confirm it in each, and type this command again."
+        print_notes([rest])
     return client, answers
 
 
@@ -185,7 +182,7 @@ def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: fl
         if time.monotonic() >= deadline:
             raise Refused("time", f"Stopped waiting. {status} Then type this command again.")
         if status != told:
-            click.echo(f"{status} Waiting for it. To stop waiting, press Ctrl+C: nothing is lost.", err=True)
+            print_notes([status, "Waiting for it. To stop waiting, press Ctrl+C: nothing is lost."])
             told = status
         time.sleep(max(0, min(_POLL_SECONDS, deadline - time.monotonic())))
 

@@ -26,8 +26,8 @@ from node.cli.terminal.formatting import (
     format_deadline,
     one_line,
     print_json,
-    print_lines,
     print_notes,
+    print_wrapped,
 )
 from node.cli.terminal.passphrase import is_passphrase_piped, read_line
 from node.cli.terminal.reader_language import terminal_reader
@@ -165,28 +165,28 @@ def cast(
     verb = "You changed your vote" if draft.revision else "You voted"
     on_behalf = "" if signer.seat is None else f" for {clean_text(signer.seat.council_name)}"
     choice_text = "" if answer.secret else f": {clean_text(format_choice(question, chosen))}"
-    print_lines(f"{verb}{on_behalf} in {quoted_title(answer.title)}{choice_text or '.'}")
+    print_wrapped(f"{verb}{on_behalf} in {quoted_title(answer.title)}{choice_text or '.'}")
     if signer.seat is not None and not is_node_stopped() and _is_split(signer):
-        return print_lines("Your council's new instructions do not count here at the moment. To see why: moot doctor")
+        return print_wrapped("Your council's new instructions do not count here at the moment. To see why: moot doctor")
     if signer.seat is not None and (warning := describe_ignored_vote(answer, signer.me.membership)):
-        return print_lines(warning)
+        return print_wrapped(warning)
     if draft.hidden:
-        print_lines(
+        print_wrapped(
             f"Until the end, only the counting {'computers' if answer.counting > 1 else 'computer'} can see it."
         )
     if is_node_stopped():
         deadline = format_deadline(answer.deadline)
-        return print_lines(f"Your vote is signed, but not sent. It has to reach the counting computer by {deadline}.")
+        return print_wrapped(f"Your vote is signed, but not sent. It has to reach the counting computer by {deadline}.")
     state = status.describe_ballot_status(answer, terminal_reader(signer.me.membership))
     if state.name != "sent" or not _is_offline(signer.client, answer):
-        return print_lines(clean_text(str(state)))
-    print_lines(
+        return print_wrapped(clean_text(str(state)))
+    print_wrapped(
         "Your vote is signed, but no other computer can be reached now. It is sent automatically as soon as there is a connection."
     )
-    print_lines(
+    print_wrapped(
         f"Or take it to another member's computer in a file before {format_deadline(answer.deadline)}: moot bundle write FILE -c {council_argument(signer.client, answer.council)}"
     )
-    return print_lines(clean_text(" ".join(state.more)))
+    return print_wrapped(clean_text(" ".join(state.more)))
 
 
 def _describe_terms(answer: BallotAnswer) -> dict[str, str]:
