@@ -44,6 +44,12 @@ def build_office(world, number=0):
     return {"kind": "office", "office": f"Cook {number}", "members": [world.council.id]}
 
 
+def open_ballot(world, person, **position):
+    body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
+    body |= {"deadline": world.clock + 3_600_000, "effect": build_office(world)}
+    return world.say(person, "ballot.open", body, texts=("Shall we?",), **position)
+
+
 def move_in_parallel(world, count):
     deps = tuple(world.council.heads())
     for number in range(count):
@@ -88,9 +94,7 @@ def simultaneous_assents(count):
 
 def simultaneous_votes(count, *, after_idle_act=False):
     world, people, start = found(count)
-    body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
-    body |= {"deadline": world.clock + 3_600_000, "effect": build_office(world)}
-    ballot = world.say(world.founder, "ballot.open", body, texts=("Shall we?",))
+    ballot = open_ballot(world, world.founder)
     run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 1)
     if after_idle_act:
         world.say(people[1], "member.return", {})
