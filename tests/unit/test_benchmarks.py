@@ -68,6 +68,7 @@ def list_items(value):
 
 
 @pytest.mark.long
+@pytest.mark.slow  # Some wait for minutes. At the end of a run, no other test would use that time.
 @pytest.mark.parametrize("name", list_benchmarks())
 def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name):
     """Each runs in a process of its own, since benchmarks change the garbage collector and the cores that they use."""
