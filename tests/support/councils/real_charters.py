@@ -18,7 +18,10 @@ FOUR_TELLERS = tuple(Teller(name) for name in ("barn", "mill", "forge", "school"
 
 
 class EarlyWitness(PunctualWitness):
-    """A teller's node that received everything long ago, so that it confirms votes at once."""
+    """A teller's node that received everything long ago, so that it confirms votes at once.
+
+    With a `PunctualWitness`, a teller never confirms them, and looks again every five seconds: slow in a long ballot.
+    """
 
     def received(self, operation: bytes) -> int | None:
         return 1

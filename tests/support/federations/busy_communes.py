@@ -7,8 +7,9 @@ from msgspec.structs import replace
 from node.api.messages.federation.answer_title import ANSWER_TITLE
 from node.api.queries.federation.answer_ballots import compute_answer_deadline
 from node.councils.voters_decide import build_voters_terms
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_setup_charter
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness, build_setup_charter
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation
 from tests.vectors.council_histories import run_tellers
@@ -36,6 +37,7 @@ class AskedCommunes:
         self.start = max(clock, *(one.world.clock for one in self.tiers))
         for one in self.tiers:
             one.world.clock = self.start
+            one.tellers = [TellerTasks(one.world.council, one.world.teller.seed, EarlyWitness())]
         self.text = self.valley.adopt()[1]
         self.question = self.valley.ask(self.text, deadline=self.start + 7 * DAY + HOUR)
         self.id = format_operation_id(self.question)

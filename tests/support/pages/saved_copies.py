@@ -4,8 +4,9 @@ from collections import defaultdict
 
 from protocol.codec import encode
 from protocol.council.teller_tasks.next_action import TellerTasks
-from tests.life.commune import DAY, ConfirmingWitness
+from tests.life.commune import DAY
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
+from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.small_councils import World
 from tests.vectors.council_histories import run_tellers
 
@@ -38,7 +39,7 @@ def build_council():
     admit_member(world, CLEO, [ADA, BEN])
     world.assent(BEN, move_text(world, "A bench"))
     assert world.epoch()
-    teller = [TellerTasks(world.council, world.teller.seed, ConfirmingWitness())]
+    teller = [TellerTasks(world.council, world.teller.seed, EarlyWitness())]
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
     ballot = world.say(ADA, "ballot.open", {"title": 0, "deadline": world.clock + 7 * DAY, **terms}, texts=("A pump?",))
     run_tellers(world, teller, 0)

@@ -13,12 +13,13 @@ from node.i18n.english import TERMINAL_LANGUAGE
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership, remove
+from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.small_councils import small_charter
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
 from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_asked import DAY, address, open_hall
 from tests.unit.web.pages.test_question import hear
-from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
+from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 OFFER, TAKEOVER = "/rules?voters=decide", "This ends the guarantee"
 
@@ -123,7 +124,7 @@ def test_seven_of_twelve_expel_someone(signers):
 @pytest.mark.parametrize(("voters", "hours", "wins"), [(3, 97, True), (2, 97, False), (3, 95, False)])
 def test_three_of_twelve_fill_an_office_in_four_days(voters, hours, wins):
     world, people = found_twelve(**build_voters_terms())
-    tellers, lasts = [TellerTasks(world.council, world.teller.seed, PunctualWitness())], hours * DAY // 24
+    tellers, lasts = [TellerTasks(world.council, world.teller.seed, EarlyWitness())], hours * DAY // 24
     effect = {"kind": "office", "office": "treasurer", "members": [membership(world, people[0])]}
     body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     body |= {"deadline": world.clock + lasts, "effect": effect}
