@@ -253,7 +253,8 @@ def test_output_to_a_full_disk_is_reported_in_one_sentence(home: Path) -> None:
     with Path("/dev/full").open("w") as full:
         done = subprocess.run(
             [Path(sys.executable).with_name("moot"), "key", "list", "--json"],
-            env={**os.environ, "MOOT_HOME": str(home)}, stdout=full, stderr=subprocess.PIPE, text=True, check=False,
+            env={**os.environ, "MOOT_HOME": str(home), "PYTHONUNBUFFERED": ""},
+            stdout=full, stderr=subprocess.PIPE, text=True, check=False,
         )  # fmt: skip
     assert (done.returncode, done.stderr.count("\n")) == (1, 1)
     assert done.stderr.startswith("moot: The disk is full.")
