@@ -19,6 +19,8 @@ from node.i18n.languages import TERMINAL_LANGUAGE
 
 _T = TypeVar("_T")
 
+HOW_TO_STOP = "Waiting for it. To stop waiting, press Ctrl+C: nothing is lost."
+
 
 def announce_wait(get_message: Callable[[], str]) -> None:
     """Tell the user what the command is waiting for, and how to stop waiting.
@@ -26,7 +28,7 @@ def announce_wait(get_message: Callable[[], str]) -> None:
     get_message: returns the message. It is only called if there is a terminal.
     """
     if sys.stderr.isatty():
-        print_notes([get_message().rstrip(), "Waiting for it. To stop waiting, press Ctrl+C: nothing is lost."])
+        print_notes([get_message().rstrip(), HOW_TO_STOP])
 
 
 def make_timeout_refusal(missing: str, hint: str = "") -> Refused:

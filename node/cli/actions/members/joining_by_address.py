@@ -17,6 +17,7 @@ from node.api.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
 from node.cli.actions.first_run import connect_or_start_node
 from node.cli.actions.members.device_passes import redeem_device_pass
 from node.cli.actions.signing import unlock_keys
+from node.cli.actions.wait_for_effect import HOW_TO_STOP
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import clean_text, print_notes
@@ -182,7 +183,7 @@ def _wait_for_passes(origin: str, keys: Secrets, councils: Set[str], seconds: fl
         if time.monotonic() >= deadline:
             raise Refused("time", f"Stopped waiting. {status} Then type this command again.")
         if status != told:
-            print_notes([status, "Waiting for it. To stop waiting, press Ctrl+C: nothing is lost."])
+            print_notes([status, HOW_TO_STOP])
             told = status
         time.sleep(max(0, min(_POLL_SECONDS, deadline - time.monotonic())))
 
