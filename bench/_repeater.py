@@ -1,6 +1,6 @@
 """A council with one teller, in which one member repeats an operation."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import Any, Final
 
@@ -49,6 +49,7 @@ class Repeater:
         self.effects: dict[str, Fields] = {}
         self.name, self._bodies = name, bodies
         self._needs: list[bytes] = []
+        self._base: list[bytes] = []
 
     @property
     def number(self) -> int:
@@ -119,6 +120,13 @@ class Repeater:
         self.written[name].append(self._insert(key, kind, body, needs, contents, is_alone=is_alone))
         return self.written[name][-1]
 
+    def write_at_once(self, names: Iterable[str]) -> None:
+        """Write these operations so that each builds only on the present log, and on what it refers to."""
+        self._base = list(self.council.heads())
+        for name in names:
+            self.write(name)
+        self._base = []
+
     def run_teller(self) -> None:
         """Insert all that the teller has to publish now."""
         while (action := self.teller.poll(self.world.clock)) is not None:
@@ -143,8 +151,8 @@ class Repeater:
         *,
         is_alone: bool,
     ) -> bytes:
-        dag, heads = self.council.dag, None if is_alone else self.council.draft(needs)
-        deps = sorted(heads.deps if isinstance(heads, Heads) else needs)
+        dag, heads = self.council.dag, None if is_alone or self._base else self.council.draft(needs)
+        deps = sorted(heads.deps if isinstance(heads, Heads) else {*needs, *([] if is_alone else self._base)})
         depth = 1 + max(dag.depth[dag.rows[dep]] for dep in deps)
         self.world.clock += 1
         refs = [[ref.sort, ref.hash, ref.size] for ref in map(Content.reference, contents)]

@@ -1,12 +1,22 @@
-"""Find the ballots on which a teller may have to act, without reading those that it declined or has no room for."""
+"""Find the ballots on which a teller may have to act, without reading all running ballots after each operation.
 
-from bisect import bisect_left, insort
-from collections.abc import Callable, Hashable
+Times such as `now` are in ms.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Hashable, Iterator
+from itertools import chain
+from typing import Final
+
+from sortedcontainers import SortedList, SortedSet
 
 from ..core import CoreCouncil
 from ..voting.ballot import Ballot
 
-__all__ = ["BallotQueues"]
+__all__ = ["MAX_MEMBER_BALLOTS", "BallotQueues"]
+
+MAX_MEMBER_BALLOTS: Final = 64
+"""The highest number of one member's open ballots that a teller accepts."""
 
 _Urgency = tuple[int, int, bytes]
 """A ballot's sort key, which ends with its id."""
@@ -26,34 +36,105 @@ class BallotQueues:
         get_urgency: Callable[[Ballot], _Urgency],
     ) -> None:
         self._council, self._key, self._get_holder, self._get_urgency = council, key, get_holder, get_urgency
-        self._read = self._replaced = 0
-        self._accepted: set[bytes] = set()  # By any teller, whom this one may have to join.
-        self._queues: dict[Hashable, list[_Urgency]] = {}
+        self._read = self._replaced = self._epoch = self._now = 0
         self._places: dict[bytes, tuple[Hashable, _Urgency]] = {}
+        self._accepted: dict[Hashable, set[bytes]] = defaultdict(set)  # By any teller, whom this one may have to join.
+        self._queues: dict[Hashable, SortedList[_Urgency]] = defaultdict(SortedList)  # Accepted by none.
+        self._offered: SortedSet[_Urgency] = SortedSet()  # The start of each queue, and all others unless suspended.
+        self._suspended: dict[bytes, int | None] = {}  # Until when.
+        self._alarms: SortedList[tuple[int, bytes]] = SortedList()
+
+    @property
+    def next_alarm(self) -> int | None:
+        """When the next suspension ends by itself, or None if none does."""
+        return self._alarms[0][0] if self._alarms else None
 
     def list_ballots(self, quota: int) -> list[Ballot]:
         """Return, in any order, those that a teller accepted, and the `quota` most urgent of each queue."""
-        box, replaced = self._council.box, self._council.head.replaced
-        if replaced != self._replaced:
-            self._read, self._replaced = 0, replaced
-        for id in set(box.changed[self._read :]):
-            self._update(id)
-        self._read = len(box.changed)
+        self._refresh(self._now)
         first = (id for queue in self._queues.values() for _, _, id in queue[:quota])
-        return [box.running[id] for id in (*self._accepted, *first)]
+        return [self._council.box.running[id] for id in chain(*self._accepted.values(), first)]
 
-    def _update(self, id: bytes) -> None:
-        self._accepted.discard(id)
-        if id in self._places:
-            holder, urgency = self._places.pop(id)
-            del self._queues[holder][bisect_left(self._queues[holder], urgency)]
-        ballot = self._council.box.running.get(id)
-        if ballot is None or self._key not in ballot.counting:
+    def iterate(self, now: int, is_promised: Callable[[Ballot], bool]) -> Iterator[Ballot]:
+        """Yield the ballots that this teller has to accept, decline or count, the earliest deadline first.
+
+        While a member has `MAX_MEMBER_BALLOTS` open ballots, her further ones are left out, so that she cannot delay
+        the ballots of other members.
+
+        is_promised: returns whether the teller has accepted a ballot, or follows others that have.
+        """
+        self._refresh(now)
+        unanswered: Counter[Hashable] = Counter()
+        full: set[Hashable] = set()
+        index = 0
+        while index < len(self._offered):
+            ballot = self._council.box.running[self._offered[index][2]]
+            holder, urgency = self._places[ballot.id]
+            if is_promised(ballot):
+                yield ballot
+            elif self._key not in ballot.declines and holder not in full:
+                unanswered[holder] += 1
+                if self._has_room(holder, unanswered[holder], is_promised):
+                    yield ballot
+                else:
+                    full.add(holder)
+            index = self._offered.bisect_right(urgency)  # The caller may have suspended the ballot.
+
+    def suspend(self, ballot: Ballot, until: int | None = None) -> None:
+        """Leave out a ballot that this teller has accepted, until the time `until` at the latest.
+
+        It returns after any operation about it, after an epoch, and if the clock is set back.
+        """
+        self._offered.remove(self._places[ballot.id][1])
+        self._suspended[ballot.id] = until
+        if until is not None:
+            self._alarms.add((until, ballot.id))
+
+    def _has_room(self, holder: Hashable, further: int, is_promised: Callable[[Ballot], bool]) -> bool:
+        """Return whether a holder's quota allows so many further open ballots."""
+        room, accepted = MAX_MEMBER_BALLOTS - further, self._accepted[holder]
+        ballots = (self._council.box.running[id] for id in accepted)
+        is_open = (self._now < ballot.current.deadline and is_promised(ballot) for ballot in ballots)
+        return len(accepted) <= room or sum(is_open) <= room
+
+    def _refresh(self, now: int) -> None:
+        box, head = self._council.box, self._council.head
+        changed = set(box.changed[self._read :])
+        if head.replaced != self._replaced:
+            changed |= box.running.keys()
+        if head.number != self._epoch or now < self._now:
+            changed |= self._suspended.keys()
+        changed.update(id for _, id in self._alarms[: self._alarms.bisect_left((now + 1, b""))])
+        self._read, self._replaced, self._epoch, self._now = len(box.changed), head.replaced, head.number, now
+        for id in changed:
+            if id in self._places:
+                self._remove(id)
+            if id in box.running:
+                self._add(box.running[id])
+
+    def _remove(self, id: bytes) -> None:
+        holder, urgency = self._places.pop(id)
+        self._offered.discard(urgency)
+        if (until := self._suspended.pop(id, None)) is not None:
+            self._alarms.remove((until, id))
+        if id in self._accepted[holder]:
+            self._accepted[holder].remove(id)
+        else:
+            queue = self._queues[holder]
+            queue.remove(urgency)
+            self._offered.update(queue[MAX_MEMBER_BALLOTS - 1 : MAX_MEMBER_BALLOTS])
+
+    def _add(self, ballot: Ballot) -> None:
+        if self._key not in ballot.counting or (not ballot.accepts and self._key in ballot.declines):
             return
         if ballot.secret and ballot.epoch < self._replaced:
             return  # The votes of a void ballot are not decrypted.
+        holder, urgency = self._places[ballot.id] = self._get_holder(ballot), self._get_urgency(ballot)
+        self._offered.add(urgency)
         if ballot.accepts:
-            self._accepted.add(id)
-        elif self._key not in ballot.declines:
-            holder, urgency = self._places[id] = self._get_holder(ballot), self._get_urgency(ballot)
-            insort(self._queues.setdefault(holder, []), urgency)
+            self._accepted[holder].add(ballot.id)
+        else:
+            queue = self._queues[holder]
+            queue.add(urgency)
+            if len(queue) > MAX_MEMBER_BALLOTS:
+                self._offered.remove(max(urgency, queue[MAX_MEMBER_BALLOTS]))
