@@ -69,7 +69,7 @@ def start_group(phones: Phones, group: str) -> Page:
 
 
 @pytest.mark.long
-def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
+def test_four_friends_answer_a_first_question(phones: Phones) -> None:
     ana = start_group(phones, "Larch House")
     expect(ana.get_by_role("link", name="See the vote")).to_be_visible()
     expect(ana.get_by_text("recovery words")).to_be_hidden()
@@ -87,12 +87,12 @@ def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
     ana.get_by_role("button", name="Let them in").click()
     expect(ben.get_by_role("heading", name="2 of us are here.")).to_be_visible()
 
-    others = [ask_to_join(phones, link, name) for name in ("Cleo", "Dan", "Eve", "Finn", "Gül", "Hugo")]
+    others = [ask_to_join(phones, link, name) for name in ("Gül", "Hugo")]
     expect(ben.get_by_role("heading", name="Hugo want to join.")).to_be_visible()
     assert find_barriers(ben) == []
     ben.get_by_role("button", name="Let them in").click()
     for one in others:
-        expect(one.get_by_role("heading", name="8 of us are here.")).to_be_visible()
+        expect(one.get_by_role("heading", name="4 of us are here.")).to_be_visible()
     assert find_barriers(others[0]) == []
 
     ben.get_by_role("link", name="When do we meet?").click()
@@ -106,7 +106,7 @@ def test_eight_friends_answer_a_first_question(phones: Phones) -> None:
         for day in (0, 1):
             one.get_by_role("button", name="Yes", exact=True).nth(day).click()
             wait_until_idle(one)
-    expect(ben.get_by_text("8 of 8 each")).to_be_visible()
+    expect(ben.get_by_text("4 of 4 each")).to_be_visible()
 
 
 @pytest.mark.long

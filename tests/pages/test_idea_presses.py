@@ -19,6 +19,7 @@ from tests.pages.halls import (
     admit_member,
     find_barriers,
     run_hall,
+    set_page_hidden,
     wait_until_idle,
 )
 from tests.pages.test_offline import wait_until_cached
@@ -39,6 +40,10 @@ class IdeaPressCounter(CountingPhone):
         before = self.presses
         self.starts()
         self.presses = before
+
+    def rests(self) -> None:
+        """Put the phone away until it opens another page, so that it does not load each change meanwhile."""
+        set_page_hidden(self.phone, away=True)
 
     def type(self, label: str, text: str) -> None:
         super().type(label, text)
@@ -90,12 +95,15 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(
             return IdeaPressCounter(phones.of(who, fresh=True, viewport=PHONE, service_workers=workers), house.path)
 
         ada, ben, cleo, dora, emil, finn, gul, hugo = everyone = [neighbour(number) for number in range(8)]
+        for one in everyone:
+            one.rests()
         ada.opens()
         ada.new()
         ada.type("Ask a quick question", QUESTION)  # the form guesses that it asks for ideas
         ada.type("What do you suggest?", "Quiet after ten")
         ada.press(ada.button("Ask"))
         expect(ada.phone.get_by_role("heading", name=QUESTION)).to_be_visible()
+        ada.rests()
 
         # Ben objects, says why, and adds an idea of his own.
         ben.opens()
@@ -105,6 +113,7 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(
         ben.press(find_answer(ben.phone).get_by_role("button", name="Send reason"))
         expect(find_answer(ben.phone).get_by_label("Why could you not accept")).to_have_count(0)
         assert find_barriers(ben.phone) == []
+        ben.rests()
 
         # Cleo has no connection. What she adds and answers waits on her phone.
         cleo.opens()
@@ -116,11 +125,14 @@ def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(
         cleo.phone.context.set_offline(False)
         cleo.opens()
         expect(cleo.phone.locator("#answered")).to_contain_text(QUESTION)
+        cleo.rests()
 
         for one in (dora, emil, finn, gul, hugo):
             one.opens()
             one.answers(("Felt under all chairs", "Yes"))
             expect(find_answer(one.phone)).to_contain_text("Yes: Felt under all chairs")
+            if one is not hugo:
+                one.rests()
         assert find_barriers(hugo.phone) == []
         ada.opens()
         ada.answers()

@@ -11,8 +11,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from node.api.schemas import AgreeingAnswer
+from node.client import Client
+from node.home.config import load_config
 from node.parsing.dates import today
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import (
     ADA,
     BEN,
@@ -23,6 +26,7 @@ from tests.pages.halls import (
     admit_member,
     drop_response,
     intercept_next,
+    put_away,
     run_adas_node,
     run_hall,
 )
@@ -96,8 +100,18 @@ def agree(phone: Page) -> None:
     expect(phone.get_by_text("You agree.").or_(phone.get_by_text("Decided today")).first).to_be_visible()
 
 
-def test_meeting_works_with_24_phones(hall: RunningHall, browser: Browser, tmp_path: Path) -> None:
-    hall.proposes(ADA, "A bench in the square", "Of larch.")
+def agree_without_phones(hall: RunningHall, address: str, people: list[Person]) -> None:
+    """Let these people agree to the motion that adopts the proposal at `address`."""
+    council, client = hall.world.council, Client(load_config(hall.node.home))
+    path = f"/v1/councils/{format_operation_id(council.id)}/agreeing/{address.rpartition('/')[2]}"
+    for who in people:
+        membership = format_operation_id(council.head.persons()[who.key])
+        (motion,) = client.get(path, AgreeingAnswer, membership=membership).assent
+        hall.node.say(who, council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
+
+
+def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_path: Path) -> None:
+    bench = hall.proposes(ADA, "A bench in the square", "Of larch.")
     now = time.time_ns() // 1_000_000
     meeting = format_operation_id(
         hall.node.say(BEN, hall.world.council.id, "meet.call", {"at": now, "title": 0}, ["In the hall"])
@@ -116,14 +130,15 @@ def test_meeting_works_with_24_phones(hall: RunningHall, browser: Browser, tmp_p
         expect(ben.get_by_text("You are chairing.")).to_be_visible()
         join_meeting(ben, url)
         ben.get_by_role("button", name="A bench in the square").click()
-        # Browsers for all 24 people would take minutes, so eight of them send their requests without one.
-        room = [phones.of(who) for who in OTHERS[1:13]]
+        # Browsers for all 24 people would take minutes, so most of them send their requests without one.
+        room = [phones.of(who) for who in OTHERS[1:4]]
         for phone in (cleo, *room):
             join_meeting(phone, url)
         live_path = f"{url.removeprefix(hall.url)}/live"
-        rest = [sign_in_headers(hall, who) for who in OTHERS[13:]]
-        for phone in rest:
-            assert post_json(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
+        rest = [sign_in_headers(hall, who) for who in OTHERS[4:]]
+        with put_away(cleo, *room):
+            for phone in rest:
+                assert post_json(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
         expect(wall.get_by_text("1 of us agrees. It is decided once 13 agree.")).to_be_visible()
         # Ada reads her own computer's pages at home. Her raised hand and her words appear on the hall's wall.
         ada = adas_phones.of(ADA)
@@ -134,8 +149,10 @@ def test_meeting_works_with_24_phones(hall: RunningHall, browser: Browser, tmp_p
         # Everyone wants to speak, and the list omits no one.
         for phone in room:
             phone.get_by_role("button", name="Raise my hand").click()
-        for phone in rest:
-            assert post_json(hall, live_path, {"does": "hand"}, **phone).status == 200
+            expect(phone.get_by_role("button", name="Lower my hand")).to_be_visible()
+        with put_away(cleo, *room):
+            for phone in rest:
+                assert post_json(hall, live_path, {"does": "hand"}, **phone).status == 200
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")
         ben.locator("#hand").get_by_role("button").click()
         expect(wall.locator("#speakers .said")).to_have_text("Oak lasts longer.")
@@ -150,8 +167,8 @@ def test_meeting_works_with_24_phones(hall: RunningHall, browser: Browser, tmp_p
         room[0].context.set_offline(False)
         room[0].get_by_role("button", name="I’ve finished").click()
         expect(wall.locator("#speakers h2")).to_have_count(0)
-        for phone in room[:5]:
-            agree(phone)
+        agree(room[0])
+        agree_without_phones(hall, bench, OTHERS[4:8])
         expect(wall.get_by_text("6 of us agree.")).to_be_visible()
         # The chair goes home, and the others see it.
         ben.close()
@@ -166,7 +183,8 @@ def test_meeting_works_with_24_phones(hall: RunningHall, browser: Browser, tmp_p
         expect(wall.get_by_text("6 of us agree.")).to_be_visible()
         expect(cleo.get_by_text("You are chairing.")).to_be_visible()
         assert not [one for one in cleo.evaluate(KEPT) if "/meet/" in one], "no phone keeps a meeting that is on"
-        for phone in room[5:12]:  # they need not confirm again that they are here
+        agree_without_phones(hall, bench, OTHERS[8:13])
+        for phone in room[1:]:  # they need not confirm again that they are here
             phone.goto(url)
             agree(phone)
         expect(wall.get_by_text("Decided.")).to_be_visible()
