@@ -1,4 +1,4 @@
-# One job for each part of .ci/run. After a change, check this file with actionlint.
+# One job for each part of .ci/run, with the long tests divided. After a change, check this file with actionlint.
 name: CI
 
 on:
