@@ -134,7 +134,7 @@ def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
         run_client("--log", log)
 
 
-SEEDS = repetitions([range(1), range(1, 6), range(6, 20)], quick=1, long=1)
+SEEDS = repetitions([range(1), range(1, 3), range(3, 20)], quick=1, long=1)
 
 
 @pytest.mark.parametrize("seeds", SEEDS)

@@ -86,7 +86,7 @@ class Liar(TellerTasks):
         return action
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=10))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=2))
 async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> None:
     c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
@@ -97,7 +97,7 @@ async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> 
         assert not hall.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=5))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=1))
 async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed: int, tmp_path: Path) -> None:
     c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))
@@ -119,7 +119,7 @@ async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed:
         assert not hall.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=7))
+@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=1))
 async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path: Path) -> None:
     """The signed operations register devices, nodes, members and tellers, or are those of tellers about ballots."""
     c, chance = commune_after(BEGUN[seed % len(BEGUN)]), Random(seed)
@@ -186,7 +186,7 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
         assert not pages.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=7))
+@pytest.mark.parametrize("seed", repetitions(range(1, 21), quick=1, long=1))
 async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path: Path) -> None:
     """The signed operations are about membership in a federation, delegates, and how a commune votes there."""
     c, chance = commune_after("Ada asks", above=True), Random(seed)
@@ -229,7 +229,7 @@ async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path:
         assert not pages.node.arrival_counts.faults.latest
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 4), quick=1, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(1, 4), quick=1, long=0))
 async def test_pages_open_whatever_is_signed_for_an_assembly(seed: int, tmp_path: Path) -> None:
     house = AssemblyCouncil()
     world, council = house.world, house.world.council

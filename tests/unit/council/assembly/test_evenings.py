@@ -27,6 +27,7 @@ from tests.support.assemblies.assembly_certificates import certify, make_lookup
 from tests.support.assemblies.assembly_evenings import AssemblyEvening, count_in_another_order
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.support.councils.operation_delivery import comparable_state
+from tests.support.harness.repetitions import repetitions
 
 CALL = "-21 18:00 Ana calls accounts=ordinary statutes=statutes board=choice"
 
@@ -69,15 +70,24 @@ def read_stories(name: str) -> list[Story]:
     return [read_story(line) for line in lines[lines.index("|---|---|---|") + 1 :] if line]
 
 
+def divide_plays(plays: dict[str, tuple[Any, ...]]) -> Iterator[Any]:
+    """Yield the parameters of one story's plays, given by their names. CI runs the first two."""
+    for one, (name, play) in zip(repetitions(plays, quick=1, long=1), plays.items(), strict=True):
+        yield pytest.param(*play, marks=one.marks, id=name)
+
+
 def list_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers, under both kinds of call in turn. All but one are long tests."""
+    """Yield each story with each number of tellers. Its first two plays have both kinds of call."""
     for number, story in enumerate(read_stories("evenings.md")):
         profiles = story.profiles * 2 if len(story.profiles) == 1 else story.profiles
+        plays = []
         for index, profile in enumerate(profiles):
             kind = AssemblyEvening if (number // 3 + index) % 2 else ConvenedEvening
-            marks = () if index == number % len(profiles) else pytest.mark.long
-            name = f"{story.title} ({profile}, {kind.version})"
-            yield pytest.param(story, kind, profile, number + index, marks=marks, id=name)
+            plays.append((f"{story.title} ({profile}, {kind.version})", (story, kind, profile, number + index)))
+        first = plays.pop(number % len(plays))
+        plays.reverse()  # The second play has as many tellers as possible.
+        plays.sort(key=lambda play: play[1][1] is first[1][1])
+        yield from divide_plays(dict([first, *plays]))
 
 
 @pytest.mark.slow
@@ -96,14 +106,17 @@ def test_each_story_has_its_expected_results(
 
 
 def list_convened_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers, and with many and few epochs. All but one are long tests."""
+    """Yield each story with each number of tellers, and with many and few epochs. Its first two plays differ in both."""
     for number, story in enumerate(read_stories("convened.md")):
-        plays = [(profile, lazy) for profile in story.profiles for lazy in (False, True)[: 2 - story.prompt]]
-        for index, (profile, lazy) in enumerate(plays):
-            is_quick = index == (0 if story.prompt else number % 2)
-            marks = () if is_quick else pytest.mark.long
-            name = f"{story.title} ({profile}, {'few' if lazy else 'many'} epochs)"
-            yield pytest.param(story, profile, lazy, number + index, marks=marks, id=name)
+        ways = [(profile, lazy) for profile in story.profiles for lazy in (False, True)[: 2 - story.prompt]]
+        plays = [
+            (f"{story.title} ({profile}, {'few' if lazy else 'many'} epochs)", (story, profile, lazy, number + index))
+            for index, (profile, lazy) in enumerate(ways)
+        ]
+        first = plays.pop(0 if story.prompt else number % 2)
+        others = plays[:: -1 if number // 2 % 2 else 1]
+        others.sort(key=lambda play: (play[1][2] == first[1][2], play[1][1] == first[1][1]))
+        yield from divide_plays(dict([first, *others]))
 
 
 @pytest.mark.slow
