@@ -24,6 +24,7 @@ def _shared_councils():
     prepare.cache_clear()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", repetitions([range(6), range(6, 100), range(100, 500)], quick=1, long=1), ids=str)
 def test_no_plot_breaks_a_law(seeds):
     broken = [outcome.describe() for outcome in map(play, seeds) if outcome.broken]

@@ -5,6 +5,8 @@ Assents cannot be reused, hoarded or stolen.
 
 from typing import Any
 
+import pytest
+
 from protocol.council.epoch.conclusion import MAX_LAPSES
 from protocol.council.epoch.record import ComposedEpoch
 from protocol.council.operation_outcomes import InsertedOperation
@@ -182,6 +184,7 @@ def test_one_member_cannot_make_a_motion_lapse() -> None:
     assert eve.key not in world.council.head.persons()
 
 
+@pytest.mark.slow
 def test_many_old_motions_lapse_over_several_epochs(rules: Rules) -> None:
     """One member writes more motions than can lapse with one signed change of the council; the rest lapse with later
     ones.

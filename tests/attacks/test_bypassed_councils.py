@@ -61,6 +61,7 @@ def test_tellers_decline_a_ballot_from_before_a_seat_was_restored():
     assert valley.endorse(text)["kind"] == "in-force"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("share", "people", "is_enough"),
     [((3, 4), 1, False), ((2, 3), 3, False), ((2, 3), 2, True)],

@@ -115,6 +115,7 @@ def test_a_wrong_proposal_only_uses_up_the_liars_own_round():
     assert has_cashier(network)
 
 
+@pytest.mark.slow
 def test_a_teller_cannot_keep_an_instruction_out_by_delaying_its_epoch():
     """The instruction reaches the common council twenty hours before the deadline."""
     parent, (child, people) = found_parent(halls=4), found_test_commune("mill")
@@ -164,6 +165,7 @@ def decide_under_heads(network, people, count):
     return heads
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("liars_round", "heads"), [(0, MAX_DEPS - 3), (0, MAX_DEPS + 1), (1, MAX_DEPS)])
 def test_many_heads_do_not_stop_three_tellers(liars_round, heads):
     network, people = start_network(liars_round)
@@ -172,6 +174,7 @@ def test_many_heads_do_not_stop_three_tellers(liars_round, heads):
     assert has_cashier(network)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("heads", [MAX_DEPS, MAX_DEPS + 1])
 def test_tellers_only_agree_on_an_epoch_that_fits_into_an_operation(heads):
     """They could never publish another one, nor agree again."""

@@ -61,6 +61,7 @@ class Draw:
         return [close.nonce for close in self.ballot.current.closes_of(record["value"])]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["sortition/1", "approval/1"])
 def test_a_teller_cannot_choose_who_wins_a_lot_or_a_tie(rule):
     draw = Draw(rule)

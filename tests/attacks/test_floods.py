@@ -70,6 +70,7 @@ def make_casts(world: World, count: int) -> list[Envelope]:
     return draft_copies(world, count, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("flood", [make_erasures, make_casts])
 def test_work_grows_linearly_with_repeated_operations(flood: Flood) -> None:
     def count_steps(count: int) -> int:
@@ -85,6 +86,7 @@ def test_work_grows_linearly_with_repeated_operations(flood: Flood) -> None:
     assert count_steps(240) < 2.5 * count_steps(120)
 
 
+@pytest.mark.slow
 def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> None:
     def count_steps(count: int) -> int:
         world, _ = found_with_members("Eve")
@@ -106,6 +108,7 @@ def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> No
 # --- blocking other members -------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_many_parallel_operations_do_not_prevent_a_decision(rules: Rules) -> None:
     """An operation can build on a limited number of the latest ones, the deepest in the log. Eve makes sure that these
     are always her own.
@@ -136,6 +139,7 @@ def test_many_parallel_operations_do_not_prevent_a_decision(rules: Rules) -> Non
     assert eve_id not in world.council.head.members
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("halls", [1, 4])
 def test_assents_beyond_the_dependency_limit_are_merged_before_the_epoch(halls: int) -> None:
     thresholds = {"admission": ["at_least", 1, 500], "adoption": ["at_least", 1, 1]}
@@ -162,6 +166,7 @@ def test_assents_beyond_the_dependency_limit_are_merged_before_the_epoch(halls: 
     assert [effect["kind"] for effect in record.effects] == ["office"]
 
 
+@pytest.mark.slow
 def test_a_member_with_too_many_ballots_does_not_delay_others() -> None:
     world, (ada, _) = found_with_members("Eve", durations={"notice": 0, "discussion": 0})
     teller = TellerTasks(world.council, world.teller.seed, StubTellerEnvironment())

@@ -53,6 +53,7 @@ def assert_takeover_fails(street, effect, *needs):
     assert read_alarm(street.council) == ([], False)
 
 
+@pytest.mark.slow
 def test_a_former_teller_and_two_of_six_cannot_remove_a_member(rules):
     street = GrownStreet(rules=rules.version)
     assert_takeover_fails(street, street.build_removal())
@@ -129,6 +130,7 @@ def test_one_teller_cannot_void_the_members_signatures_with_epochs_that_omit_the
     assert collect_prevotes(street, record) == {NIL_VALUE if is_forged else record.digest}
 
 
+@pytest.mark.slow
 def test_a_former_tellers_lot_raises_the_alarm_but_does_not_stop_the_council(rules):
     street = GrownStreet(rules=rules.version)
     effect = {"kind": "elect", "office": "Jester", "candidates": [street.council.id]}

@@ -49,6 +49,7 @@ def test_nothing_that_binds_the_councils_changes_before_they_are_asked():
     assert {key for key in {*before, *after} if before.get(key) != after.get(key)} == {"epoch", "pending", "carried"}
 
 
+@pytest.mark.slow
 def test_delegates_cannot_suspend_or_remove_the_councils_that_refuse():
     valley, answers = DelegateFederation(*FIVE), {0: "yes", 1: "yes", 2: "no", 3: "no", 4: "no"}
     ballot = valley.ask(valley.adopt()[1])
@@ -65,6 +66,7 @@ def test_one_of_two_councils_cannot_remove_the_other_against_its_will():
     assert valley.enact(removal)["kind"] == "remove"
 
 
+@pytest.mark.slow
 def test_two_dead_councils_of_five_cannot_block_their_suspension():
     rule, alive = {"threshold": ["at_least", 2, 3], "notice": 0}, dict.fromkeys(range(3), "yes")
     valley = DelegateFederation(*FIVE, endorsement=rule)

@@ -14,6 +14,7 @@ def found(size):
     return Street(small_charter(), size)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("requests", [2, 3])
 def test_a_founders_ballot_does_not_outlast_a_majority_of_later_members(rules, requests):
     street = found(1)

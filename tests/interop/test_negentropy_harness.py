@@ -90,6 +90,7 @@ def test_two_harnesses_find_the_difference(tmp_path: Path, frame_limits: tuple[i
         assert found == {"have": ids(range(1000)), "need": ids(range(3000, 3300))}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("said", "complaint"),
     [

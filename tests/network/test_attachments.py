@@ -106,6 +106,7 @@ async def test_interrupted_attachment_resumes_where_it_stopped(tmp_path: Path, f
         assert not begun
 
 
+@pytest.mark.slow
 async def test_late_attachment_is_forwarded_at_once(tmp_path: Path) -> None:
     """A member writes an operation whose attachment reaches Ada's node later than the operation itself.
 

@@ -20,6 +20,7 @@ from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_
 pytestmark = pytest.mark.trio
 
 
+@pytest.mark.slow
 async def test_decision_is_delivered_down_council_by_council(tmp_path: Path) -> None:
     tower = CouncilChain(ChainLevel("valley"), ChainLevel("town"), ChainLevel("mill"))
     valley, town, mill = tower.floors

@@ -60,6 +60,7 @@ def get_applied_epoch(node: Node, parent: World, at: bytes) -> int:
     return council_at(node, parent.council.id).head.seats[at].number
 
 
+@pytest.mark.slow
 async def test_any_node_of_the_commune_delivers_old_decisions(tmp_path: Path) -> None:
     parent, child, people, seat_id = build_valley()
     for number in range(MAX_CARRIED + 1):
@@ -207,6 +208,7 @@ async def test_parent_log_is_fetched_once_the_council_has_a_seat(tmp_path: Path)
             await wait_until_in_sync(parent.council.id, hall, ada)
 
 
+@pytest.mark.slow
 async def test_departed_commune_loses_access(tmp_path: Path) -> None:
     parent, child, people, seat_id = build_valley()
     decide(child, people, {"kind": "part", "parent": parent.council.id})

@@ -86,6 +86,7 @@ async def test_message_from_three_peers_is_delivered_once() -> None:
         assert (await anext(last))[1] == b"second"
 
 
+@pytest.mark.slow
 async def test_subscription_during_the_greeting_is_announced(monkeypatch: pytest.MonkeyPatch) -> None:
     """The unpatched libp2p library leaves such a topic out of the greeting.
 
@@ -159,6 +160,7 @@ async def test_the_first_message_after_a_restart_arrives(monkeypatch: pytest.Mon
                 await client.disconnect(server.peer)
 
 
+@pytest.mark.slow
 async def test_a_burst_is_not_dropped() -> None:
     """The unpatched libp2p library has queues of 32 messages and silently drops the others."""
     async with run_host_pair(gossip=True) as (server, client):
@@ -247,6 +249,7 @@ async def test_gossip_can_begin_after_the_connection() -> None:
         assert await anext(ours) == (client.peer, b"than never")
 
 
+@pytest.mark.slow
 async def test_mesh_is_maintained_every_second(monkeypatch: pytest.MonkeyPatch) -> None:
     """Unpatched libp2p replaces lost mesh peers only every two minutes, and the node receives nothing until then.
 
@@ -303,6 +306,7 @@ async def gossip_as(muxer: Muxer, *messages: rpc_pb2.RPC) -> None:
     await send_on_stream(muxer, MESHSUB, b"".join(encode_varint_prefixed(rpc.SerializeToString()) for rpc in messages))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rpc", signed_nonsense())
 async def test_malformed_gossip_does_not_stop_the_host(rpc: rpc_pb2.RPC) -> None:
     async with run_host_pair(gossip=True) as (server, client):

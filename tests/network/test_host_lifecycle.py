@@ -88,6 +88,7 @@ async def test_host_ends_quietly_under_load(caplog: pytest.LogCaptureFixture) ->
     assert not [record for record in ours if record.levelno >= logging.ERROR]
 
 
+@pytest.mark.slow
 async def test_fault_within_the_library_does_not_stop_the_host(caplog: pytest.LogCaptureFixture) -> None:
     """In the unpatched libp2p library, an exception in any task ends the host."""
     starts: list[int] = []

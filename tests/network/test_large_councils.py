@@ -176,6 +176,7 @@ async def test_node_that_lacks_the_council_takes_no_place_of_a_neighbour(tmp_pat
         assert list(keeper.compute_plan().neighbours) == [village.node(m) for m in (empty, *others[:NEIGHBOURS])]
 
 
+@pytest.mark.slow
 async def test_one_differing_clock_is_compared_with_the_others(tmp_path: Path) -> None:
     village, ahead = build_village(), 0
     async with (

@@ -53,6 +53,7 @@ def header(kind: int, flags: int, stream: int, length: int) -> bytes:
     return struct.pack(YAMUX_HEADER_FORMAT, 0, kind, flags, stream, length)
 
 
+@pytest.mark.slow
 async def test_host_survives_300_garbage_connections() -> None:
     beginnings = [
         b"",
@@ -84,6 +85,7 @@ async def test_oversized_message_before_the_handshake_is_not_read() -> None:
             pass  # the connection ends at once, long before the time limit of the handshake
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "data",
     [
@@ -123,6 +125,7 @@ async def assert_survives_frames(server: Host, client: Host, *frames: bytes) -> 
         assert await request_echo(client, server.peer) == b"are you there?"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "frames",
     [
@@ -201,6 +204,7 @@ async def test_peer_that_fills_many_streams_is_dropped() -> None:
             await wait_for_peer_event(events, Disconnected, INTRUDER)
 
 
+@pytest.mark.slow
 async def test_connection_that_accepts_no_data_is_closed() -> None:
     """Otherwise a peer that stops reading would forever block every task that writes to it."""
     async with run_hosts(host_settings(1, write_timeout=0.1)) as (server,):
@@ -253,6 +257,7 @@ async def test_peer_that_answers_pings_stays_connected() -> None:
         assert not muxer.is_closed
 
 
+@pytest.mark.slow
 async def test_cancelled_write_does_not_break_the_connection() -> None:
     """In the unpatched libp2p library, a write that is cancelled at the wrong moment breaks every stream.
 

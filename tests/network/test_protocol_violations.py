@@ -58,6 +58,7 @@ async def test_peer_that_follows_the_protocol_is_served(tmp_path: Path) -> None:
         assert decode_frame(data) == EndOfOperations()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("frames", "rule"),
     [

@@ -70,6 +70,7 @@ def get_epoch_number(node: Node, world: World) -> int:
     return node.service.get_council(world.council.id).head.number
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize("disk", [False, True])
 async def test_restored_teller_signs_nothing_before_it_has_its_latest_epochs(tmp_path: Path, disk: bool) -> None:
@@ -193,6 +194,7 @@ async def test_newer_copy_is_detected_although_its_existence_was_denied(tmp_path
                 await settled(hall, lambda: not hall.teller.is_waiting_for_administrator(council))
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize("hasty", [False, True])
 async def test_copy_made_before_a_change_of_tellers_joins_the_council(tmp_path: Path, hasty: bool) -> None:

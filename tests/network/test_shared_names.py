@@ -181,6 +181,7 @@ async def test_silent_name_is_dropped_after_thirty_days_if_another_way_works(tmp
         await wait_for_names(ben)
 
 
+@pytest.mark.slow
 async def test_member_gets_two_names_tried_at_public_addresses_and_a_stranger_none(tmp_path, world, monkeypatch):
     sender, attempts = trio.open_memory_channel(1000)
 
@@ -248,6 +249,7 @@ async def test_last_offers_of_a_lost_computer_do_not_keep_out_a_new_name(tmp_pat
             pass
 
 
+@pytest.mark.slow
 async def test_offered_gate_cannot_make_a_keeper_open_connections_without_limit(tmp_path, world, monkeypatch):
     async def hang(host, port):
         await trio.sleep_forever()

@@ -101,6 +101,7 @@ async def test_nodes_sync_after_a_partition(tmp_path: Path) -> None:
             await wait_until_in_sync(id, ada, ben, operations=len(world.said) + 80)
 
 
+@pytest.mark.slow
 async def test_new_operations_reach_all_connected_nodes(tmp_path: Path) -> None:
     world = council_of(ADA, BEN, CLEO)
     id = world.council.id
@@ -204,6 +205,7 @@ async def get_refusal_rule(node: Node, peer: bytes, council: bytes) -> str | Non
     return report.refused.rule if report.refused is not None else None
 
 
+@pytest.mark.slow
 async def test_removed_member_gets_no_later_operations(tmp_path: Path) -> None:
     world = council_of(ADA, BEN, CLEO)
     id = world.council.id

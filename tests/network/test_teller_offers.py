@@ -2,10 +2,13 @@
 
 from pathlib import Path
 
+import pytest
+
 from node.testing import address
 from tests.support.nodes.homes import PATIENCE, run_in_thread
 
 
+@pytest.mark.slow
 def test_offered_teller_fetches_the_log_once_it_is_chosen(tmp_path: Path) -> None:
     with run_in_thread(tmp_path / "hall") as hall, run_in_thread(tmp_path / "other") as other:
         home, offering = hall.home, other.home

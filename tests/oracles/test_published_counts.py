@@ -33,6 +33,7 @@ def read_ranked_election(path: Path) -> RankedElection:
     return election
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not WARDS, reason=f"no Scottish wards in {DATA}")
 @pytest.mark.parametrize("ward", WARDS, ids=lambda path: path.stem)
 def test_every_stage_of_a_ward_has_its_published_votes(ward: Path) -> None:

@@ -7,6 +7,7 @@ from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.topics import find_topic
 
 
+@pytest.mark.slow
 def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     phone.goto(hall.url)

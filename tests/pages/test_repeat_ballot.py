@@ -28,6 +28,7 @@ def open_vote(hall: RunningHall, title: str, text: str, end: int) -> str:
     return ballot
 
 
+@pytest.mark.slow
 def test_a_vote_that_was_not_opened_is_asked_again_with_one_press(phones: Phones, hall: RunningHall) -> None:
     ballot = open_vote(hall, "Which colour for the door?", "We paint on Saturday.", 600_000)
     phone = phones.of(BEN)

@@ -47,6 +47,7 @@ def test_missing_page_looks_like_a_members_only_page(hall: RunningHall) -> None:
     assert {b"This page is for members." in page.said for page in pages} == {True}
 
 
+@pytest.mark.slow
 def test_revoked_phone_is_signed_out(phones: Phones, hall: RunningHall) -> None:
     council = hall.world.council
     cleo = next(one.membership for one in council.head.members.values() if one.person == CLEO.key)

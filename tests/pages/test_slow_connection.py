@@ -2,11 +2,13 @@
 
 import time
 
+import pytest
 from playwright.sync_api import Route, expect
 
 from tests.pages.halls import BEN, Phones, RunningHall
 
 
+@pytest.mark.slow
 def test_member_sees_a_waiting_message_while_the_session_is_renewed(phones: Phones, hall: RunningHall) -> None:
     ben = phones.of(BEN, fresh=True)
     ben.context.clear_cookies()  # the session has ended
@@ -21,6 +23,7 @@ def test_member_sees_a_waiting_message_while_the_session_is_renewed(phones: Phon
     expect(ben.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
+@pytest.mark.slow
 def test_a_button_stays_busy_until_the_page_shows_the_answer(phones: Phones, hall: RunningHall) -> None:
     until = time.time_ns() // 1_000_000 + 3_600_000
     hall.node.say(BEN, hall.world.council.id, "quick.ask", {"title": 0, "until": until}, ["Is the gate shut?"])

@@ -70,6 +70,7 @@ CLICK_NOTIFICATION = """(data) => {
 }"""
 
 
+@pytest.mark.slow
 def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phones, hall: RunningHall) -> None:
     """On an iPhone, Safari supports notifications only for pages on the home screen, so no setting would help."""
     ben = phones.of(BEN, fresh=True)

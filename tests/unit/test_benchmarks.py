@@ -53,6 +53,7 @@ def test_the_house_rules_of_years_have_the_stated_size():
     assert rules.id not in council.head.adopted
 
 
+@pytest.mark.slow
 def test_book_opens_each_page_and_writes_each_export():
     result = book._measure(24)
     assert list(result["pages"]) == ["hours", "money", "till", "year"]

@@ -50,6 +50,7 @@ def test_commit_is_read_from_every_kind_of_checkout(tmp_path: Path) -> None:
         assert read_commit(main) == commit
 
 
+@pytest.mark.slow
 def test_stand_ins_satisfy_libp2p(tmp_path: Path) -> None:
     write_stand_ins(tmp_path)
     versions = dict(parse_wheel_filename(file.name)[:2] for file in tmp_path.iterdir())
@@ -110,6 +111,7 @@ def test_the_documented_lines_install_without_fastecdsa(tmp_path: Path) -> None:
         assert (tmp_path / folder / "bin" / "moot").exists()
 
 
+@pytest.mark.slow
 def test_every_command_has_a_man_page() -> None:
     pages = build_man_pages()
     assert set(pages) == {"moot.1", *(f"moot-{name}.1" for names in cli.COMMANDS.values() for name in names)}

@@ -125,6 +125,7 @@ def test_a_busy_port_is_reported_in_one_sentence() -> None:
     assert refused.value.rule == "port-busy"
 
 
+@pytest.mark.slow
 def test_schema_is_complete_and_self_contained(here: RunningNode) -> None:
     status, _, body = send_request(here, "GET", "/schema/openapi.json", authorization=None)
     assert status == 200

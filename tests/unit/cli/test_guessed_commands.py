@@ -35,6 +35,7 @@ def commands():
     return {ctx.command_path.removeprefix("moot").strip(): ctx.command for ctx in walk_commands()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("guess", GUESSES)
 def test_a_guess_leads_to_the_command_that_it_means(moot, guess):
     typed, outcome, meant = re.split(r" ([=>:!]) ?", guess)

@@ -184,6 +184,7 @@ def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
     assert "authority" not in hall.look("council", "charter").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "why"),
     [

@@ -169,6 +169,7 @@ def test_a_text_waits_until_the_reviewers_questions_are_answered(valley: ReviewS
     )
 
 
+@pytest.mark.slow
 def test_a_text_gets_only_one_second_reading(valley: ReviewScenario) -> None:
     valley.adopt("A bridge")
     valley.endorses("A bridge", "1h")

@@ -43,6 +43,7 @@ def list_files(home):
     return {file: file.stat().st_ctime_ns for file in home.path.rglob("*")}
 
 
+@pytest.mark.slow
 def test_reading_gives_the_same_answers_and_changes_nothing(stopped):
     home, answers = stopped
     before = list_files(home)

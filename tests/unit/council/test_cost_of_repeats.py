@@ -19,6 +19,7 @@ def count_steps(work, *arguments):
     return count.steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", IN_SEQUENCE)
 def test_a_teller_does_not_process_all_open_motions_again_for_each_new_one(version):
     street, costs = V3World(rules=[version]), []

@@ -46,6 +46,7 @@ def evening() -> AssemblyEvening:
     return AssemblyEvening(LINES, "1", shares=1)
 
 
+@pytest.mark.slow
 def test_only_the_seal_tells_apart_councils_with_one_name_and_teller(evening: AssemblyEvening, tmp_path: Path) -> None:
     real, double = evening.council, AssemblyEvening(LINES, "1", shares=1, notice=DAY_SECONDS)
     assert (real.charter.name, real.head.tellers[0].key) == (double.council.charter.name, double.world.teller.key)

@@ -231,6 +231,7 @@ async def test_lost_operations_are_fetched_from_another_node(tmp_path: Path, wor
                 )
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     "place", [pytest.param(0, id="the beginning"), pytest.param(90, id="the middle", marks=pytest.mark.long)]

@@ -182,6 +182,7 @@ def test_vote_that_the_teller_left_out_is_named(phone, monkeypatch):
     assert f"not counted: the votes of {name}." in report["Results of votes"][-1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["ballots", "assembly", "committees", "group", "here", "programs", "shares", "turnover"]
 )

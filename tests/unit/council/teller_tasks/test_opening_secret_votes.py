@@ -118,6 +118,7 @@ def test_a_key_is_not_reused_after_one_of_its_ballots_has_ended(lane: SecretCoun
 # --- turns ------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("gone", [0, 1, 2])
 def test_a_teller_that_vanishes_after_the_close_is_skipped(lane: SecretCouncil, gone: int) -> None:
     ballot = open_and_vote(lane)
@@ -178,6 +179,7 @@ def test_a_restored_teller_learns_from_the_log_what_it_has_decrypted(lane: Secre
     assert len(decryption_turns(ballot)) == 1
 
 
+@pytest.mark.slow
 def test_a_teller_in_contact_with_tellers_only_waits_for_another_node(lane: SecretCouncil) -> None:
     ballot = open_and_vote(lane)
     for keys in lane.keys:

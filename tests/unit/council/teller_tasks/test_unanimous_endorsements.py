@@ -64,6 +64,7 @@ def test_a_reviewer_that_is_named_meanwhile_gets_its_time():
     assert not is_counted_within(valley, ballot, 60)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answers", "is_early"), [("yes abstain", True), ("yes no", False), ("yes", False), ("abstain abstain", False)]
 )
@@ -76,6 +77,7 @@ def test_abstentions_end_it_only_if_the_yeses_suffice(answers, is_early):
     assert bool(valley.world.council.head.waiting()) is not is_early
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", ["usual", "too few people", "suspension", "relay"])
 def test_an_abstention_keeps_the_full_time_in_special_cases(case):
     last = found_commune("quay", 2 if case == "too few people" else 1)

@@ -101,6 +101,7 @@ def test_vote_is_counted_at_once_if_the_charter_allows_no_extensions() -> None:
     assert get_ballot(net, id).current.number == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", ["1", "3-absence"])
 def test_secret_votes_are_counted_after_the_tellers_were_offline(profile: str) -> None:
     lane = SecretCouncil("Ben", "Cyd", profile=profile, rules=["folkmoot/5", "folkmoot/secret/1"])

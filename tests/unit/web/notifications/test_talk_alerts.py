@@ -291,6 +291,7 @@ async def test_draft_is_notified_once_however_often_it_is_labelled(street: Stree
         assert heard == ["Cleo has shared a draft.", "", ""]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("words", "is_vote"), [(True, False), (True, True), (False, False)])
 async def test_emails_show_changes_only_with_the_words(street: Street, words: bool, is_vote: bool) -> None:
     async with street.run(subscribe=False) as world:

@@ -153,6 +153,7 @@ async def test_vote_on_the_charter_above_lists_the_changed_rules_before_the_answ
         assert "last word" not in await hall.page(birch.people[1], address(ballot), "de")
 
 
+@pytest.mark.slow
 async def test_debate_above_is_in_no_download_feed_chat_or_notification(tmp_path):
     valley = DelegateFederation("Birch", "Quay")
     birch, ballot = valley.below[0], valley.open_vote(deadline=valley.world.clock + 3 * DAY)

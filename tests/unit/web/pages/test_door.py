@@ -58,6 +58,7 @@ def change_charter(us, **changes):
     return {"kind": "charter", "charter": {**charter.data(), **changes}, "replaces": charter.digest()}
 
 
+@pytest.mark.slow
 async def test_election_is_only_counted_until_its_epoch_drops_a_winner(tmp_path, capsys):
     us = Street(build_setup_charter(), 5)
     ballot = open_election(us, "treasurer")
