@@ -39,11 +39,11 @@ _USE_STORAGE = """async () => {
     let [begun, ended] = [0, 0];
     IDBDatabase.prototype.transaction = function (...what) { begun++; return transaction.apply(this, what); };
     IDBTransaction.prototype.commit = function () { ended++; commit.call(this); };
-    const { change, forget, keep, kept, names } = await import(STATIC + "/browser_storage.js");
+    const { change, forget, keep, kept, listEntries, names } = await import(STATIC + "/browser_storage.js");
     await keep("draft", { title: "A bench" });
     await change("draft", (it) => ({ ...it, text: "By the oak." }));
     await change("nothing", () => "something");
-    const found = [await kept("draft"), await names()];
+    const found = [await kept("draft"), await names(), (await listEntries("dra")).length];
     await forget("draft");
     return [...found, await names(), begun, ended];
 }"""
@@ -116,7 +116,7 @@ def test_page_commits_each_storage_transaction(phones: Phones) -> None:
     """Safari keeps a closed page with an open transaction in memory, and all later writes wait for it."""
     phone = phones.new()
     phones.aside(phone)
-    assert phone.evaluate(_USE_STORAGE) == [{"title": "A bench", "text": "By the oak."}, ["draft"], [], 7, 7]
+    assert phone.evaluate(_USE_STORAGE) == [{"title": "A bench", "text": "By the oak."}, ["draft"], 1, [], 8, 8]
 
 
 def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: RunningHall) -> None:

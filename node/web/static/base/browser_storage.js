@@ -54,22 +54,45 @@ async function transact(mode, makeRequest) {
   }
 }
 
-const read = (name) => transact("readonly", (store) => store.get(name));
-
 // Values with an `until` expire, such as a key that is unlocked on a shared computer (pin_lock.js).
+const isExpired = (value) => value?.until < Date.now();
+
 export async function kept(name) {
-  const value = await read(name);
-  if (!(value?.until < Date.now())) return value;
+  const value = await transact("readonly", (store) => store.get(name));
+  if (!isExpired(value)) return value;
   await clear();
 }
 
+export const startingWith = (prefix) => IDBKeyRange.bound(prefix, `${prefix}\uffff`);
+
+async function readEntries(prefix) {
+  let keys;
+  const values = await transact("readonly", (store) => {
+    keys = store.getAllKeys(startingWith(prefix));
+    return store.getAll(startingWith(prefix));
+  });
+  return keys.result.map((name, index) => [name, values[index]]);
+}
+
+// Return [name, value] for each name that begins with `prefix`, sorted by name. Use this instead of `names` and `kept`,
+// between which another task or window may delete a value.
+/** @type {(prefix?: string) => Promise<[string, any][]>} */
+export async function listEntries(prefix = "") {
+  const entries = await readEntries(prefix);
+  if (!entries.some(([, value]) => isExpired(value))) return entries;
+  await clear();
+  return readEntries(prefix);
+}
+
 export const keep = (name, value) => transact("readwrite", (store) => store.put(value, name));
-// Change a stored value in one transaction. Otherwise, a value that another window deletes at that moment would return.
-export const change = (name, update) =>
+// Change a stored value in one transaction, so that this undoes no change or deletion by another task or window.
+// initial: the value to start from if none is stored. Without it, nothing is stored then.
+export const change = (name, update, initial) =>
   transact("readwrite", (store) => {
     const request = store.get(name);
     request.onsuccess = () => {
-      if (request.result) store.put(update(request.result), name);
+      const value = request.result ?? initial;
+      if (value) store.put(update(value), name);
       store.transaction.commit();
     };
     return request;

@@ -1,10 +1,9 @@
 // Where a browser stores its copies of councils' logs. They have a database of their own, so that a long write never
 // delays a vote, and so that deleting stored pages (worker.js) leaves them alone.
-import { COPIES_DATABASE, openDatabase, throwStorageError, withinSeconds } from "../base/browser_storage.js";
+import { COPIES_DATABASE, openDatabase, startingWith, throwStorageError, withinSeconds } from "../base/browser_storage.js";
 
 const RECORDS = "records", STATE = "state";
 const TRANSACTION_SECONDS = 60;  // one may read or write the records of ten years
-const startingWith = (prefix) => IDBKeyRange.bound(prefix, `${prefix}\uffff`);
 
 // Run one transaction, and return the results of the requests that `begin` returns.
 // If someone leaves a page during a transaction, Safari can keep it open, and later pages wait for it for ever.

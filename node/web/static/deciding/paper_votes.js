@@ -5,7 +5,7 @@ import { cast, ready } from "../voting/cast_vote.js";
 import { choiceOf, leave } from "../voting/ballot_choice.js";
 import { decode } from "../base/codec.js";
 import { helped, keyFor, keysFor, PREFIX } from "../keys/helped_voters.js";
-import { forget, keep, kept } from "../base/browser_storage.js";
+import { change, forget } from "../base/browser_storage.js";
 import { keyOf } from "../base/key.js";
 import { lettersOf, prepareLetters, revokeKeys, revokeStaleLetters } from "../keys/letter_keys.js";
 import { load } from "../frame/live_update.js";
@@ -108,7 +108,7 @@ async function buildJoinRequest({ path, council, device: helper }, called, pin) 
       body: { person: person.publicKey, device: device.publicKey, name: 0, ...(await proofs(person, device, invitationId)) },
       texts: [called],
     });
-    await keep(locked.name, { ...(await kept(locked.name)), membership: operationText(request.id) });
+    await change(locked.name, (stored) => ({ ...stored, membership: operationText(request.id) }));
     await prepareEnd(person, device, parseOperation(council), request.id);
     await prepareLetters(person, parseOperation(council), request.id, locked);
     return { seed, request };

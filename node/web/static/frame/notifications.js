@@ -1,6 +1,6 @@
 // Notifications of pending items and messages. form_actions.js passes the forms' actions on, and page.js shows notices
 // while the page is hidden.
-import { forget, keep, kept } from "../base/browser_storage.js";
+import { change, forget, keep, kept } from "../base/browser_storage.js";
 import { call } from "../sending/submit_operation.js";
 
 export const calendar = ({ path }, { open }) => call(`${path}/calendar`, { open: open !== undefined });
@@ -76,7 +76,7 @@ export async function unbell({ path }) {
 export async function resubscribe(registration) {
   const stored = await kept("bell");
   if (!stored) return;
-  await keep("bell", { ...stored, at: 0 });
+  await change("bell", (bell) => ({ ...bell, at: 0 }));
   if (!stored.path || Notification.permission !== "granted") return;
   await subscribe(stored.path, (await fetchPushSettings(stored.path)).key, registration);
 }

@@ -1,6 +1,6 @@
 // Browsers store keys per origin. When the hall's address changes, a window at the old address transfers what is stored
 // there. Keys that scripts cannot read stay unreadable.
-import { keep, kept, names } from "../base/browser_storage.js";
+import { keep, kept, listEntries, names } from "../base/browser_storage.js";
 import { onSubmit } from "../frame/form_submit.js";
 import { gettext } from "../base/phone_words.js";
 import { signIn } from "../sending/submit_operation.js";
@@ -41,10 +41,8 @@ async function sendEntries(recipient) {
   // A false page could name any recipient, but cannot hide or reword the browser's dialog.
   const address = new URL(sender.dataset.to).origin;
   if (!confirm(gettext("Let %(address)s sign in your name? Only agree if you are moving this phone there.", { address }))) return close();
-  const entries = [];
-  for (const name of await names()) entries.push([name, await kept(name)]);
   // The hall sets the recipient, so an address in a link cannot obtain the keys.
-  recipient.postMessage(entries, address);
+  recipient.postMessage(await listEntries(), address);
   close();
 }
 if (sender && opener) await sendEntries(opener);

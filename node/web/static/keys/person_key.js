@@ -1,7 +1,7 @@
 // @ts-check
 // The signatures that only the person key can make: that a phone belongs to its owner, that it no longer does, and that
 // the owner leaves. The key is the 24 recovery words.
-import { keep, kept, names } from "../base/browser_storage.js";
+import { keep, kept, listEntries } from "../base/browser_storage.js";
 import { keyOf } from "../base/key.js";
 import { hex, operationText } from "../base/ids.js";
 import { ending } from "./proofs.js";
@@ -29,8 +29,4 @@ export async function prepareEnd(person, device, council, membership) {
 }
 
 /** @type {(device: Key) => Promise<unknown[]>} */
-export async function preparedEnds(device) {
-  /** @type {string[]} */
-  const storageKeys = await names();
-  return Promise.all(storageKeys.filter((name) => name.startsWith(nameOf(device.publicKey))).map(kept));
-}
+export const preparedEnds = async (device) => (await listEntries(nameOf(device.publicKey))).map(([, revocation]) => revocation);

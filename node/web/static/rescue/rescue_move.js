@@ -1,5 +1,5 @@
 // What a browser does at a council's old address when the council carries on at another server.
-import { clear, keep, kept, names } from "../base/browser_storage.js";
+import { change, clear, kept, listEntries } from "../base/browser_storage.js";
 import { decode, encode } from "../base/codec.js";
 import { countMembers } from "../proofs/copy_epochs.js";
 import { openCopy, postForBytes, readBytes } from "../copy/copy_requests.js";
@@ -40,7 +40,7 @@ export async function findOpenSignature(council) {
 export async function leaveToWithdraw(council) {
   const signed = await kept(`rescue ${council}`);
   if (!(await findOpenSignature(council)) || Date.now() - signed.reminded < REMIND_MS) return;
-  await keep(`rescue ${council}`, { ...signed, reminded: Date.now() });
+  await change(`rescue ${council}`, (stored) => ({ ...stored, reminded: Date.now() }));
   location.assign(`/rescue#${new URLSearchParams({ council })}`);
 }
 
@@ -56,7 +56,7 @@ export async function requestRoom(council, { origin, start }) {
 export async function offerReplacement() {
   const moved = await kept("moved");
   if (!moved?.replacement) return;
-  if (["inserted", "reported", "ignored"].includes(await postReplacement(moved.replacement))) await keep("moved", { ...moved, replacement: null });
+  if (["inserted", "reported", "ignored"].includes(await postReplacement(moved.replacement))) await change("moved", (stored) => ({ ...stored, replacement: null }));
 }
 
 const postReplacement = async (body, query = "") => decode(await readBytes(`/rescue/api/replaced${query}`, { method: "POST", body })).outcome;
@@ -73,8 +73,8 @@ export async function listBelongings(council) {
   insist([...used, ...(await listCopiedCouncils())].every((one) => one === council), "rescue-several");
   const { roll, device } = await copy.getState(), [membership] = roll.find((row) => countMembers([row], [device]));
   const personal = ["device", "words", `leave ${operationText(membership)}`];
-  const own = (await names()).filter((name) => personal.includes(name) || (name.includes(council) && !/^(rescue|delivered) /.test(name)));
-  return { entries: await Promise.all(own.map(async (name) => [name, await kept(name)])), records: await copy.store.listAll() };
+  const entries = (await listEntries()).filter(([name]) => personal.includes(name) || (name.includes(council) && !/^(rescue|delivered) /.test(name)));
+  return { entries, records: await copy.store.listAll() };
 }
 
 // Pass the belongings to a window at the new address, and wait until it has the key. Everything is deleted here only if

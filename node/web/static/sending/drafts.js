@@ -4,7 +4,7 @@
 // picked: [name, value] for each ticked box.
 // start: what the form was opened for (`startOf`). Drafts of earlier releases lack it, and have only the changed fields.
 // base: the form's `data-` values that `data-draft-base` names. They say which version of a text the draft changes.
-import { forget, keep, kept, names } from "../base/browser_storage.js";
+import { forget, keep, listEntries, names } from "../base/browser_storage.js";
 import { hex } from "../base/ids.js";
 import { gettext } from "../base/phone_words.js";
 
@@ -143,10 +143,8 @@ function offer(form, key, draft, onUse) {
 }
 
 // Return the drafts of a place as [key, draft], newest first, or none if the storage fails.
-const loadDrafts = async (place) => (await enqueue(async () => {
-  const keys = (await names()).filter((key) => `${key} `.startsWith(`${place} `)).sort().reverse();
-  return Promise.all(keys.map(async (key) => [key, await kept(key)]));
-})) ?? [];
+const loadDrafts = async (place) =>
+  ((await enqueue(() => listEntries(place))) ?? []).filter(([key]) => `${key} `.startsWith(`${place} `)).reverse();
 
 // Put the newest draft that fits back into a form, unless something else is typed there, and offer the others.
 // isRelated: whether to offer a draft that has another start. By default, that is so if both concern the same item.
@@ -155,7 +153,7 @@ export async function restore(form, isRelated = () => form.dataset.on) {
   const place = placeOf(author, written(form)), start = startOf(form), drafts = await loadDrafts(place), openKey = openKeys.get(place);
   if (start !== startOf(form)) return;
   for (const box of form.querySelectorAll(".earlier-draft")) box.remove();
-  for (const [key, draft] of drafts.filter(([key, draft]) => draft && key !== openKey)) {
+  for (const [key, draft] of drafts.filter(([key]) => key !== openKey)) {
     const isOwn = hasSameStart(form, draft), isUntouched = !listChanged(written(form)).length;
     const isTwin = findFields(form, draft).every(({ field, value }) => field?.value === value);  // browsers fill fields in too
     if (isOwn && (isTwin || (isUntouched && !isOutdated(form, draft)))) {
@@ -183,7 +181,7 @@ function keepOffers() {
 // Delete the drafts of texts in the outbox. They remain if a page is closed at the moment in which it stores a press.
 async function deleteQueued(owner, queued) {
   for (const [, { text }] of queued.filter(([, item]) => item.text)) {
-    for (const [key, draft] of await loadDrafts(placeOf(owner, text))) if (JSON.stringify(draft?.texts) === JSON.stringify(text.texts)) await saveDraft(key, null);
+    for (const [key, draft] of await loadDrafts(placeOf(owner, text))) if (JSON.stringify(draft.texts) === JSON.stringify(text.texts)) await saveDraft(key, null);
   }
 }
 

@@ -8,7 +8,7 @@
 // failure: why the hall refused it. It then waits for its author.
 // owner: the author's key. Items without `steps` call it `whose`, and may have the signed `bytes` and `later`. Tabs that
 //   still run the release which wrote those only read `whose`, and so leave other items alone.
-import { change, forget, keep, kept, names, withinSeconds } from "../base/browser_storage.js";
+import { change, forget, keep, kept, listEntries, withinSeconds } from "../base/browser_storage.js";
 import { decode, encode } from "../base/codec.js";
 import { hex, operationText, parseOperation } from "../base/ids.js";
 import * as rules from "./offline_rules.js";
@@ -39,10 +39,7 @@ export const isTemporary = (error) =>
   error instanceof Away || error.status >= 500 || [408, 429].includes(error.status) || error.rule === "upload" || ["storage", "full"].includes(error.message);
 
 // Return the items of one owner, not those of other users of this browser, as [name, item], oldest first.
-export async function listQueued(owner) {
-  const entries = await Promise.all((await names()).filter((name) => name.startsWith(PREFIX)).sort().map(async (name) => [name, await kept(name)]));
-  return entries.filter(([, item]) => (item?.owner ?? item?.whose) === hex(owner.publicKey));
-}
+export const listQueued = async (owner) => (await listEntries(PREFIX)).filter(([, item]) => (item?.owner ?? item?.whose) === hex(owner.publicKey));
 
 // Store an item in place of earlier responses to the same question, so that a member who changes their mind does not
 // send both. With `shouldMerge`, their answers for other options are kept in `item`.

@@ -1,7 +1,7 @@
 // The operations that this phone has signed in the last two weeks. A hall that was restored from a backup lacks
 // everything after the backup, and gets it back from here (node/web/repeated_operations.py).
 import { decode, encode } from "../base/codec.js";
-import { keep, kept } from "../base/browser_storage.js";
+import { change, kept } from "../base/browser_storage.js";
 import { hex, operationText, parseOperation } from "../base/ids.js";
 import * as rules from "./offline_rules.js";
 import { envelope, hash } from "../base/operation.js";
@@ -25,8 +25,8 @@ export async function note(council, signed) {
   const decoded = signed.filter(({ length }) => length < MAX_OPERATION_BYTES).map((bytes) => ({ bytes, header: readHeader(bytes) }));
   const fresh = decoded.filter(({ header }) => REPEATED.test(header[6]) || OWN_KIND.test(header[6])).map(({ bytes, header }) => ({ bytes, at: header[5] }));
   if (!fresh.length) return;
-  const all = [...((await kept(storageKey(council))) ?? []), ...fresh], latest = fresh.at(-1).at;
-  await keep(storageKey(council), all.filter(({ at }) => latest - at < TWO_WEEKS).slice(-MAX_OPERATIONS));
+  const isRecent = ({ at }) => fresh.at(-1).at - at < TWO_WEEKS;
+  await change(storageKey(council), (stored) => [...stored, ...fresh].filter(isRecent).slice(-MAX_OPERATIONS), []);
 }
 
 // Resend the operations that a restored hall may lack, and return whether it has gained any.
@@ -42,7 +42,7 @@ export async function repeat({ path, council, device }, backupTime, post, draft,
     let room = MAX_BATCH_BYTES;
     const batch = all.filter(({ at, done, bytes }) => mayBeLost({ at, bytes }) && done !== backupTime && isOwn(bytes) && (room -= bytes.length) > 0);
     if (!batch.length) break;
-    const outcomes = await post(`${path}/again`, encode(batch.map(({ bytes }) => bytes)));
+    const sent = batch.map(({ bytes }) => bytes), outcomes = await post(`${path}/again`, encode(sent));
     for (const [index, { state, named }] of outcomes.entries()) {
       const item = batch[index];
       if (state === "later") continue;
@@ -54,7 +54,9 @@ export async function repeat({ path, council, device }, backupTime, post, draft,
       hasProgress = true;
       hasGained ||= state !== "ended";
     }
-    await keep(storageKey(council), all);
+    // The owner may have signed more meanwhile.
+    const updated = new Map(sent.map((bytes, index) => [hex(bytes), batch[index]]));
+    await change(storageKey(council), (stored) => stored.map((item) => updated.get(hex(item.bytes)) ?? item));
   }
   return hasGained;
 }

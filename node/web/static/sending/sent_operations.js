@@ -1,5 +1,5 @@
 // The votes and withdrawals that the server says it has accepted, until they are in this phone's copy (copy_page.js).
-import { forget, keep, kept, names } from "../base/browser_storage.js";
+import { forget, keep, kept, listEntries } from "../base/browser_storage.js";
 import { decode } from "../base/codec.js";
 import { hex } from "../base/ids.js";
 import { hash } from "../base/operation.js";
@@ -20,7 +20,7 @@ export async function noteSent(signed) {
 
 // Return {name, id, kind, subject} for those that a copy lacks, and forget the others. Ids are in hexadecimal.
 export async function listUncopied(copy, council) {
-  const sent = (await Promise.all((await names()).filter((name) => name.startsWith(`signed ${council} `)).map(kept))).filter(Boolean);
+  const sent = (await listEntries(`signed ${council} `)).map(([, one]) => one);
   const copied = await copy.findOperations(sent.map(({ id }) => id));
   for (const { name, id } of sent.filter((_, index) => copied[index])) if ((await kept(name))?.id === id) await forget(name);
   return sent.filter((_, index) => !copied[index]);

@@ -1,6 +1,6 @@
 // Build and sign operations here. The node only provides their position in the log.
 import { encode } from "../base/codec.js";
-import { keep, kept } from "../base/browser_storage.js";
+import { change, kept } from "../base/browser_storage.js";
 import { checkBeforeSigning } from "./deciding_kinds.js";
 import { sign } from "../base/key.js";
 import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
@@ -30,8 +30,8 @@ export async function signIn(device, offered = null) {
 // Record every council in which a key has acted at this address, since it must not move away with only one of them
 // (rescue_move.js). A new server may know only some.
 async function noteCouncils(key, councils) {
-  const known = (await kept(`councils ${key}`)) ?? [], added = councils.filter((council) => !known.includes(council));
-  if (added.length) await keep(`councils ${key}`, [...known, ...added]);
+  const name = `councils ${key}`, known = (await kept(name)) ?? [];
+  if (councils.some((council) => !known.includes(council))) await change(name, (stored) => [...new Set([...stored, ...councils])], []);
 }
 
 // There is no connection to the hall.
