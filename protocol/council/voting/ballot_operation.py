@@ -76,6 +76,13 @@ class CouncilLookup:
     """Which memberships belong to the same person."""
     search_past: Callable[[Sequence[bytes], Collection[bytes]], Set[bytes]] | None = None
     """Does what `past_among` does in a single search. Without it, there is one search for each id."""
+    search_tellers_past: Callable[[bytes, Sequence[bytes]], bool] | None = None
+    """Does what `teller_builds_on` does without searching the same operations again for each ballot."""
+
+    def teller_builds_on(self, operation: BallotOperation, ids: Sequence[bytes]) -> bool:
+        """Return whether a teller's operation, which is in the log, builds on all of `ids`, directly or not."""
+        search = self.search_tellers_past
+        return self.past_holds(operation.deps, ids) if search is None else search(operation.id, ids)
 
     def past_among(self, deps: Sequence[bytes], ids: Collection[bytes]) -> Set[bytes]:
         """Return the operation ids in `ids` that are among `deps` or their ancestors in the log."""
