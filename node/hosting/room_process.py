@@ -218,7 +218,7 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, c
         try:
             record: WakeRecord = trio.run(_run, config, start, certificate, channel)
             save_wake_record(home, record)
-        except BaseException:
+        except BaseException:  # This is the top of the process, so only its log can say why it ended.
             log.exception("The room stops because of an internal error.")
             return 1
     return 0
