@@ -17,7 +17,7 @@ from node.home.recovery_words import seed_to_words
 from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
-from tests.pages.halls import SETTINGS, find_barriers, put_away, wait_until_idle
+from tests.pages.halls import SETTINGS, find_barriers, hide_pages, wait_until_idle
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
@@ -118,7 +118,7 @@ class PhoneAssembly:
         return self.running()
 
     def answer(self, votes: Sequence[BallotLine], people: Sequence[Person], choice: Any) -> None:
-        with put_away(*(phone for phone, _ in self.house.phones.pocket.phones.values())):
+        with hide_pages(*(phone for phone, _ in self.house.phones.pocket.phones.values())):
             for vote, who in product(votes, people):
                 body = {"ballot": parse_operation_id(vote.ballot), "revision": 0, "choice": choice}
                 self.say(who, "ballot.cast", body, vote.ballot)

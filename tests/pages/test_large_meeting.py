@@ -25,8 +25,8 @@ from tests.pages.halls import (
     RunningHall,
     admit_member,
     drop_response,
+    hide_pages,
     intercept_next,
-    put_away,
     run_adas_node,
     run_hall,
 )
@@ -136,7 +136,7 @@ def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_p
             join_meeting(phone, url)
         live_path = f"{url.removeprefix(hall.url)}/live"
         rest = [sign_in_headers(hall, who) for who in OTHERS[4:]]
-        with put_away(cleo, *room):
+        with hide_pages(cleo, *room):
             for phone in rest:
                 assert post_json(hall, live_path, {"does": "come", "what": "room"}, **phone).status == 200
         expect(wall.get_by_text("1 of us agrees. It is decided once 13 agree.")).to_be_visible()
@@ -150,7 +150,7 @@ def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_p
         for phone in room:
             phone.get_by_role("button", name="Raise my hand").click()
             expect(phone.get_by_role("button", name="Lower my hand")).to_be_visible()
-        with put_away(cleo, *room):
+        with hide_pages(cleo, *room):
             for phone in rest:
                 assert post_json(hall, live_path, {"does": "hand"}, **phone).status == 200
         expect(wall.locator("#speakers")).to_contain_text("And 16 more")

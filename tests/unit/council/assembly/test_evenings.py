@@ -70,28 +70,36 @@ def read_stories(name: str) -> list[Story]:
     return [read_story(line) for line in lines[lines.index("|---|---|---|") + 1 :] if line]
 
 
-def divide_plays(plays: dict[str, tuple[Any, ...]]) -> Iterator[Any]:
-    """Yield the parameters of one story's plays, given by their names. CI runs the first two."""
-    for one, (name, play) in zip(repetitions(plays, quick=1, long=1), plays.items(), strict=True):
-        yield pytest.param(*play, marks=one.marks, id=name)
+class Play(NamedTuple):
+    """One way to play a story. `variant` is the class of the evening, or whether it has few epochs."""
+
+    name: str
+    profile: str
+    variant: Any
+    seed: int
+
+
+def divide_plays(story: Story, first: Play, others: list[Play]) -> Iterator[Any]:
+    """Yield the parameters of one story's plays. CI runs the first, and the one that differs most from it."""
+    plays = [first, *sorted(others, key=lambda play: (play.variant == first.variant, play.profile == first.profile))]
+    for one, play in zip(repetitions(plays, quick=1, long=1), plays, strict=True):
+        yield pytest.param(story, play.profile, play.variant, play.seed, marks=one.marks, id=play.name)
 
 
 def list_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers. Its first two plays have both kinds of call."""
+    """Yield each story with each number of tellers, and with both kinds of call."""
     for number, story in enumerate(read_stories("evenings.md")):
         profiles = story.profiles * 2 if len(story.profiles) == 1 else story.profiles
         plays = []
         for index, profile in enumerate(profiles):
             kind = AssemblyEvening if (number // 3 + index) % 2 else ConvenedEvening
-            plays.append((f"{story.title} ({profile}, {kind.version})", (story, kind, profile, number + index)))
+            plays.append(Play(f"{story.title} ({profile}, {kind.version})", profile, kind, number + index))
         first = plays.pop(number % len(plays))
-        plays.reverse()  # The second play has as many tellers as possible.
-        plays.sort(key=lambda play: play[1][1] is first[1][1])
-        yield from divide_plays(dict([first, *plays]))
+        yield from divide_plays(story, first, plays[::-1])  # The second play has as many tellers as possible.
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("story", "kind", "profile", "seed"), [*list_plays()])
+@pytest.mark.parametrize(("story", "profile", "kind", "seed"), [*list_plays()])
 def test_each_story_has_its_expected_results(
     story: Story, kind: type[AssemblyEvening], profile: str, seed: int
 ) -> None:
@@ -106,17 +114,15 @@ def test_each_story_has_its_expected_results(
 
 
 def list_convened_plays() -> Iterator[Any]:
-    """Yield each story with each number of tellers, and with many and few epochs. Its first two plays differ in both."""
+    """Yield each story with each number of tellers, and with many and few epochs."""
     for number, story in enumerate(read_stories("convened.md")):
         ways = [(profile, lazy) for profile in story.profiles for lazy in (False, True)[: 2 - story.prompt]]
         plays = [
-            (f"{story.title} ({profile}, {'few' if lazy else 'many'} epochs)", (story, profile, lazy, number + index))
+            Play(f"{story.title} ({profile}, {'few' if lazy else 'many'} epochs)", profile, lazy, number + index)
             for index, (profile, lazy) in enumerate(ways)
         ]
         first = plays.pop(0 if story.prompt else number % 2)
-        others = plays[:: -1 if number // 2 % 2 else 1]
-        others.sort(key=lambda play: (play[1][2] == first[1][2], play[1][1] == first[1][1]))
-        yield from divide_plays(dict([first, *others]))
+        yield from divide_plays(story, first, plays[:: -1 if number // 2 % 2 else 1])
 
 
 @pytest.mark.slow
