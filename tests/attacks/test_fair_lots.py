@@ -5,7 +5,7 @@ from hashlib import sha256
 import pytest
 
 from protocol.codec import encode
-from protocol.council.teller_tasks import ballots
+from protocol.council.teller_tasks.fair_closes import FairCloses
 from protocol.council.voting.decision_record import read_decision
 from protocol.log.operation import Content
 from protocol.tellers.agreement import NIL_VALUE
@@ -103,11 +103,9 @@ def test_a_commitment_that_only_one_teller_had_in_time_does_not_divide_the_telle
 
 def test_a_result_comes_although_a_teller_insists_on_all_closes(monkeypatch):
     """Earlier releases do that."""
-    draw, select = Draw(), ballots.FairCloses.select
+    draw, select = Draw(), FairCloses.select
     older = next(iter(draw.network.nodes.values())).council.dag
-    monkeypatch.setattr(
-        ballots.FairCloses, "select", lambda self, ids: set(ids) if self.dag is older else select(self, ids)
-    )
+    monkeypatch.setattr(FairCloses, "select", lambda self, ids: set(ids) if self.dag is older else select(self, ids))
     draw.run_to_end()
     draw.close(CHOSEN, draw.accept(CHOSEN))
     draw.network.run(DELAY)

@@ -7,8 +7,8 @@ from typing import Any, Final
 from unittest.mock import patch
 
 from protocol.council import charter
-from protocol.council.teller_tasks import ballots as teller_tasks_ballots
 from protocol.council.teller_tasks import base as deeds
+from protocol.council.teller_tasks import close_agreements
 from protocol.council.voting import ballot, certificate, decision_record
 from protocol.tellers.agreement_steps import AgreementProgress
 
@@ -72,7 +72,7 @@ def plant_mixed_rounds() -> Iterator[None]:
 
     with (
         patch.object(ballot, "decision_message", without_round),
-        patch.object(teller_tasks_ballots, "decision_message", without_round),
+        patch.object(close_agreements, "decision_message", without_round),
         patch.object(certificate, "decision_message", without_round),
     ):
         yield
@@ -81,13 +81,13 @@ def plant_mixed_rounds() -> Iterator[None]:
 @contextmanager
 def plant_minimal_proposal() -> Iterator[None]:
     """Plant a fault: a proposal includes the vote lists of only a quorum of tellers, even if the proposer has more."""
-    select_closes = teller_tasks_ballots.select_closes
+    select_closes = close_agreements.select_closes
 
     def few(instance: Any) -> dict[bytes, bytes]:
         closes = select_closes(instance)
         return {teller: closes[teller] for teller in sorted(closes)[: instance.agreement.outlook.q]}
 
-    with patch.object(teller_tasks_ballots, "select_closes", few):
+    with patch.object(close_agreements, "select_closes", few):
         yield
 
 
