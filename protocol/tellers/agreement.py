@@ -108,6 +108,11 @@ class Agreement:
         """Return the teller that may propose a value in this round."""
         return self.outlook.tellers[(self.outlook.first + round) % len(self.outlook.tellers)]
 
+    def count_turns_before(self, teller: bytes, round: int) -> int:
+        """Return how many tellers come before `teller` if all take turns, beginning with this round's proposer."""
+        order = self.outlook.tellers
+        return (order.index(teller) - order.index(self.proposer(round))) % len(order)
+
     def judge(self, message: AgreementMessage) -> Refusal | None:
         """Return why a teller's consensus message (a proposal, prevote or precommit) is invalid, or else None.
 

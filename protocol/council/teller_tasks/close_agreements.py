@@ -63,7 +63,7 @@ class CloseAgreements:
     runs: dict[tuple[bytes, int], CloseProgress]
 
     def forget_ended(self) -> None:
-        """Drop the progress in ballots that are no longer running."""
+        """Drop the progress in ballots that have ended."""
         for key in [key for key in self.runs if key[0] not in self.council.box.running]:
             del self.runs[key]
 
@@ -118,11 +118,9 @@ class CloseAgreements:
         agreement, progress = instance.agreement, self._get_progress(ballot, instance)
         assert agreement.decided is not None
         round, value = agreement.decided
-        order = agreement.outlook.tellers
-        rank = (order.index(self.key) - order.index(agreement.proposer(round))) % len(order)
         if progress.decided_at is None:
             progress.decided_at = now
-        publish_at = progress.decided_at + rank * CERTIFY_STEP
+        publish_at = progress.decided_at + agreement.count_turns_before(self.key, round) * CERTIFY_STEP
         if now < publish_at:
             self.sleep_until(publish_at)
             return None
