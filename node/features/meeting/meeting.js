@@ -106,6 +106,6 @@ export function wallClock() {
     tick();
   });
   setInterval(tick, 1000);
-  setInterval(() => renew("minute")?.catch(() => {}), 60000);  // the time on the wall
+  setInterval(() => renew("minute"), 60000);  // the time on the wall
   tick();
 }

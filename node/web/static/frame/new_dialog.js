@@ -7,8 +7,9 @@ addEventListener("click", async (event) => {
   const link = event.target.closest?.(".places .new");
   if (!link || link.ariaCurrent || event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
-  const page = await load(link.href).then(({ status, response }) => status === 200 && response, () => null);
-  const content = page && page.getElementById("begin");
+  const { status, response: page, wasStopped } = await load(link.href).catch((error) => error);
+  if (wasStopped) return;
+  const content = status === 200 && page?.getElementById("begin");
   if (!content || !(await loadParts(page))) return location.assign(link.href);
   ready(page);
   const dialog = document.createElement("dialog"), close = document.createElement("button");

@@ -3,12 +3,14 @@ import { tellForgetful } from "../frame/storage_warning.js";
 import { forget, kept } from "../base/browser_storage.js";
 import { forgetWords } from "../keys/pin_lock.js";
 import { isWord, list, numbersOf, wordsOf } from "../keys/recovery_words.js";
-import "../frame/page_loaded.js";
+import { showLoadWarning } from "../frame/page_loaded.js";
 
 const [form, device, seed] = [document.getElementById("paper"), await kept("device"), await kept("words")];
-if (seed) {
+const phrase = seed && (await wordsOf(seed).catch(showLoadWarning));  // the word list is a request of its own
+if (!seed) location.replace("/");
+if (phrase) {
   tellForgetful();
-  const [words, numbers] = [(await wordsOf(seed)).split(" "), await numbersOf(seed)];
+  const [words, numbers] = [phrase.split(" "), await numbersOf(seed)];
   list(document.getElementById("words"), words);
   list(document.getElementById("numbers"), numbers);
   // Ask for a random word. Otherwise, people who knew which one is asked for might only write down that one.
@@ -29,4 +31,4 @@ if (seed) {
     location.replace("/");
   });
   form.querySelector(".do").disabled = false;
-} else location.replace("/");
+}
