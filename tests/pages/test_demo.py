@@ -13,8 +13,8 @@ from playwright.sync_api import Browser, expect
 
 from node.demo.mill_street import get_next_evening
 from tests.pages.halls import PATIENCE, Phones
-from tests.pages.test_phone_copies import wait_until
 from tests.pages.topics import find_topic
+from tests.pages.waiting import wait_until
 from tests.support.harness.child_processes import run_child
 from tests.support.harness.table_tests import for_each_row
 

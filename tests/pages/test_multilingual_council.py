@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.halls import Phones, find_barriers
 from tests.pages.test_first_council import submit_founding_form
-from tests.pages.test_offline import nothing_waits, wait_until_cached
+from tests.pages.test_offline import wait_until_cached
 from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.support.pages.local_browser import run_empty_node
 
@@ -102,8 +102,8 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         vote_yes(gul, vote)
         expect(gul.locator("#kept")).to_be_visible()
         restart_node(node)
-        gul.reload()
-        nothing_waits(gul)
+        gul.goto(vote)
+        expect(gul.locator("[data-stage='open voted']")).to_be_visible()
         ana.goto(vote)
         expect(ana.get_by_text("All of us have voted.")).to_be_visible()
 

@@ -23,6 +23,7 @@ from tests.pages.halls import (
     open_pending_item,
     run_hall,
 )
+from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -89,22 +90,12 @@ def test_page_that_did_not_pass_through_the_worker_is_stored_too(phones: Phones,
     phone.goto(f"{hall.path}/us")
     assert phone.evaluate("() => firstController") is None
     wait_until_cached(phone, phone.url)
-    wait_until_true(phone, "navigator.serviceWorker.controller")
-
-
-def wait_until_true(phone: Page, expression: str) -> None:
-    """Wait until a JavaScript expression, which may be a promise, is true.
-
-    Playwright's own method treats any promise as true.
-    """
-    phone.evaluate(
-        f"async () => {{ while (!(await {expression})) await new Promise((done) => setTimeout(done, 20)); }}"
-    )
+    wait_until(phone, "() => navigator.serviceWorker.controller")
 
 
 def wait_until_cached(phone: Page, address: str) -> None:
     """Wait until the phone has stored the page at this address, for use without a connection."""
-    wait_until_true(phone, f"({KEPT})().then((found) => found.includes({address!r}))")
+    wait_until(phone, f"() => ({KEPT})().then((found) => found.includes({address!r}))")
 
 
 @contextlib.contextmanager
@@ -231,7 +222,7 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
     assert f"{hall.path}/letters" not in ben.evaluate(KEPT), "whoever reads a letter can ask to come in"
     ben.evaluate("caches.open('hall older').then((cache) => cache.put('/static/older/page.js', new Response('')))")
     ben.goto(hall.path)
-    wait_until_true(ben, f"({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
+    wait_until(ben, f"() => ({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
     phones.aside(ben)
     ben.evaluate(SIGN_IN, list(CLEO.device_seed()))
     ben.context.set_offline(True)
@@ -250,8 +241,8 @@ def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: Runni
     hall.node.say(CLEO, council, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
     ben.goto(text)
     expect(ben.get_by_text("We decided this")).to_be_visible()
-    kept = "caches.match(%r).then((page) => page.text()).then((text) => text.includes('Lanterns'))"
-    wait_until_true(ben, kept % f"{hall.path}/decided")
+    kept = "() => caches.match(%r).then((page) => page.text()).then((text) => text.includes('Lanterns'))"
+    wait_until(ben, kept % f"{hall.path}/decided")
 
 
 def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall: RunningHall) -> None:
@@ -348,9 +339,9 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHal
 
 def nothing_waits(phone: Page) -> None:
     """Wait until the phone has sent, or given up, everything that it had stored to send later."""
-    wait_until_true(
+    wait_until(
         phone,
-        "import(`${STATIC}/browser_storage.js`).then(({ names }) => names()).then((all) => !all.some((one) => one.startsWith('later ')))",
+        "() => import(`${STATIC}/browser_storage.js`).then(({ names }) => names()).then((all) => !all.some((one) => one.startsWith('later ')))",
     )
 
 

@@ -8,8 +8,9 @@ from playwright.sync_api import expect
 
 from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, extract_release
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall, wait_until_interactive
-from tests.pages.test_offline import restart_node, wait_until_cached, wait_until_true
+from tests.pages.test_offline import restart_node, wait_until_cached
 from tests.pages.test_voting import cast_of
+from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
 
@@ -38,7 +39,7 @@ def test_key_draft_and_queued_vote_and_comment_outlast_an_upgrade(browser, tmp_p
         expect(ben.locator(".unsent")).to_contain_text("Of brass.")
         ben.locator("#word").fill("And not too loud")
         stored = f'import("{static}/browser_storage.js").then(async ({{ names, kept }}) => Promise.all((await names()).map(kept)))'
-        wait_until_true(ben, f'{stored}.then((values) => JSON.stringify(values).includes("not too loud"))')
+        wait_until(ben, f'() => {stored}.then((values) => JSON.stringify(values).includes("not too loud"))')
         ben.goto("about:blank")
 
         hall.node.program = ROOT

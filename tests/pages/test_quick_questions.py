@@ -7,11 +7,11 @@ from playwright.sync_api import Locator, Page, expect
 
 from node.i18n.languages import load_language
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
-from tests.pages.test_offline import wait_until_true
+from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
 
-STORED = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.some((one) => one.startsWith('%s')))"
+STORED = "() => import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.some((one) => one.startsWith('%s')))"
 DAYS = "(which|what) (days?|dates?|evenings?|mornings?|afternoons?|nights?|weekends?)|when"
 
 
@@ -112,7 +112,7 @@ def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall)
     ben.goto(hall.path)
     card = open_item(ben, "Does the bench stay?")
     expect(card.get_by_role("button", name="Yes")).to_be_enabled()
-    wait_until_true(ben, STORED % f"asked {vote.rpartition('/')[2]}")
+    wait_until(ben, STORED % f"asked {vote.rpartition('/')[2]}")
     ben.context.set_offline(True)
     card.get_by_role("button", name="Yes").click()
     expect(card.get_by_text("You have voted on this phone.")).to_be_visible()

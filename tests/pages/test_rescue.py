@@ -33,8 +33,8 @@ from tests.pages.halls import (
     wait_until_interactive,
 )
 from tests.pages.other_councils import found_council_of_three
-from tests.pages.test_phone_copies import wait_until
 from tests.pages.test_restored_backup import download_backup, restore_backup
+from tests.pages.waiting import wait_until
 from tests.pages.webkit import Page as WebKitPage
 from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
 from tests.support.nodes.hosts import HostHome, host_council

@@ -13,11 +13,16 @@ from node.demo.village import free_ports
 from node.home.config import load_config
 from node.maintenance.backup_encryption import EncryptingWriter
 from tests.pages.halls import Phones, find_barriers, go_away, wait_until_done
+from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")
+HAS_STORED_REMOVALS = """async () => {
+  const { kept } = await import(`${STATIC}/browser_storage.js`), { path, out } = document.body.dataset;
+  return (await kept(`out ${path.split("/")[2]}`))?.number === Number(out);
+}"""
 
 
 def create_invitation(ana: Page, url: str, uses: int) -> str:
@@ -139,6 +144,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             dan.goto(url)
             leave_council(dan, dans)
             cleo.goto(url)
+            wait_until(cleo, HAS_STORED_REMOVALS)
             ben.goto(url)
             expect(ben.get_by_role("heading", name="This page is for members.")).to_be_visible()
 
