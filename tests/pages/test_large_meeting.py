@@ -161,6 +161,7 @@ def test_meeting_works_with_24_people(hall: RunningHall, browser: Browser, tmp_p
         ben.get_by_role("button", name="Next speaker: Eva").click()
         expect(wall.locator("#speakers h2")).to_have_text("Eva")
         # The connection fails: the page says that the press had no effect, and the next press works.
+        expect(room[0].get_by_role("button", name="I’ve finished")).to_be_visible()
         room[0].context.set_offline(True)
         room[0].get_by_role("button", name="I’ve finished").click()
         expect(room[0].get_by_text(BROKEN).first).to_be_visible()
