@@ -1,6 +1,8 @@
 """Wait for what a phone does in the background, such as storing a page or sending a queued answer."""
 
-from playwright.sync_api import Error, Page
+import re
+
+from playwright.sync_api import Error, FrameLocator, Page, expect
 
 from tests.pages.halls import PATIENCE
 
@@ -27,3 +29,11 @@ def wait_until(phone: Page, condition: str) -> None:
                 raise
         else:
             return
+
+
+def wait_for_app(phone: Page) -> FrameLocator:
+    """Wait until the app on the phone's page has loaded with its scripts, and return its frame."""
+    app = phone.frame_locator("#app")
+    expect(app.locator("body")).to_be_attached()
+    phone.frames[1].wait_for_url(re.compile("^http"))  # The frame is blank until the hall has answered.
+    return app
