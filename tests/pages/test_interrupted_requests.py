@@ -1,13 +1,15 @@
 """Tests of requests that a page makes by itself: if one fails, the page goes on working."""
 
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, Request, expect
+from playwright.sync_api import Browser, Page, Request, Route, expect
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, intercept_next, run_hall
+from tests.pages.test_outbox import take
 
 pytestmark = pytest.mark.long
 
@@ -25,6 +27,15 @@ def is_update(request: Request) -> bool:
 
 def break_updates(phone: Page) -> None:
     phone.route("**/c/**", lambda route: route.abort() if is_update(route.request) else route.fallback())
+
+
+def stop_next_request(phone: Page, address: str, cause: Callable[[], object]) -> None:
+    """Call `cause`, and press the browser's Stop while the page's next request to `address` is unanswered."""
+    held: list[Route] = []
+    intercept_next(phone, address, held.append)
+    cause()
+    take(phone, held)
+    phone.evaluate("stop()")
 
 
 def vote(phone: Page, answer: str) -> None:
@@ -66,10 +77,7 @@ def test_updates_go_on_after_the_browser_has_stopped_one(phones: Phones, hall: R
     for phone in (ben, cleo):
         phone.goto(address)
         expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
-    intercept_next(ben, address, lambda _: None)
-    with ben.expect_request(is_update):
-        hall.proposes(CLEO, "A new handle", "For the pump.")
-    ben.evaluate("stop()")  # as the browser's own button does
+    stop_next_request(ben, address, lambda: hall.proposes(CLEO, "A new handle", "For the pump."))
     vote(cleo, "Yes")
     expect(ben.locator("#main")).to_contain_text("1 of 3 have voted")
 
@@ -97,10 +105,7 @@ def test_button_new_opens_its_page_if_its_request_breaks_but_not_if_it_is_stoppe
 ) -> None:
     ben, address = phones.of(BEN, fresh=True), f"{hall.path}/begin"
     button = ben.get_by_role("link", name="New", exact=True)
-    intercept_next(ben, address, lambda _: None)
-    with ben.expect_request(address):
-        button.click()
-    ben.evaluate("stop()")
+    stop_next_request(ben, address, button.click)
     button.click()
     expect(ben.get_by_role("dialog", name="New")).to_be_visible()
     ben.keyboard.press("Escape")
