@@ -53,7 +53,8 @@ def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAns
 
     farm.until(lambda: get_ballot().state != "waiting")
     moot.clock.reach(get_ballot().deadline)
-    farm.until(lambda: get_ballot().state != "open")
+    # A teller that first notices the deadline an hour late has slept through it, and extends the ballot.
+    farm.until(lambda: any(attempt.closes for attempt in get_ballot().instances))
     moot.clock.pass_by(3600)  # the teller first waits for a count from another computer
     with moot.clock.hurrying():
         farm.until(lambda: get_ballot().is_final)
