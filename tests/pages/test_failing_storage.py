@@ -2,7 +2,8 @@
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, PATIENCE, Phones, expect, run_hall, wait_until_interactive
+from tests.pages.halls import ADA, BEN, Phones, expect, run_hall, wait_until_interactive
+from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
 
@@ -14,17 +15,13 @@ FAULTS = (
     "IDBFactory.prototype.open = () => ({})",
 )
 HURRY = "{ const repeat = setInterval; self.setInterval = (then, ms) => repeat(then, ms === 250 ? 5 : ms) }"
-WAIT_FOR_WORKER = """async (patience) => {
-  while (!navigator.serviceWorker.controller || !(await caches.match(location.href))) {
-    if ((await new Promise(requestAnimationFrame)) > patience) throw new Error("The worker has not stored the page.");
-  }
-}"""
+HAS_STORED_PAGE = "() => navigator.serviceWorker.controller && caches.match(location.href)"
 
 
 def test_pages_open_and_say_why_buttons_do_not_work(browser, tmp_path):
     with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url, copies=0) as phones:
         address, ben = hall.proposes(ADA, "A bench", "Of larch."), phones.of(BEN, service_workers="allow")
-        ben.evaluate(WAIT_FOR_WORKER, PATIENCE)
+        wait_until(ben, HAS_STORED_PAGE)
         for fault in (*FAULTS, f"{CACHES} = {LOST}", f"{CACHES} = () => new Promise(() => {{}})"):
             ben.context.service_workers[-1].evaluate(f"() => {{ {fault} }}")
             ben.goto(address)

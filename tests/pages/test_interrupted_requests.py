@@ -8,12 +8,11 @@ from playwright.sync_api import Browser, Page, Request, Route, expect
 
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
-from tests.pages.halls import BEN, CLEO, Phones, RunningHall, intercept_next, run_hall
+from tests.pages.halls import BEN, CLEO, KEEP, Phones, RunningHall, intercept_next, run_hall
 from tests.pages.test_outbox import take
 
 pytestmark = pytest.mark.long
 
-KEEP = "async ([name, value]) => (await import(`${STATIC}/browser_storage.js`)).keep(name, value)"
 UPDATE_TWICE = """async () => {
   const { renew } = await import(`${STATIC}/live_update.js`);
   return Promise.all([renew(), renew()]);
@@ -59,7 +58,7 @@ def test_ballot_works_if_the_connection_breaks_after_a_queued_vote_was_sent(phon
     expect(ben.get_by_role("heading", name="You have voted.")).to_be_visible()
 
 
-def test_helper_can_vote_offline_although_the_paper_votes_did_not_load(browser: Browser, tmp_path: Path) -> None:
+def test_helpers_home_page_starts_although_the_paper_votes_did_not_load(browser: Browser, tmp_path: Path) -> None:
     with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones:
         cleo = phones.of(CLEO)
         phones.aside(cleo)

@@ -21,6 +21,7 @@ from tests.pages.halls import (
     ADA,
     BEN,
     CLEO,
+    KEEP,
     SETTINGS,
     SIGN_IN,
     Phones,
@@ -52,7 +53,6 @@ READ_KEY = """() => new Promise((resolve) => {
   };
 })"""
 KEPT = "(name) => import(STATIC + '/browser_storage.js').then(({ kept }) => kept(name))"
-KEEP = "([name, value]) => import(STATIC + '/browser_storage.js').then(({ keep }) => keep(name, value))"
 OPEN_COPY = "(await import(STATIC + '/copy_requests.js')).openCopy(location.pathname.split('/')[2])"
 TRY_MOVING = """() => import(STATIC + '/rescue_move.js')
   .then(({ listBelongings }) => listBelongings(location.pathname.split('/')[2])).then(() => 'moves', ({ message }) => message)"""

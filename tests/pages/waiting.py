@@ -36,4 +36,5 @@ def wait_for_app(phone: Page) -> FrameLocator:
     app = phone.frame_locator("#app")
     expect(app.locator("body")).to_be_attached()
     phone.frames[1].wait_for_url(re.compile("^http"))  # The frame is blank until the hall has answered.
+    expect(app.locator("body")).to_be_visible()
     return app
