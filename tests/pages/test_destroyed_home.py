@@ -255,7 +255,7 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         village_clock.pass_by(QUIET_SECONDS)
         nodes = {format_node_key(one.teller.node) for one in communes}
         lost.wait(lambda: {one["peer"] for one in lost.get(valley, "nodes") if one["teller"]} == nodes)
-        assert 7 * DAY < read_time() - destroyed_at < 8 * DAY
+        assert 8 * DAY < read_time() - destroyed_at < 9 * DAY
         invitation = CouncilAddress.parse(create_seat_invitation(Client(load_config(lost.node.home)), valley, "Valley"))
         assert {format_node_key(node) for node, _ in invitation.nodes} >= nodes
 

@@ -9,6 +9,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballots import ballots
 from node.api.queries.ballots.ballot_drafts import build_ballot_draft
 from node.api.queries.ballots.secret_ballots import build_secrecy_answer
+from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer
@@ -40,7 +41,14 @@ def one_ballot(
     """
     target = local.get_council(council)
     found = ballots.get_ballot(target, parse_operation_id(ballot))
-    return ballots.build_ballot_answer(local.service, target, found, voter=parse_operation_id(voter) if voter else None)
+    answer = ballots.build_ballot_answer(
+        local.service, target, found, voter=parse_operation_id(voter) if voter else None
+    )
+    accepted = sum(teller.answer == "accepted" for teller in answer.tellers)
+    if answer.state != "waiting" or answer.void or accepted > answer.liars:
+        return answer
+    warnings = list_notice_warnings(local, target, found.notice, found.body.deadline)
+    return replace(answer, warnings=[*answer.warnings, *warnings])
 
 
 @post(f"{_BASE}/ballots/draft", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)

@@ -1,10 +1,13 @@
 """The API's request and answer for planning a new ballot."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Final, Literal
 
 import msgspec
 
 from node.api.schemas import Answer
+
+SHORT_NOTICE: Final = "Too few of the counting computers are connected."
+"""The first sentence of the warning about a deadline that is close to the charter's minimum."""
 
 
 class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
@@ -55,6 +58,8 @@ class BallotDraft(Answer, frozen=True):
     """False while a change of the voters is pending, or a teller is about to ask the same. Wait, and ask again."""
     running: str | None = None
     """The ballot in which the member councils are being asked already. There is nothing to sign then."""
+    warnings: list[str] = msgspec.field(default_factory=list)
+    """What to tell the member before signing: that the ballot may not reach enough tellers in time."""
 
 
 class AnswerVotesAsked(Answer, frozen=True, forbid_unknown_fields=True):

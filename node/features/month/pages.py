@@ -15,7 +15,7 @@ from node.features.month import queries as given
 from node.features.rota.messages import describe_done_task, format_span
 from node.parsing.dates import today
 from node.web import error_messages
-from node.web.pages.new_ballot_or_proposal import suggest_deadlines
+from node.web.pages.new_ballot_or_proposal import suggest_ballot_deadlines
 from node.web.pages.new_pledge_round import describe_obstacle
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
@@ -46,7 +46,7 @@ async def show_month(visit: VisitDependency, of: FromQuery[str] = "", again: Fro
     first = date.fromisoformat(plan.first)
     is_asking = plan.step == "ask" or (again and plan.step in ("list", "agree", "agreed"))
     durations = visit.council.charter.durations
-    deadlines, default_deadline = suggest_deadlines(reader.now, durations.notice, language.zone)
+    deadlines, default_deadline = suggest_ballot_deadlines(visit)
     steps = list(messages.STEPS)
     return render_page(
         visit,

@@ -20,7 +20,7 @@ from node.features.till import surplus_queries as views
 from node.features.till.surplus_schemas import AgreedAnswer, EffortAnswer, HeavyAnswer
 from node.parsing.dates import today
 from node.web.error_messages import describe_refusal as refusal
-from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_deadlines
+from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_ballot_deadlines
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_operation_id
@@ -46,7 +46,7 @@ def show_surplus(
     reader, council = get_reader(visit), visit.council
     effort, day = views.build_effort(visit.service, council, visit.names), today(reader.now, reader.language.zone)
     days = since or min(day, date.fromisoformat(effort.since)), until or day
-    deadlines, default_deadline = suggest_deadlines(reader.now, council.charter.durations.notice, reader.language.zone)
+    deadlines, default_deadline = suggest_ballot_deadlines(visit)
     treasurers = council.book.keepers()
     is_treasurer = visit.me in treasurers
     return render_page(

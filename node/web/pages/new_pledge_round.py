@@ -14,7 +14,7 @@ from node.parsing.whole_amounts import parse_needs, parse_whole_amount
 from node.web.components.ballots.pledge_rounds import build_follow_up, build_own_share
 from node.web.components.ballots.secret_votes import SecrecyOptions, get_secrecy_options
 from node.web.error_messages import describe_refusal
-from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_deadlines
+from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_ballot_deadlines
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.tellers.ballot_question import BallotQuestion
@@ -46,8 +46,8 @@ def show_new_pledge_round(
     after: the id of an earlier round to repeat.
     above: the id of a parent council's round that the new one answers.
     """
-    charter, head, reader = visit.council.charter, visit.council.head, get_reader(visit)
-    deadlines, default_deadline = suggest_deadlines(reader.now, charter.durations.notice, reader.language.zone)
+    charter, head = visit.council.charter, visit.council.head
+    deadlines, default_deadline = suggest_ballot_deadlines(visit)
     secrecy = get_secrecy_options(visit)
     return render_page(
         visit,

@@ -11,6 +11,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_checks import check_ballot, check_notice, read_deadline
 from node.api.queries.ballots.ballots import list_supporters
 from node.api.queries.ballots.secret_ballots import build_secrecy_answer
+from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.queries.discussion.proposal_status import find_proposed_matter
 from node.api.queries.federation.endorsement_drafts import build_endorsement_draft
 from node.api.queries.motions.motions import list_motions
@@ -62,7 +63,8 @@ def build_ballot_draft(local: NodeContext, council: Council, asked: BallotAsked)
     needs = list(dict.fromkeys(filter(None, named)))
     check_ballot(local, council, opener, body, needs)
     is_settled = is_roll_settled(council, body.committee)
-    return BallotDraft(encode(body.data()), texts, list(map(format_operation_id, needs)), is_settled)
+    warnings = list_notice_warnings(local, council, notice, deadline)
+    return BallotDraft(encode(body.data()), texts, list(map(format_operation_id, needs)), is_settled, warnings=warnings)
 
 
 def _build_body(council: Council, asked: BallotAsked) -> OpenBallot:

@@ -5,6 +5,7 @@ import re
 from node.api.context import NodeContext
 from node.api.messages.federation.waiting_details import word_question
 from node.api.queries.ballots.ballot_checks import SIGNING_SECONDS, check_ballot, check_notice, read_deadline
+from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.queries.federation.endorsements import get_endorsement
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.api.schemas.endorsements import EndorsementAnswer
@@ -68,7 +69,10 @@ def build_endorsement_draft(
     check_ballot(local, council, opener, body, pins)
     is_automatic = effect is None and decision.state == "waits" and notice > 0
     texts = [title, text] if text else [title]
-    return BallotDraft(encode(body.data()), texts, list(map(format_operation_id, pins)), ready=not is_automatic)
+    warnings = list_notice_warnings(local, council, notice, body.deadline)
+    return BallotDraft(
+        encode(body.data()), texts, list(map(format_operation_id, pins)), ready=not is_automatic, warnings=warnings
+    )
 
 
 def parse_subject(text: str) -> bytes:

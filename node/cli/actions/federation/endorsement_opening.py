@@ -21,6 +21,7 @@ from node.cli.terminal.formatting import (
     pluralize,
     print_json,
     print_lines,
+    print_notes,
 )
 from node.client import Client
 from node.errors import Refused
@@ -168,6 +169,7 @@ def _sign_ballot(
     draft = plan()
     if draft.running is not None:
         return draft.running
+    print_notes(draft.warnings)
     if signer.asks:
         end = format_deadline(read_draft(draft)[0].deadline)
         signer.show_summary({"Action": "ask the member councils", "Question": draft.texts[0], "Deadline": end})

@@ -151,6 +151,7 @@ def open_(
 
     JSON: the BallotAnswer.
     """
+    from node.api.schemas.ballot_drafts import SHORT_NOTICE
     from node.cli.actions.ballots.ballot_opening import open_ballot
     from node.parsing.ballot_question import list_unaffordable
 
@@ -183,7 +184,8 @@ def open_(
         )
         print_lines(make_pasteable(f"  {format_vote_command(answer, label)}"))
     for note in [] if answer.drawn else [*answer.warnings, *answer.secrecy, *answer.needs]:
-        print_lines(clean_text(note))
+        if not note.startswith(SHORT_NOTICE):  # That one was shown before signing.
+            print_lines(clean_text(note))
     if answer.secret and needs_all_tellers(answer.profile):
         print_lines(
             f"For secret votes, it is better to have three counting computers, one of which may be off: {REPLACE_TELLERS_COMMAND}"

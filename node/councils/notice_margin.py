@@ -1,0 +1,11 @@
+"""The time that a new ballot is given to reach its tellers.
+
+Tellers measure the charter's notice from when a ballot reaches them, since its opener could backdate it.
+"""
+
+from protocol.council.charter import Charter
+
+
+def get_notice_margin(charter: Charter) -> int:
+    """Return the seconds to add to a notice period: a day if there are several tellers, since some may be off."""
+    return 86_400 if charter.profile().n > 1 else 0
