@@ -1,6 +1,7 @@
 """Tests that the guides state the majorities and times with which new councils really begin.
 
-Each expected phrase is built from a template, so a test fails if either the guide or the template changes.
+Each expected phrase is built from a template, so a test fails if either the guide or the template changes. Where a
+majority depends on more than one threshold, the test plays the decision.
 """
 
 from pathlib import Path
@@ -13,6 +14,10 @@ from node.councils.voters_decide import OFFERED_FROM, let_voters_decide
 from node.features.assembly.charter_messages import SUGGESTED_RULES, SuggestedRules, build_assembly_rules
 from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
 from protocol.council.charter import TEMPLATES, Charter, Threshold, parse_charter
+from tests.support.councils.real_charters import HOUR, PLAIN, Street, build_setup_charter
+from tests.support.councils.small_councils import Person
+from tests.support.federations.endorsing_federations import TieredWorld, found_federation
+from tests.vectors.council_histories import charter_change
 
 GUIDES = Path(__file__).parents[2] / "docs" / "guides"
 DAY = 86_400
@@ -52,7 +57,7 @@ def test_guides_state_the_majorities_for_motions(charter: Charter) -> None:
         ("adoption", "few-take-part.md", "Otherwise {} of you have to give the same answer"),
         ("charter", "members.md", "changing the rules needs at least {}."),
         ("removal", "members.md", "removing someone or changing the rules needs at least {}."),
-        ("rekey", "keys.md", ". {} of the members have to agree, not counting"),
+        ("rekey", "keys.md", ". {} of all members have to agree. Ben counts"),
         ("tellers", "counting-computers.md", "still works, {} of the members"),
     ]:
         assert_says(guide, phrase.format(SHARES[charter.thresholds[matter]]))
@@ -67,7 +72,71 @@ def test_guides_state_the_terms_of_ballots(charter: Charter) -> None:
     assert_says("assembly.md", f"they stay open for {DURATIONS[charter.durations.extension]}.")
     for threshold in charter.thresholds["removal"], charter.thresholds["charter"]:
         assert_says("ballots.md", f"the usual {SHARES[threshold]}, {threshold.needed(20)} of 20 members")
-        assert_says("ballots.md", f"If two people join during the vote, it needs {threshold.needed(22)}.")
+
+
+def found_street(size: int) -> Street:
+    return Street(build_setup_charter(size), size)
+
+
+def count_signers(street: Street, effect: dict) -> int:
+    """Let the members agree to a motion in turn, and return how many had when it took effect."""
+    motion = street.world.move(street.people[0], effect)
+    for number, person in enumerate(street.people[1:], 2):
+        street.world.assent(person, motion)
+        if record := street.world.epoch():
+            assert record.effects[0]["kind"] == effect["kind"]
+            return number
+    pytest.fail("The motion did not pass.")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("away", "phrase"), [(0, "30 members, that takes {},"), (6, "{} if six"), (12, "{} if six or more")]
+)
+def test_guide_states_what_a_motion_takes_while_members_are_away(away: int, phrase: str) -> None:
+    street = found_street(30)
+    for person in street.people[29 - away : 29]:
+        street.world.say(person, "member.absent", {})
+    street.world.epoch()
+    for effect in (
+        charter_change(street.world, name="Elm"),
+        {"kind": "remove", "membership": street.id(street.people[-1])},
+    ):
+        assert_says("members.md", phrase.format(count_signers(street, effect)))
+
+
+def test_guide_states_what_new_keys_take() -> None:
+    street = found_street(4)
+    mover = street.people[0]
+    keys = {**Person(mover.name, 1).enrolment(street.id(mover)), "replaces": mover.key}
+    others = count_signers(street, {"kind": "rekey", "membership": street.id(mover), **keys}) - 1
+    assert_says("keys.md", f"in a council of four, all {NUMBERS[others]} others")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("size", "outcome"), [(27, "remove"), (28, "lapse")])
+def test_guide_states_what_a_ballot_takes_if_people_join(size: int, outcome: str) -> None:
+    street = found_street(20)
+    ballot = street.open(street.people[0], PLAIN, effect={"kind": "remove", "membership": street.id(street.people[-1])})
+    street.wait(HOUR)
+    street.grow(size)
+    street.vote(ballot, street.people[:14], "yes")
+    street.wait(48 * HOUR)
+    assert street.entry(ballot)["kind"] == outcome
+    assert_says("ballots.md", "those 14 are enough as long as they are more than half of all members")
+
+
+@pytest.mark.slow
+def test_guide_states_that_a_large_commune_can_block() -> None:
+    communes = (TieredWorld(street.world, street.people) for street in map(found_street, (30, 12, 8)))
+    valley = found_federation(*communes, endorsement={"threshold": list(ENDORSEMENT_THRESHOLD), "notice": 0})
+    for agreeing, outcome in ((1, 2), "returned"), ((0, 2), "in-force"):
+        ballot = valley.ask(valley.adopt()[1])
+        for commune in agreeing:
+            valley.answer(commune, ballot, "yes")
+        valley.count(ballot)
+        assert valley.came_of(ballot)["kind"] == outcome
+    assert_says("federate.md", "With councils of 30, 12 and 8 people, the two small ones are not enough")
 
 
 def test_guides_state_the_sizes() -> None:

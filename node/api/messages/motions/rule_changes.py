@@ -106,7 +106,7 @@ FIELD_TEXTS: Final[dict[tuple[str, ...], tuple[str, FieldFormatter]]] = {
     ("ballots", "openers"): (gettext_noop("Who can open votes: %(after)s. Before: %(before)s."), _format_plain),
     ("durations", "discussion"): (gettext_noop("Discussion time before a vote on a proposal: %(after)s. Before: %(before)s."), _format_days),
     ("durations", "notice"): (gettext_noop("Votes stay open for at least %(after)s. Before: %(before)s."), _format_days),
-    ("endorsement", "threshold"): (gettext_noop("Communes that have to agree to a decision: %(after)s. Before: %(before)s."), _format_fraction),
+    ("endorsement", "threshold"): (gettext_noop("Communes that have to agree to a decision, with the same share of the people: %(after)s. Before: %(before)s."), _format_fraction),
     ("endorsement", "notice"): (gettext_noop("Time for the communes to answer: %(after)s. Before: %(before)s."), _format_days),
     ("size", "min"): (gettext_noop("Members needed to decide anything: %(after)s. Before: %(before)s."), _format_plain),
     ("size", "max"): (gettext_noop("Maximum number of members: %(after)s. Before: %(before)s."), _format_plain),

@@ -43,7 +43,7 @@ _ENDORSEMENT: Final = (
     (
         "endorsement",
         "SHARE",
-        "A common council's text comes into force only if this share of the member councils approves it. For two thirds, enter at_least:2/3. To require no approval, enter 'none'.",
+        "A common council's text comes into force only if this share of the member councils approves it, and they have this share of all the people. For two thirds, enter at_least:2/3. To require no approval, enter 'none'.",
     ),
     (
         "endorsement-notice",

@@ -4,9 +4,11 @@ import re
 
 import pytest
 
+from node.api.queries.federation.endorsements import get_endorsement
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.reviewed_federations import ReviewedFederation
 from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -35,7 +37,7 @@ async def test_no_one_is_asked_again_while_our_answer_is_on_its_way(valley, tmp_
     ballot, mill = valley.ask(valley.adopt()[1]), valley.below[0]
     async with open_pages(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in valley.world.said])
-        assert "Needs 2 communes" in await hall.page(mill.people[0])
+        assert "Needs 2 communes, with 4 of the 6 people" in await hall.page(mill.people[0])
         mill.decide({"kind": "instruct", "parent": valley.id, "ballot": ballot, "split": [[1, 1, "yes"]]})
         await hall.node.service.submit([wire(one) for one in mill.world.said])
         assert "Needs 2 communes" not in await hall.page(mill.people[0])
@@ -49,3 +51,20 @@ async def test_the_page_says_why_enough_agreement_has_to_wait(valley, tmp_path):
             await hall.node.service.submit([wire(one) for one in (*mill.world.said, *valley.world.said)])
             page = await hall.page(mill.people[0], f"/question/{format_operation_id(ballot)}")
             assert ("That is enough so far." in page) == waits
+
+
+async def test_a_reviewer_has_a_part_in_new_rules_but_not_in_a_question_about_a_seat(tmp_path):
+    top = ReviewedFederation().top
+    mill, subject = top.below[0], top.decide({"kind": "suspend", "seat": top.seats[1], "suspended": True})["subject"]
+    ballot = top.ask(subject)
+    async with open_pages(tmp_path, mill.world) as hall:
+        service = hall.node.service
+        await service.submit([wire(one) for one in top.world.said])
+        assert "Needs 2 communes<" in await hall.page(mill.people[0])
+        assert "It takes 2" in await hall.page(mill.people[0], f"/question/{format_operation_id(ballot)}")
+        top.count(ballot)
+        top.decide(top.build_charter_change(purpose="A ferry"))
+        await service.submit([wire(one) for one in top.world.said])
+        council = service.councils[top.id]
+        assert get_endorsement(service, council, subject).review is None
+        assert get_endorsement(service, council, council.head.amendment.charter.digest()).review.state == "waiting"
