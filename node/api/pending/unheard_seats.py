@@ -34,7 +34,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if epochs := list_believable_epochs(council, seat):
             if all(is_belief_proposed(council, Believe(seat, epoch)) for epoch in epochs):
                 continue  # The motion or ballot is the pending item.
-            if council.id in margins and not margins[council.id].can_decide_on(seat, believes=True):
+            if council.id in margins and not margins[council.id].at_best.can_decide_on(seat, believes=True):
                 continue  # The lock is the pending item.
             request = ActionRequest("believe", snapshot.voters - {seat}, words=names.council(link.council))
         elif is_split(snapshot.service, council, seat):

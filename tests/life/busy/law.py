@@ -68,7 +68,7 @@ async def check_federation(phones: Phones, valley: BusyFederation) -> None:
         # While its delegate takes part, a commune that cannot answer looks like one that votes no.
         if any(valley.needs_suspension(one) and valley.find_delegate(one) for one in valley.communes):
             phones.note(valley, "its lock looks like dissent")
-        else:
+        elif not any(map(valley.needs_suspension, valley.communes)):  # The silent could come back, so buttons stay.
             assert not await presses.repair_seats(phones, valley), "the pages offer a repair that cannot pass"
         assert not await presses.force_repairs(phones, valley), "the pages hide a way out"
     phones.note(valley, "ending: the federation decides" if has_decided else "ending: the federation is locked")

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Any, Final
 
+from node.api.queries.ballots.acceptance_time import find_acceptance_time
 from node.api.queries.federation.mandate_renewal import list_former_keys
 from node.api.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
 from node.councils.visitor_view import CouncilSource
@@ -53,8 +54,7 @@ def describe_reversal(council: Council, ballot: Ballot, language: Language) -> s
     if is_election := isinstance(effect, Elect | ElectDelegates):
         if ballot.assembly is not None:
             return ""  # Its invitation says whose terms end.
-        # The opener chooses the ballot's times, so the tellers' clocks come first.
-        now = max(map(council.time_of, ballot.accepts), default=council.time_of(ballot.id))
+        now = find_acceptance_time(council, ballot) or council.time_of(ballot.id)
         undone = [one for one in undone if now - max(map(council.time_of, (one.by, one.motion))) < _RECENT_MS]
     number = max((len(one.people & state.members.keys()) for one in undone), default=0)
     if number < 2:

@@ -43,6 +43,11 @@ class FederationMargin:
         return replace(self, quiet=self.quiet | self.missing, missing=frozenset())
 
     @property
+    def at_best(self) -> "FederationMargin":
+        """The margin if the quiet seats come back. Silence is only evidence, so this decides what is offered."""
+        return replace(self, quiet=frozenset())
+
+    @property
     def answering(self) -> Seats:
         """The seats from which a yes can be expected, and would count."""
         return self.voting - self.quiet - self.unheard
@@ -81,7 +86,7 @@ class FederationMargin:
         """Why no repair leads to decisions again, or None. `quiet` ends if the quiet seats return, `unheard` does not."""
         if self._recovers():
             return None
-        return "quiet" if replace(self, quiet=frozenset())._recovers() else "unheard"
+        return "quiet" if self.at_best._recovers() else "unheard"
 
     def is_locked_by_rescue(self, seats: Seats) -> bool:
         """Return whether the federation works, but would be locked if these seats replaced their tellers by signatures."""
@@ -148,7 +153,7 @@ def assess_federation(service: CouncilSource, parent: Council, present: bytes = 
 
 
 def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) -> Literal["motion", "ballot"] | None:
-    """Return how the delegates can get an effect decided, or None if it would fail.
+    """Return how the delegates can get an effect decided, or None if it would fail even with the quiet seats.
 
     A ballot takes longer, but needs fewer delegates, counts the seat concerned, and lets communes without one instruct.
     """
@@ -158,6 +163,8 @@ def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) ->
     else:
         seat = effect.membership if isinstance(effect, Remove) else effect.seat
         can_pass = margin.can_decide_on(seat, believes=isinstance(effect, Believe))
+    if not can_pass and margin.quiet:
+        return find_way(parent, margin.at_best, effect)
     # Below its minimum size, a council decides almost nothing.
     if not can_pass or head.forming or (isinstance(effect, Remove) and len(head.members) <= parent.charter.size.min):
         return None

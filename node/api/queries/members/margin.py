@@ -4,8 +4,11 @@ Thresholds count everyone on the roll, including those who went without leaving.
 since a node only knows the signatures that have reached it.
 """
 
-from collections.abc import Collection
+from array import array
+from bisect import bisect_right, insort
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 from typing import Final
 from weakref import WeakKeyDictionary
 
@@ -23,19 +26,18 @@ from protocol.ids import format_operation_id
 
 QUIET_MS: Final = 183 * 86_400_000
 _YEAR_MS: Final = 365 * 86_400_000
+_CLOCK_SLACK_MS: Final = 86_400_000
+"""A signature that is dated further ahead is ignored for now. Otherwise its author would never seem quiet, and could
+seem to have come back after every motion to remove her.
+"""
 
 
 @dataclass(slots=True)
 class _Signatures:
-    """What the first `rows` operations of a log show about each membership, in ms by its own clock.
-
-    last_signed: when it last signed anything.
-    returns: when it last ended a silence of six months.
-    """
+    """When each membership signed any of the first `rows` operations of a log: sorted, in ms by its own clock."""
 
     rows: int = 0
-    last_signed: dict[bytes, int] = field(default_factory=dict)
-    returns: dict[bytes, int] = field(default_factory=dict)
+    times: "dict[bytes, array[int]]" = field(default_factory=dict)
 
 
 _SIGNATURES: "WeakKeyDictionary[Council, _Signatures]" = WeakKeyDictionary()
@@ -47,10 +49,9 @@ def _read_new_rows(council: Council) -> _Signatures:
     for number, time in zip(dag.standing[found.rows :], dag.time[found.rows :], strict=True):
         standing = standings[number]
         if standing.role == "device" and (member := standing.membership) is not None:
-            before = found.last_signed.get(member) or council.time_of(member)
-            if time - before >= QUIET_MS:
-                found.returns[member] = time
-            found.last_signed[member] = max(before, time)
+            if member not in found.times:
+                found.times[member] = array(dag.time.typecode, [council.time_of(member)])
+            insort(found.times[member], time)
     found.rows = len(dag.ids)
     return found
 
@@ -58,22 +59,26 @@ def _read_new_rows(council: Council) -> _Signatures:
 _load_signatures: Final = cache_value(_read_new_rows, lambda council: (len(council.dag.ids),))
 
 
-def map_last_signatures(council: Council) -> dict[bytes, int]:
+def _list_signature_times(council: Council, member: bytes, since: int, now: int) -> Sequence[int]:
+    """List the times (ms) of a membership's last signature up to `since`, and of its later ones up to about `now`."""
+    times = _load_signatures(council).times.get(member) or [council.time_of(member)]
+    return times[max(0, bisect_right(times, since) - 1) : bisect_right(times, now + _CLOCK_SLACK_MS)]
+
+
+def map_last_signatures(council: Council, now: int) -> dict[bytes, int]:
     """Map each person on the roll to the time (ms) of their latest signature, or of their admission if that is later."""
-    return {id: find_last_signature(council, one) for id, one in council.head.members.items() if one.seat is None}
+    return {id: find_last_signature(council, one, now) for id, one in council.head.members.items() if one.seat is None}
 
 
-def find_last_signature(council: Council, member: Member) -> int:
+def find_last_signature(council: Council, member: Member, now: int) -> int:
     """Return when a person or a seat's delegate last signed anything, in ms. Admission counts as a signature."""
     admitted = council.time_of(council.branch.links[member.since].operation)
-    return max(
-        _load_signatures(council).last_signed.get(member.membership) or council.time_of(member.membership), admitted
-    )
+    return max([admitted, *_list_signature_times(council, member.membership, now, now)])
 
 
 def list_quiet_members(council: Council, now: int) -> dict[bytes, int]:
     """Map those who have signed nothing for six months to the time (ms) when they last did, the earliest first."""
-    quiet = sorted((time, id) for id, time in map_last_signatures(council).items() if now - time >= QUIET_MS)
+    quiet = sorted((time, id) for id, time in map_last_signatures(council, now).items() if now - time >= QUIET_MS)
     return {id: time for time, id in quiet}
 
 
@@ -85,7 +90,7 @@ def find_margin(council: Council, now: int) -> MarginAnswer | None:
     head, charter, voters = council.head, council.charter, council.head.list_voters()
     if head.seats or head.forming or len(voters) < 2:
         return None
-    heard = {id for id, time in map_last_signatures(council).items() if now - time < _YEAR_MS}
+    heard = {id for id, time in map_last_signatures(council, now).items() if now - time < _YEAR_MS}
     active, quiet = heard & voters.keys(), list_quiet_members(council, now)
     present = sum(id in active or not head.members[id].absent for id in voters)
     # A removal or new keys concern one of the silent. If they are all away, that one is left out already.
@@ -122,9 +127,9 @@ def find_return(council: Council, motion: Motion, now: int) -> int | None:
     """
     if not isinstance(motion.effect, Remove):
         return None
-    found, member = _load_signatures(council), motion.effect.membership
-    time = found.returns.get(member, 0)
-    return time if time > council.time_of(motion.id) and now - found.last_signed[member] < QUIET_MS else None
+    times = _list_signature_times(council, motion.effect.membership, council.time_of(motion.id), now)
+    returns = [time for before, time in pairwise(times) if time - before >= QUIET_MS]
+    return returns[-1] if returns and now - times[-1] < QUIET_MS else None
 
 
 def list_outdated_signers(council: Council, motion: Motion, now: int) -> frozenset[bytes]:

@@ -8,7 +8,7 @@ import pytest
 
 from node.api.queries.federation.federation_margin import assess_federation
 from node.api.queries.federation.federation_warnings import build_federation_margins
-from node.api.queries.federation.quiet_seats import list_quiet_seats
+from node.api.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
 from node.api.queries.federation.seat_repair import find_repair
 from node.home.keystore import NodeKeys
 from node.maintenance.federation_doctor import examine_federation
@@ -156,7 +156,10 @@ async def test_members_are_warned_before_a_rescue_locks_and_told_afterwards(tmp_
         assert "This could stop Valley for good" in await home.page(member, "/computers")
         assert get_path(valley) not in await home.page(member)
         valley.rescue(1)
-        assert not find_offers(await read_page(hall, valley) + await read_page(hall, valley, "/unheard"))
+        page = await read_page(hall, valley) + await read_page(hall, valley, "/unheard")
+        assert {"Yes", "Propose to remove Commune 3", "Propose 14 days"} <= find_offers(page).keys()
+        assert "unless others come back" in page
+        assert "Too few communes are heard" in page
         assert get_path(valley) in await home.page(member)
         page = await home.page(member, get_path(valley))
         assert "Call people in Commune 3. The others are too few" in page
@@ -199,6 +202,37 @@ async def test_seats_become_quiet_although_nothing_reaches_a_ballot() -> None:
         valley.move({"kind": "suspend", "seat": seat, "suspended": True}, [0])
     assert not list_quiet_seats(valley.council, now + 100 * DAY)
     assert list_quiet_seats(valley.council, now + 200 * DAY) == set(valley.seats[1:])
+
+
+@pytest.mark.parametrize(("voters", "days_ahead", "patience"), [(1, 0, 183), (2, 3650, 90), (2, -50, 90)])
+async def test_ignored_ballots_take_a_month_to_count_and_those_of_one_delegate_six(voters, days_ahead, patience):
+    valley = Valley(3)
+    world, start, people = valley.world, valley.world.clock, [one.founder for one in valley.communes]
+    valley.wait(60 * DAY)
+    for title in "Tea?", "Coffee?", "Cake?":
+        body = {"title": 0, "epoch": valley.council.head.digest, "question": PLAIN, "deadline": world.clock + 4 * DAY}
+        world.clock += days_ahead * DAY
+        ballot = world.say(people[0], "ballot.open", body, texts=(title,), device=DELEGATE)
+        world.clock -= days_ahead * DAY
+        valley.wait()
+        for who in people[:voters]:
+            world.say(who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "no"}, (ballot,), device=DELEGATE)
+    valley.wait(5 * DAY)
+    assert not list_quiet_seats(valley.council, start + (patience - 1) * DAY)
+    assert list_quiet_seats(valley.council, start + (patience + 1) * DAY) == set(valley.seats[voters:])
+    valley.move({"kind": "office", "office": "chair", "members": [valley.seats[0]]}, [2])
+    assert valley.seats[2] not in list_quiet_seats(valley.council, start + (patience + 1) * DAY)
+
+
+async def test_asking_again_about_refused_rules_makes_no_commune_seem_absent() -> None:
+    valley = Valley(3)
+    charter = valley.council.charter
+    changed = {**charter.data(), "purpose": "Unwanted"}
+    valley.move({"kind": "charter", "charter": changed, "replaces": charter.digest()}, range(3))
+    for _ in range(3):
+        valley.endorse([0])
+    assert len(valley.council.box.ballots) == 3
+    assert not list_missing_seats(valley.council) | list_quiet_seats(valley.council, valley.world.clock + 60 * DAY)
 
 
 async def test_large_commune_leaves_none_to_spare(tmp_path: Path) -> None:

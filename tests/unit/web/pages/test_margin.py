@@ -52,6 +52,16 @@ def test_members_are_quiet_after_six_months_and_count_for_a_year() -> None:
     assert [(len(margin.quiet), margin.active) for margin in margins] == [(0, 13), (13, 13), (13, 0)]
 
 
+def test_a_signature_dated_ahead_neither_hides_a_removal_nor_a_silence() -> None:
+    world = found_cedar(12)
+    world.clock += 3650 * DAY
+    write_about_self(world, HUGO, "Back from the future.")
+    world.clock -= 3650 * DAY
+    motion = remove(world, HUGO, OMAR)
+    assert not list_outdated_signers(world.council, world.council.pending().motions[motion], world.clock)
+    assert get_membership(world, HUGO) in list_quiet_members(world.council, world.clock + 184 * DAY)
+
+
 def test_removals_that_each_member_signs_in_one_visit_restore_the_margin() -> None:
     world = found_cedar(8)
     motions = [remove(world, person, OMAR) for person in PEOPLE[8:]]
@@ -101,7 +111,7 @@ def test_old_motions_are_listed_only_if_a_smaller_roll_could_pass_them() -> None
 
 @pytest.mark.slow
 @pytest.mark.trio
-async def test_pages_offer_removals_only_once_enough_have_come_back(tmp_path: Path) -> None:
+async def test_pages_suggest_removals_only_once_enough_have_come_back(tmp_path: Path) -> None:
     world = found_cedar(7)
     hugo = f"/us/{format_operation_id(get_membership(world, HUGO))}"
     async with open_pages(tmp_path, world) as pages:
@@ -109,7 +119,8 @@ async def test_pages_offer_removals_only_once_enough_have_come_back(tmp_path: Pa
         assert "8 are needed." in await pages.page(OMAR, "/us")
         assert "unless others come back" in await pages.page(OMAR, "/rules")
         assert "unless others come back" not in await pages.page(OMAR, "/letters")
-        assert 'data-act="remove"' not in await pages.page(OMAR, hugo)
+        assert 'data-act="remove"' in await pages.page(OMAR, hugo)
+        assert "unless others come back" in await pages.page(OMAR, hugo)
         page = await pages.page(INES, "/margin")
         assert "we are 1 short" in page
         assert "/continue" in page
@@ -122,7 +133,7 @@ async def test_pages_offer_removals_only_once_enough_have_come_back(tmp_path: Pa
         assert " checked" not in page
         assert 'href="tel:5550142"' in page
         assert "few to spare" in await pages.page(OMAR)
-        assert 'data-act="remove"' in await pages.page(OMAR, hugo)
+        assert "unless others come back" not in await pages.page(OMAR, hugo)
 
 
 @pytest.mark.slow
