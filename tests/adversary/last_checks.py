@@ -1,9 +1,8 @@
-"""The laws that are checked at the end of a story: a majority can still decide, and replicas agree."""
+"""The laws that are checked at the end of a story: a majority can still decide, and nodes agree."""
 
 from collections.abc import Iterator
-from random import Random
 
-from tests.support.councils.operation_delivery import deliver
+from tests.support.councils.arrival_orders import check_arrival_orders
 
 from .councils import endorse_all
 from .events import lose_phone
@@ -62,11 +61,7 @@ def check_majority(scene: Scene) -> Iterator[str]:
         yield f"a majority decides: {effect['kind']} by {way}"
 
 
-def check_replica(scene: Scene, start: int) -> Iterator[str]:
-    """Give another node all operations after the first `start` in a random order."""
-    replica, rest = scene.log.rewind(start).council, scene.log.said[start:]
-    scene.tell("replica")
-    Random(scene.random.random()).shuffle(rest)
-    deliver(replica, rest)
-    if replica.digest() != scene.log.council.digest():
-        yield "replicas agree: the digests differ"
+def check_any_order(scene: Scene) -> Iterator[str]:
+    """Give other nodes each of the story's operations as early and as late as it can arrive."""
+    log = scene.log
+    yield from (f"any order: {what}" for what in sorted(check_arrival_orders(log.said, log.council, log.saved)))

@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from protocol.council.voting.decision_record import read_decision
-from tests.attacks.councils import copy_council, new_tellers
-from tests.support.councils.operation_delivery import deliver
+from tests.attacks.councils import new_tellers
+from tests.support.councils.arrival_orders import check_arrival_orders
 from tests.support.councils.restored_councils import carry_all, sign_effects
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.support.federations.federations import build_mandate, submit_application
@@ -188,12 +188,6 @@ class RestoreStory:
         if counted != expected:
             self.broken.append(f"the last word counts: {counted} in place of {expected}")
 
-    def check_replica(self, parent: Parent) -> None:
-        replica = copy_council(parent, parent.said[:1])
-        deliver(replica, self.random.sample(parent.said[1:], len(parent.said) - 1))
-        if replica.digest() != parent.council.digest():
-            self.broken.append("replicas agree: the digests differ")
-
 
 def _appoint(commune: Log, teller: Teller) -> dict[str, Any]:
     return {"kind": "tellers", **new_tellers(commune.council, teller).data()}
@@ -207,5 +201,5 @@ def play_restores(seed: int) -> Outcome:
     for parent in story.parents:
         story.repair(parent)
         story.check_vote(parent)
-        story.check_replica(parent)
+        story.broken += [f"any order: {what}" for what in sorted(check_arrival_orders(parent.said, parent.council))]
     return Outcome(seed, story.broken, story.seen, "\n".join(f"    {line}" for line in story.told))

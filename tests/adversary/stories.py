@@ -9,11 +9,12 @@ from protocol.council.rules import NEWEST_RULES
 from . import events, plots
 from .communes import ask_communes, choose_answers, instruct
 from .councils import KINDS, TELLER_HISTORIES, Setting, endorse_all, prepare
-from .last_checks import check_majority, check_replica
+from .last_checks import check_any_order, check_majority
 from .laws import EpochAudit
 from .logs import Log
 from .pointed_plots import plot_former_majority, plot_spare_seat
 from .scene import CELLAR, HALL, MINUTE, Scene, list_names
+from .splitting_plots import plot_split
 from .support import has_door
 from .wishes import PARENT, STRANGER, build_charter_change
 
@@ -61,13 +62,15 @@ def play(seed: int, rules: str = NEWEST_RULES, *, voters_decide: bool = False) -
     scene.random = Random(f"{seed} end")
     _finish(scene)
     broken = [*check_majority(scene)] if rules in log.council.charter.rules else []
-    if scene.chance(0.12):
-        broken += check_replica(scene, start)
     for link in log.council.branch.links[first:]:
         entries = [entry["kind"] + (f" ({entry['why']})" if "why" in entry else "") for entry in link.effects]
         scene.told.append(f"epoch {link.number}, {len(link.members)} members: {', '.join(entries)}")
         if setting.rules == rules or has_door(scene.diary.states[link.number - 1]):
             broken += EpochAudit(scene.diary, link.number, scene.seen).check(link.effects)
+    scene.random = Random(f"{seed} split")
+    if scene.chance(0.25):
+        broken += plot_split(scene)
+    broken += check_any_order(scene)
     scene.seen["council: upgraded"] += setting.rules not in log.council.charter.rules
     scene.seen.update({f"kind: {one.operation.kind}" for one in log.said[start:]})
     return Outcome(seed, broken, +scene.seen, "\n".join(f"    {line}" for line in scene.told))

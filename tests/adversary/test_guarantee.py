@@ -7,12 +7,15 @@ import pytest
 
 from protocol.council.operations.kinds import OPERATION_KINDS
 from protocol.council.rules import NEWEST_RULES
+from protocol.council.voting.all_ballots import BallotBox
 from tests.support.harness.repetitions import repetitions
 
 from .councils import Setting, prepare
+from .last_checks import check_any_order
 from .plots import plot_anything, plot_choice, plot_election, plot_motion, plot_replacement
 from .removed_checks import REMOVALS, SEEDS, is_noticed
 from .scene import HALL
+from .splitting_plots import plot_split
 from .stories import BEFORE_THE_DOOR, play
 from .wishes import EFFECTS
 
@@ -36,6 +39,18 @@ def test_no_plot_breaks_a_law_where_those_who_vote_decide():
     outcomes = [play(seed, voters_decide=True) for seed in range(12)]
     assert not [outcome.describe() for outcome in outcomes if outcome.broken]
     assert any({"council: twelve", "kind: teller.certify"} <= outcome.seen.keys() for outcome in outcomes)
+
+
+@pytest.mark.slow
+def test_a_verdict_that_reads_beyond_its_past_is_noticed(monkeypatch):
+    def splits(seed):
+        scene = prepare(Setting("secret", "sole", NEWEST_RULES)).copy(Random(seed))
+        return "any order: verdict on teller.count" in [*plot_split(scene), *check_any_order(scene)]
+
+    with monkeypatch.context() as patch:
+        patch.setattr(BallotBox, "_is_proposed_before", lambda *_: True)
+        seed = next(filter(splits, range(50)))
+    assert not splits(seed)
 
 
 def test_laws_follow_a_council_whose_last_shareholder_leaves():
