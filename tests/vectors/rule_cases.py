@@ -322,7 +322,8 @@ class RuleCases(World):
         nonce = hash_repeatedly(seed("nonce", teller.name), 2 - fields.get("instance", 0))
         at = self.ballot(ballot).body.deadline
         body = {"ballot": ballot, "instance": 0, "casts": 0, "nonce": nonce, "at": at, "attended": True, **fields}
-        parts = [encode([casts, list(people)] if self.ballot(ballot).charter.behaviour.ballots_follow_roll else casts)]
+        lists = [casts, list(people), *([[]] if self.ballot(ballot).assembly else [])]
+        parts = [encode(lists if self.ballot(ballot).charter.behaviour.ballots_follow_roll else casts)]
         if openings is not None:
             body, parts = {**body, "openings": 1}, [*parts, encode(sorted(openings))]
         named = [*casts, *([self.accept(teller, ballot)] if deps is None else deps)]

@@ -31,6 +31,7 @@ from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
 from tests.vectors.turn_rules import turn_rules_vector
 from tests.vectors.twin_rules import twin_rules_vector, twin_seats_vector
+from tests.vectors.two_endings import endings_assembly_vector, endings_secret_vector, endings_vector
 from tests.vectors.waiting_rules import waiting_limits_vector, waiting_texts_vector, waiting_vector
 from tests.vectors.waiting_seats import (
     waiting_age_vector,
@@ -69,6 +70,9 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-door-secret": door_secret_vector,
     "rules-door-shares": door_shares_vector,
     "rules-door-tellers": door_tellers_vector,
+    "rules-endings": endings_vector,
+    "rules-endings-assembly": endings_assembly_vector,
+    "rules-endings-secret": endings_secret_vector,
     "rules-riders": riders_vector,
     "rules-riders-assembly": riders_assembly_vector,
     "rules-waiting": waiting_vector,

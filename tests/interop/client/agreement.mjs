@@ -1,4 +1,4 @@
-// The tellers' agreement protocol (chapter 10.3): which messages are valid, and which value is decided.
+// The tellers' agreement protocol (chapter 10.3): which messages are valid, and which values they decide.
 
 import { hash } from "./bytes.mjs";
 
@@ -10,7 +10,6 @@ export class Agreement {
   constructor(tellers, q, first, sealed) {
     Object.assign(this, { tellers, q, first, sealed });
     this.valid = new Map();
-    this.decided = null; // [round, value] of the lowest round that decided
   }
 
   /** Return the authors of the valid messages in `deps` that have the given type, round and (optionally) value. */
@@ -37,10 +36,6 @@ export class Agreement {
     const refusal = this.judge(message);
     if (refusal !== null) return refusal;
     this.valid.set(message.id, message);
-    const { sort, round, value } = message;
-    if (sort === "precommit" && value !== "" && this.precommitted([...this.valid.keys()], round, value).size >= this.q) {
-      if (this.decided === null || round < this.decided[0]) this.decided = [round, value];
-    }
     return null;
   }
 

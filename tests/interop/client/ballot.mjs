@@ -216,15 +216,11 @@ export class Ballot {
   judgeClose({ body, author }, casts, deps) {
     const committed = deps.map((dep) => this.accepts.get(dep)).filter((accept) => accept?.teller === author);
     if (!committed.some((accept) => same(accept.commitment, hashRepeatedly(body.nonce, body.instance + 1)))) return "close-nonce";
-    if (body.instance > 0) {
-      const before = this.instances[body.instance - 1];
-      const values = this.instances[body.instance] === undefined ? [] : before.agreement.decidedIn(deps);
-      if (!values.some((value) => this.outcome(body.instance - 1, value).extended !== undefined)) return "close-instance";
-    }
+    if (this.deadlineOf(body.instance, deps) === null) return "close-instance";
     return casts.every((cast) => this.isVote(cast)) ? null : "close-casts";
   }
 
-  addClose({ id, body, author }, casts, people, openings) {
+  addClose({ id, body, author }, casts, people, openings, deps = []) {
     let listed = new Set(casts.map((cast) => this.told.get(cast) ?? cast));
     if (this.hidden) {
       const fitting = openings.filter(([cast, salt, choice]) => {
@@ -234,7 +230,8 @@ export class Ballot {
       for (const [cast, , choice] of fitting) this.opened.set(hex(cast), choice);
       listed = new Set(fitting.map(([cast]) => hex(cast)));
     }
-    this.instances[body.instance].closes.set(id, { teller: author, casts: listed, people, at: body.at, attended: body.attended, nonce: body.nonce });
+    const deadline = this.deadlineOf(body.instance, deps) ?? this.body.deadline; // a certificate file has no extensions
+    this.instances[body.instance].closes.set(id, { teller: author, casts: listed, people, deadline, at: body.at, attended: body.attended, nonce: body.nonce });
   }
 
   // --- what a value means ---------------------------------------------------------------------------
@@ -251,7 +248,7 @@ export class Ballot {
     if (missed && !countsAnyway && number >= extensions) return { lapsed: true };
     if (missed && number < (countsAnyway ? Math.min(1, extensions) : extensions)) {
       const closeTimes = chosen.map((close) => BigInt(close.at)).sort((a, b) => (a < b ? 1 : -1));
-      const late = this.rules === undefined || closeTimes[f] > BigInt(this.deadlineOf(number)) + 3_600_000n;
+      const late = this.rules === undefined || chosen.filter(({ at, deadline }) => BigInt(at) > BigInt(deadline) + 3_600_000n).length > f;
       return { extended: Number(closeTimes[f]) + (late ? extension : this.rules.vote) * 1000 };
     }
     const listed = new Map();
@@ -278,10 +275,12 @@ export class Ballot {
     return casts.sort((a, b) => (a.voter < b.voter ? -1 : 1)).map((cast) => (this.hidden ? { ...cast, choice: this.opened.get(cast.id) } : cast));
   }
 
-  /** Return the deadline of an instance, that is, of one attempt to close the ballot. */
-  deadlineOf(number) {
-    const decided = number === 0 ? null : this.instances[number - 1].agreement.decided;
-    return decided === null ? this.body.deadline : this.outcome(number - 1, decided[1]).extended;
+  /** Return an instance's deadline by the earliest extension that the precommits in `deps` prove, or null if they prove none. */
+  deadlineOf(number, deps) {
+    if (number === 0) return this.body.deadline;
+    const values = this.instances[number - 1]?.agreement.decidedIn(deps) ?? [];
+    const deadlines = values.flatMap((value) => this.outcome(number - 1, value).extended ?? []);
+    return deadlines.length ? Math.min(...deadlines) : null;
   }
 
   /** Return the proxy casts that count for members who did not vote themselves (chapter 18.6). */

@@ -345,7 +345,7 @@ export class BallotBox {
       require(this.council.dag.holds(deps, [...casts, ...gives]), "close-casts");
       require(!people.length || ballot.here.fits(people, fact.epoch, this.council.epoch(fact.epoch).state.members), "close-people");
       require(people.every((who) => ballot.roll.has(who) || this.mayJoin(ballot, who)), "close-people");
-      return ballot.addClose(fact, [...casts, ...gives], people, (body.openings ?? null) === null ? [] : readOpenings(places[body.openings].bytes));
+      return ballot.addClose(fact, [...casts, ...gives], people, (body.openings ?? null) === null ? [] : readOpenings(places[body.openings].bytes), deps);
     }
     require(deps.includes(ballot.id), "ballot");
     if (kind === "teller.early") return require(deps.some((dep) => ballot.early.has(dep)), "early-opener");
@@ -377,8 +377,11 @@ export class BallotBox {
     require(votes !== null && number >= 0, "unseal-value");
     const before = (kind === "teller.count" ? body.turn : body.after) ?? null;
     require(before === null || (deps.includes(hex(before)) && votes.turns.has(hex(before))), "unseal-turn");
-    if (kind === "teller.count") return;
     const value = hex(body.value);
+    if (kind === "teller.count") {
+      const proposals = [...ballot.instances[number].agreement.valid.values()].filter((message) => message.sort === "propose" && message.value === value);
+      return require(proposals.some((proposal) => this.council.dag.holds(deps, [proposal.id])), "unseal-value");
+    }
     const agreed = () => ballot.instances[number].agreement.decidedIn(deps).includes(value);
     require(before !== null || (agreed() && decode(ballot.record(number, value)).outcome === "sealed"), "unseal-value");
     const casts = ballot.counted(number, value).length;
@@ -424,9 +427,9 @@ export class BallotBox {
     require(instance !== undefined && deps.some((dep) => instance.closes.has(dep)), "vote-close");
     const refusal = instance.agreement.add(this.message(fact, deps, hex(fact.body.value)));
     require(refusal === null, refusal);
-    const last = ballot.instances.length - 1;
-    const { decided } = instance.agreement;
-    if (fact.body.instance === last && decided !== null && ballot.outcome(last, decided[1]).extended !== undefined) ballot.instances.push(ballot.begin(last + 1));
+    const { length } = ballot.instances;
+    const mayExtend = fact.kind === "teller.precommit" && fact.body.instance === length - 1;
+    if (mayExtend && ballot.deadlineOf(length, [...instance.agreement.valid.keys()]) !== null) ballot.instances.push(ballot.begin(length));
   }
 
   certify(ballot, fact, { deps, places }) {
