@@ -10,6 +10,7 @@ import pytest
 from protocol.council.accounting.accounts import Account
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
+from tests.support.councils.arrival_orders import check_arrival_orders
 from tests.support.councils.changing_rolls import RULES, assert_converges
 from tests.support.councils.small_councils import Person, World
 from tests.unit.council.accounting.test_closed_periods import adopt, write_report
@@ -105,10 +106,26 @@ def test_under_the_older_rules_a_withdrawal_needs_two_people() -> None:
     world = found_house(rules=["folkmoot/3"])
     due = write_euros(world, ADA, *DUE)
     back = write_euros(world, ADA, *BACK, on=due)
-    assert not world.council.book.counts(back)
-    decide(world, PEOPLE, charter_change(world, rules=["folkmoot/4"]))
-    world.epoch()
+    for version, counts in (("folkmoot/2", False), ("folkmoot/4", True), ("folkmoot/3", False)):
+        decide(world, PEOPLE, charter_change(world, rules=[version]))
+        world.epoch()
+        assert world.council.book.counts(back) is counts
+
+
+def test_a_withdrawal_counts_again_once_a_backdated_one_has_lost_its_right() -> None:
+    world = found_house()
+    due = write_euros(world, ADA, *DUE)
+    for treasurers in ([ADA, BEN], [ADA, BEN, CYD], [ADA]):
+        members = [membership(world, who) for who in treasurers]
+        decide(world, PEOPLE, {"kind": "office", "office": "Treasurer", "members": members})
+        world.epoch()
+        if treasurers == [ADA, BEN]:
+            then = (due, *world.council.heads())
+            world.say(ADA, "merge", {})
+            back = write_euros(world, ADA, *BACK, on=due)
+    write_entry(world, BEN, *BACK, unit="EUR", on=due, deps=then)
     assert world.council.book.counts(back)
+    assert not check_arrival_orders(world.said)
 
 
 # --- for someone who has left --------------------------------------------------------------------

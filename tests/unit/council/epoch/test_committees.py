@@ -199,6 +199,25 @@ def test_a_text_that_a_committee_decided_on_cannot_be_erased(lane: CommitteeCoun
     assert lane.world.council.erased(early) == {1}, "that was erased before it was decided"
 
 
+@pytest.mark.parametrize("first", [0, 1])
+def test_the_first_of_two_decisions_keeps_a_text_whichever_ballot_arrived_last(
+    lane: CommitteeCouncil, first: int
+) -> None:
+    lane.decide(lane.form("Ben", "Cyd"))
+    roof = lane.world.proposal(Person("Dov"), "The roof")
+    ballots = [
+        lane.ballot("Ben", pins=[roof], deadline=lane.world.clock + 86_400_000 * (n != first) + 600_000) for n in (0, 1)
+    ]
+    for ballot in ballots:
+        lane.cast(ballot, Ben="yes", Cyd="yes")
+    lane.certify(ballots[first])
+    lane.world.say(Person("Dov"), "talk.erase", {"operation": roof, "attachments": [0, 1]}, (roof,))
+    assert ballots[1 - first] not in lane.state.decided
+    run_tellers(lane.world, lane.duty, 2 * 86_400)
+    assert ballots[1 - first] in lane.state.decided
+    assert not lane.world.council.erased(roof)
+
+
 def test_committee_ballots_ignore_the_charters_openers_and_classes(lane: CommitteeCouncil) -> None:
     lane.decide(lane.form("Ben", "Cyd"))
     lane.decide({"kind": "office", "office": "Chair", "members": lane.members("Ada")})
