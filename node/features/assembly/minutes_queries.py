@@ -304,7 +304,7 @@ def _describe_opening(source: MinutesSource, assembly: Assembly, ballot: ItemBal
     sentences = [language.gettext("%(name)s opened the vote on %(time)s.", name=name, time=format_time(start, reader))]
     if today(start, language.zone) > today(assembly.body.begins, language.zone):
         sentences.append(language.gettext("That was after the day of the assembly."))
-    if len(ballot.instances) > 1:
+    if ballot.current.number:
         sentences.append(language.gettext("Voting was extended, because counting computers were off or cut off."))
     if end is not None and today(end, language.zone) == today(start, language.zone):
         sentences.append(language.gettext("It ended at %(hour)s.", hour=language.hour(end)))

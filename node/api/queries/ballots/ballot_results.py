@@ -131,7 +131,7 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     dropped = _list_dropped_options(council, ballot, fields)
     if outcome == "lapsed":
         headline, figure = "There is no result: each time the vote ended, too few of the tellers were on.", "lapsed"
-        explanation = [f"After {len(ballot.instances) - 1} extensions, the ballot ended without a result."]
+        explanation = [f"After {ballot.current.number} extensions, the ballot ended without a result."]
     elif data is None:
         headline, figure = (
             f"Without effect: only {fields['voted']} of {fields['people']} voted, which is too few.",
