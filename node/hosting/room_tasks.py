@@ -18,6 +18,7 @@ from node.web.notifications.chat_messages import find_next_chat_time
 from node.web.notifications.push_messages import find_next_message_time
 from node.web.open_rescue import RESCUE_MS, RescueLimits
 from node.web.visits import Hall
+from protocol.council.voting.lost_keys import lacks_keys
 
 _RETRY_MS: Final = 600_000
 """The time after which a hosted council tries again what has failed, such as reaching a push service, in ms."""
@@ -132,7 +133,7 @@ class RoomTasks:
             yield from (
                 ballot.current.deadline
                 for ballot in council.box.running.values()
-                if ballot.current.deadline <= now and not ballot.withdrawn()
+                if ballot.current.deadline <= now and not ballot.withdrawn() and not lacks_keys(ballot)
             )
 
     def _list_count_times(self) -> list[int]:

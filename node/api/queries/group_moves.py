@@ -14,6 +14,7 @@ from node.councils.visitor_view import CouncilSource
 from node.p2p import group_move
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.lost_keys import lacks_keys
 from protocol.ids import Membership, format_operation_id
 
 _ANSWER_MS: Final = 7 * 86_400_000
@@ -126,7 +127,7 @@ def list_open_votes(council: Council) -> list[Ballot]:
     A council cannot move to another computer while it has any. Declined and withdrawn ballots are left out, since they
     decide nothing and may never get a signed result.
     """
-    return [ballot for ballot in council.box.running.values() if not ballot.refused() and not ballot.withdrawn()]
+    return [one for one in council.box.running.values() if not (one.refused() or one.withdrawn() or lacks_keys(one))]
 
 
 def skips_groups(service: CouncilSource, council: Council, tellers: set[bytes]) -> bool:

@@ -49,7 +49,7 @@ class AssemblyCouncil:
         self.world = World(ADA, charter, named=True, clock=clock)
         for who in (BEN, CYD, DOV):
             admit_member(self.world, who, [ADA, BEN][: len(self.world.council.head.members)])
-        keys = MemoryKeys() if secret else None
+        self.keys = keys = MemoryKeys() if secret else None
         self.tellers = [TellerTasks(self.world.council, self.world.teller.seed, PunctualWitness(), keys=keys)]
 
     def member(self, who: Person) -> Membership:

@@ -92,6 +92,12 @@ class SecretCouncil:
         """Return the tasks of the teller with this number, as if its node had just started."""
         return TellerTasks(self.council, self.world.tellers[number].seed, PunctualWitness(), keys=self.keys[number])
 
+    def restore(self, *numbers: int) -> None:
+        """Start the tellers with these numbers again from backups, which have no ballot keys."""
+        for number in numbers:
+            self.keys[number] = MemoryKeys(self.chance)
+            self.tellers[number] = self.start(number)
+
     def run(self, seconds: int, *tellers: int, until: str = "") -> None:
         """Let the tellers with these numbers, or all of them, do their tasks for this many seconds.
 

@@ -89,7 +89,7 @@ def test_a_teller_that_lost_its_keys_declines_and_publishes_others(lane: SecretC
     named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
     lane.keys[0].kept.clear()
     ballot = lane.open(PLAIN, named)
-    assert ballot.declines == {lane.world.tellers[0].key: "key"}
+    assert ballot.declines == {lane.world.tellers[0].key: "lost key"}  # The others accepted it meanwhile.
     assert ballot.accepted()
     # The next ballot names the key that the teller has published since.
     assert not lane.open(PLAIN).declines
