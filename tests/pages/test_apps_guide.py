@@ -15,7 +15,6 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, FrameLocator, Page, expect
 
 from tests.pages.halls import PATIENCE, SIZE
-from tests.pages.waiting import wait_for_app
 
 GUIDES = Path(__file__).parents[2] / "docs/guides"
 EXAMPLES = GUIDES.parents[1] / "node/features/app/examples"
@@ -63,7 +62,6 @@ def open_as_neighbour(window: BrowserContext, address: str) -> tuple[Page, Frame
 
 
 def press_and_confirm(page: Page, app: FrameLocator, press: str) -> None:
-    wait_for_app(page)
     app.get_by_role("button", name=press).first.click()
     page.get_by_role("dialog").get_by_role("button", name="Yes").click()
     expect(page.get_by_role("dialog")).to_be_hidden()

@@ -10,7 +10,7 @@ from node.api.schemas import CouncilAnswer
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import find_barriers, wait_until_idle, wait_until_interactive
+from tests.pages.halls import find_barriers, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.assemblies.small_assemblies import DAY
@@ -34,7 +34,6 @@ def appoint_board(house: Commune, moot: PreloadedMoot) -> None:
 def call_assembly(ana: Page) -> int:
     """Send the invitation, and return when the assembly begins."""
     follow_links(ana, "Us", "General assemblies", "Call an assembly")
-    wait_until_interactive(ana)
     discharge, election = ana.locator(".agenda > li").nth(0), ana.locator(".agenda > li").nth(1)
     ana.get_by_label("Where?").fill("In the mill")
     discharge.get_by_label("Item 1").fill("Discharge of the board")
@@ -88,7 +87,6 @@ def test_board_is_discharged_and_elected_in_two_rounds(
 
         def open_vote(item: str, *candidates: str, is_secret: bool = False) -> None:
             ana.reload()
-            wait_until_interactive(ana)
             ana.get_by_role("checkbox", name=item).check()
             for name in candidates:
                 ana.get_by_role("group", name="Who can be elected?").get_by_label(name).check()
@@ -123,7 +121,6 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         open_vote("2. Two board members", "Dov", is_secret=True)
         for who in (BEN, CLEO, DOV):
             phone = evening.of(who)
-            wait_until_interactive(phone)
             tick(phone, "None of them" if who is DOV else "Dov")
             expect(phone.get_by_text("The hall has your answer.")).to_be_visible()
         phone.context.set_offline(True)

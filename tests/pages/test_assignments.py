@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import parse_operation_id
-from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done, wait_until_interactive
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
 from tests.pages.test_main_pages import HOSTILE, open_tab
 
 
@@ -27,7 +27,6 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall)
     cleo.get_by_text("Deadline, and when to look at it again").click()
     cleo.get_by_label("By when?").fill(today)
     cleo.get_by_label("When should we look at it again?").fill(today)
-    wait_until_interactive(cleo)
     cleo.get_by_role("button", name="I’ll do it", exact=True).press("Enter")
     expect(cleo.get_by_text("You are doing this. How is it going?")).to_be_visible()
     assert find_barriers(cleo) == []

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id
 from tests.pages.editor import sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall
 from tests.vectors.council_histories import decide
 
 pytestmark = pytest.mark.long
@@ -40,7 +40,6 @@ def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(brows
 
         # Proposing the same words would agree to Ada's amendment, and so decide it.
         ben.goto(f"{hall.path}/p/{rule}/change")
-        wait_until_interactive(ben)
         ben.locator("textarea[name=text]").fill(LATER)
         sign_text(ben)
         expect(ben.locator("#answer")).to_contain_text("The bread would be late.")

@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.messages import find_message, suggest
 from tests.support.councils.small_councils import Person
 
@@ -13,7 +13,6 @@ pytestmark = pytest.mark.long
 
 
 def press(page: Page, name: str) -> None:
-    wait_until_interactive(page)
     page.get_by_role("button", name=name, exact=True).click()
 
 
@@ -111,7 +110,6 @@ def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: Ru
 def test_a_suggestion_survives_a_new_text(phones: Phones, hall: RunningHall) -> None:
     address, cleo = hall.proposes(BEN, "Bees", "We keep two hives.\n\nThe honey is shared."), phones.of(CLEO)
     cleo.goto(address)
-    wait_until_interactive(cleo)
     cleo.get_by_role("link", name="Comment on paragraph 1").press("Enter")
     cleo.get_by_role("button", name="Change", exact=True).press("Enter")
     cleo.get_by_label("Write it your way").fill("We keep three hives.")

@@ -4,17 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.pages.halls import (
-    ADA,
-    BEN,
-    CLEO,
-    Phones,
-    RunningHall,
-    expect,
-    find_barriers,
-    intercept_next,
-    wait_until_interactive,
-)
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers, intercept_next
 from tests.pages.messages import find_message, press_message, send_message, suggest
 from tests.pages.topics import find_topic
 
@@ -37,7 +27,6 @@ def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     ben, cleo = phones.of(BEN), phones.of(CLEO, fresh=True, viewport={"width": 360, "height": 740})
     for phone in (ben, cleo):
         phone.goto(address)
-        wait_until_interactive(phone)
     field, send = cleo.get_by_label("Your comment"), cleo.get_by_role("button", name="Send")
     cleo.evaluate("() => { window.presses = []; addEventListener('pointerdown', () => presses.push(1)); }")
 

@@ -8,24 +8,13 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import (
-    ADA,
-    BEN,
-    CLEO,
-    Phones,
-    RunningHall,
-    find_barriers,
-    run_adas_node,
-    set_page_hidden,
-    wait_until_interactive,
-)
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_adas_node, set_page_hidden
 from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
 
 pytestmark = pytest.mark.long
 
 
 def tick_options(phone: Page) -> None:
-    wait_until_interactive(phone)
     phone.get_by_role("checkbox", name="Mei").check()
     phone.get_by_role("checkbox", name="None of these suit me").check()
     expect(phone.get_by_role("checkbox", name="Mei")).not_to_be_checked()
@@ -199,7 +188,6 @@ def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: RunningHall) ->
     address = hall.asks("Who cooks on Friday?", "schulze-winning/1", NAMES)
     phone = phones.of(ADA)
     phone.goto(address)
-    wait_until_interactive(phone)
 
     def press(name: str, key: str = "Enter") -> None:
         """Move to an element of the voting page with the Tab key, as people without a mouse do, and press a key there."""

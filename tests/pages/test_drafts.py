@@ -7,7 +7,7 @@ from playwright.sync_api import Page
 
 from protocol.ids import parse_operation_id
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers, wait_until_interactive
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
 
 pytestmark = pytest.mark.long
 
@@ -26,7 +26,6 @@ def ben(phones: Phones) -> Page:
 
 def visit(phone: Page, address: str) -> None:
     phone.goto(address)
-    wait_until_interactive(phone)
 
 
 def amend(hall: RunningHall, address: str, text: str) -> None:

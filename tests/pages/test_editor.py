@@ -8,7 +8,7 @@ from playwright.sync_api import Locator, Page, expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.clipboards import SAMPLES, WITH_PLAIN_TEXT, WORD, WORD_TEXT, generate_document
 from tests.pages.editor import open_preview, sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
 
 pytestmark = pytest.mark.long
 
@@ -31,7 +31,6 @@ def press(presses: list[Locator], *controls: Locator) -> None:
     """Press controls that are on the screen without scrolling, and record them."""
     for control in controls:
         expect(control).to_be_in_viewport()
-        wait_until_interactive(control.page)
         control.click()
         presses.append(control)
 
@@ -66,7 +65,6 @@ def test_every_field_leaves_struck_out_words_out_and_says_so(phones: Phones, hal
 
     ben, html = phones.of(BEN), "<p>Dogs are <s>not </s><b>allowed</b>.</p>"
     ben.goto(hall.proposes(ADA, "Dogs in the yard", "Cats are welcome.\n\nDogs are not allowed."))
-    wait_until_interactive(ben)
     check("#word", html, "Dogs are **allowed**.")
     ben.locator(".pressable > p", has_text="Dogs").click()
     button(ben, "Change").click()
@@ -74,7 +72,6 @@ def test_every_field_leaves_struck_out_words_out_and_says_so(phones: Phones, hal
     check("#because", html, "Dogs are allowed.")
     assert find_barriers(ben) == []
     ben.goto(f"{hall.path}/new?what=proposal")
-    wait_until_interactive(ben)
     check("#title", "<h1>Dogs</h1><table><tr><td>are<td><s>not</s><td>allowed</table>", "Dogs\nare\t\tallowed")
 
 
@@ -127,7 +124,7 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
     hall.node.say(ADA, council, "proposal.amend", {"proposal": first, "replaces": first, "text": 0}, [newer], [id])
     sign_text(ada, "Share as draft")
     expect(ada.get_by_text("The text changed while you were writing.")).to_be_visible()
-    wait_until_interactive(ada)
+    wait_until_idle(ada)
     sign_text(ada, "Share as draft")
     ada.wait_for_url(address)
     version = load_versions(hall, address)[-1]
@@ -166,7 +163,6 @@ def test_a_paragraph_in_force_is_amended_in_six_presses(phones: Phones, hall: Ru
 
     # A suggestion needs no preview, so it can be written without a connection.
     ben.goto(f"{address}/change")
-    wait_until_interactive(ben)
     ben.get_by_label("The text").fill("No drilling.")
     ben.context.set_offline(True)
     try:

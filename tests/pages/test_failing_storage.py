@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, Phones, expect, run_hall, wait_until_interactive
+from tests.pages.halls import ADA, BEN, Phones, expect, run_hall
 from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
@@ -25,7 +25,6 @@ def test_pages_open_and_say_why_buttons_do_not_work(browser, tmp_path):
         for fault in (*FAULTS, f"{CACHES} = {LOST}", f"{CACHES} = () => new Promise(() => {{}})"):
             ben.context.service_workers[-1].evaluate(f"() => {{ {fault} }}")
             ben.goto(address)
-            wait_until_interactive(ben)
             expect(ben.get_by_role("button", name="Yes, I agree")).to_be_enabled()
         assert ben.evaluate("async () => Boolean(await caches.match('/rescue'))")
         for fault in FAULTS:
@@ -33,3 +32,4 @@ def test_pages_open_and_say_why_buttons_do_not_work(browser, tmp_path):
             ben.goto(address)
             expect(ben.get_by_text("This browser cannot reach its storage")).to_be_visible()
             expect(ben.get_by_text("Of larch.").first).to_be_visible()
+            expect(ben.locator("[data-starting]")).to_have_count(0)

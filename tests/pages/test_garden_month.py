@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.halls import Phones, wait_until_idle, wait_until_interactive
+from tests.pages.halls import Phones, wait_until_idle
 from tests.pages.test_first_evening import ask_to_join, create_phone, share_link, start_group
 from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
@@ -18,7 +18,6 @@ FIRST = "The fee stays at 40 euros."
 
 
 def press(page: Page, button: str) -> None:
-    wait_until_interactive(page)
     page.get_by_role("button", name=button, exact=True).first.click()
     wait_until_idle(page)
 

@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
-from tests.pages.halls import Phones, RunningHall, admit_member, find_barriers, run_hall, wait_until_interactive
+from tests.pages.halls import Phones, RunningHall, admit_member, find_barriers, run_hall, wait_until_idle
 from tests.pages.messages import suggest
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.warm_moot import PreloadedMoot
@@ -57,7 +57,6 @@ def garden(tmp_path_factory: pytest.TempPathFactory, real_time_moot: PreloadedMo
 
 
 def press(page: Page, name: str) -> None:
-    wait_until_interactive(page)
     page.get_by_role("button", name=name, exact=True).first.click()
 
 
@@ -80,7 +79,7 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
         press(ana, "Yes, I agree")
         expect(ana.get_by_role("heading", name="You agree.")).to_be_visible()
 
-        wait_until_interactive(dan)
+        wait_until_idle(dan)
         dan.context.set_offline(True)
         for name, paragraph, wording in (*OFFLINE, *ONLINE):
             suggest(phone[name], paragraph, wording)

@@ -6,7 +6,7 @@ Signing in by keyboard is tested in `test_browser_engines.py`.
 import pytest
 from playwright.sync_api import Keyboard, Page
 
-from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect, wait_until_interactive
+from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
 
 _IS_FOCUS_VISIBLE = """async () => {
   const at = document.activeElement;
@@ -42,7 +42,6 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     phone.goto(hall.path)
     tab_to(phone, "Skip to main content").press("Enter")
     phone.goto(vote)
-    wait_until_interactive(phone)
     tab_to(phone, "Yes").press("Space")
     tab_to(phone, "Vote").press("Enter")
     expect(phone.get_by_role("heading", name="You have voted.")).to_be_visible()
@@ -52,7 +51,6 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     tab_to(phone, "New").press("Enter")
     tab_to(phone, "Propose a text").press("Enter")
     expect(phone.get_by_label("What should happen?")).to_be_visible()
-    wait_until_interactive(phone)
     with phone.expect_file_chooser() as chooser:
         tab_to(phone, "Pictures or other files").press("Enter")
     chooser.value.set_files([{"name": "branch.txt", "mimeType": "text/plain", "buffer": b"three metres up"}])
@@ -64,7 +62,6 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     expect(phone.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
     expect(phone.locator(".files")).to_contain_text("branch.txt")
 
-    wait_until_interactive(phone)
     tab_to(phone, "Your comment").type("Who has a rope?")
     tab_to(phone, "Send").press("Enter")
     expect(phone.locator("#talk")).to_contain_text("Who has a rope?")
@@ -72,7 +69,6 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
 
     # Ada answers and agrees; after each press the focus is on the next item.
     ada.goto(phone.url)
-    wait_until_interactive(ada)
     tab_to(ada, ada.locator(".msg .time").inner_text()).press("Enter")
     tab_to(ada, "Reply").press("Enter")
     ada.keyboard.type("I do.")
@@ -80,7 +76,6 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     expect(ada.locator("#talk")).to_contain_text("I do.")
     ada.wait_for_function(_IS_FOCUS_VISIBLE)
     ada.reload()
-    wait_until_interactive(ada)
     tab_to(ada, "Yes, I agree").press("Enter")
     expect(ada.get_by_text("We decided this today")).to_be_visible()
     ada.wait_for_function("() => document.activeElement !== document.body")

@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page, expect
 from node.home.recovery_words import seed_to_words
 from node.i18n.languages import load_language
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item
 from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
 from tests.pages.messages import open_more
 from tests.support.harness.clocks import use_clock
@@ -285,7 +285,7 @@ def open_two_votes(street: MonthScenario, people: MemberPhones) -> tuple[str, st
     expect_text(ben, "You have voted.")
     street.alike()
     open_page(people.noor, hens)
-    wait_until_interactive(people.noor)
+    expect(people.noor.get_by_role("button", name=arabic("Vote"), exact=True)).to_be_enabled()
     return supper, hens
 
 

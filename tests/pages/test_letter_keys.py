@@ -28,7 +28,7 @@ from tests.pages.halls import (
     find_barriers,
     intercept_next,
     run_hall,
-    wait_until_interactive,
+    wait_until_idle,
 )
 from tests.support.councils.small_councils import World
 from tests.vectors.council_histories import charter_change, decide
@@ -131,7 +131,7 @@ class HelpersPhone:
         self.phone.get_by_label("A 4-digit PIN that only they know").first.fill(pin)
         self.phone.get_by_role("button", name="Help them vote").click()
         expect(self.phone.get_by_text(answer)).to_be_visible()
-        wait_until_interactive(self.phone)
+        wait_until_idle(self.phone)
 
     def open_letter(self, assembly: str) -> None:
         self.phone.goto(f"{self.hall.path}/assembly/{assembly}/letters?who={self.voter}")

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
 from tests.pages.test_offline import phone_with_worker, restart_node, wait_until_cached
 
 
@@ -19,7 +19,6 @@ def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: R
     field = cleo.get_by_label("What do we need?")
     for thing in ("Milk", "Rice"):
         field.fill(thing)
-        wait_until_interactive(cleo)
         field.press("Enter")
         expect(cleo.get_by_role("button", name=thing)).to_be_visible()
         expect(field).to_have_value("")

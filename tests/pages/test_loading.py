@@ -12,7 +12,7 @@ from node.i18n.script_texts import list_script_texts
 from node.support.hook_registry import feature_files
 from node.web.static_files import add_script_parts, get_static_path, load_scripts
 from protocol.ids import format_operation_id
-from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hall, wait_until_interactive
+from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hall
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close
 from tests.pages.test_offline import wait_until_cached
@@ -127,7 +127,6 @@ def test_every_action_that_a_template_names_is_loaded(lane, phones):
 
 def test_part_brings_its_own_translations(phones):
     ben = phones.of(BEN, locale="de")
-    wait_until_interactive(ben)
     texts = [text for text in list_script_texts(load_scripts()["copy_notices.js"]) if isinstance(text, str)]
     translate = '(texts) => texts.map((text) => self[Symbol.for("modules")].$phone_words.gettext(text))'
     german = [load_language("de").gettext(text) for text in texts]
@@ -141,13 +140,12 @@ def test_stored_pages_have_their_parts_and_scripts_but_no_enclosure(lane, phones
     wait_until_cached(ben, ben.url)
     for address in (f"{lane.path}/away", ballot):
         ben.goto(address)
-        wait_until_interactive(ben)
         wait_until_cached(ben, address)
+    expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     expect(ben.locator("#enclosure")).to_have_count(1)
     ben.context.new_cdp_session(ben).send("Network.clearBrowserCache")
     ben.context.set_offline(True)
     ben.goto(f"{lane.path}/away")
-    wait_until_interactive(ben)
     ben.locator(".chips label").first.click()
     expect(ben.get_by_role("button", name="I’m away until")).to_be_visible()
     ben.goto(ballot)
@@ -173,7 +171,6 @@ def test_form_does_nothing_without_the_part_of_one_of_its_fields(lane, phones):
     """Otherwise "I'm away" would silently keep the shifts that the member wants to give away."""
     ben = phones.of(BEN)
     ben.goto(f"{lane.path}/away")
-    wait_until_interactive(ben)
     ben.locator(".chips label").first.click()
     ben.locator("#until").evaluate("(field) => (field.dataset.usesScriptOf = 'bankFile')")
     ben.get_by_role("button", name="I’m away until").click()
@@ -195,7 +192,6 @@ def test_form_from_a_live_update_finds_its_action(lane, phones, trouble):
         ben.reload()
     elif trouble == "lost part":
         ben.route("**/quick.part.js", lambda route: route.abort())
-    wait_until_interactive(ben)
     expect(ben.locator("link[data-part=quick]")).to_have_count(0)
     council, until = lane.world.council.id, time.time_ns() // 1_000_000 + 3_600_000
     ask = lane.node.say(CLEO, council, "quick.ask", {"title": 0, "until": until}, [title])

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.pages.editor import open_preview, propose_text, sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
 
 HOSTILE = (
@@ -218,7 +218,6 @@ def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     open_tab(ada, "New")
     ada.get_by_role("link", name="Propose a text").press("Enter")
     ada.get_by_label("What should happen?").focus()
-    wait_until_interactive(ada)
     for words in ("A swing", "The walnut tree has a strong branch."):
         ada.keyboard.type(words)
         ada.keyboard.press("Tab")
@@ -230,7 +229,6 @@ def test_proposal_is_made_and_adopted_by_keyboard(phones: Phones) -> None:
     expect(ada.get_by_text("proposes a rule")).to_be_visible()
     ben = phones.of(BEN)
     ben.goto(ada.url)
-    wait_until_interactive(ben)
     ben.get_by_role("button", name="Yes, I agree").press("Enter")
     expect(ben.get_by_text("We decided this today")).to_be_visible()
 

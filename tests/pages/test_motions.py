@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import Phones, find_barriers, go_away, wait_until_interactive
+from tests.pages.halls import Phones, find_barriers, go_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
 
 ADMISSION_STATUS = """async () => {
@@ -165,7 +165,6 @@ def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea.get_by_role("link", name="All voting rules").press("Enter")
     lea.get_by_role("link", name="Who does what").press("Enter")
     lea.get_by_label("What needs doing?").focus()
-    wait_until_interactive(lea)
     lea.keyboard.type("Waters the fir")
     lea.keyboard.press("Tab")
     lea.keyboard.press("Space")
@@ -174,7 +173,6 @@ def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea.keyboard.press("Enter")
     expect(lea.get_by_role("heading", name="Should Max take on the role “Waters the fir”?")).to_be_visible()
     lea.goto(f"{lea.url.partition('/m/')[0]}/paper")
-    wait_until_interactive(lea)
     lea.get_by_text("Someone new").press("Enter")
     lea.keyboard.press("Tab")
     lea.keyboard.type("Otto")

@@ -12,17 +12,7 @@ from node.i18n.languages import load_language
 from node.maintenance.doctor import examine_home
 from node.web.admin.doctor_messages import build_doctor_messages
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import (
-    BEN,
-    CLEO,
-    SETTINGS,
-    Phones,
-    RunningHall,
-    find_barriers,
-    run_hall,
-    set_page_hidden,
-    wait_until_interactive,
-)
+from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall, set_page_hidden
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.services.notification_services import FakeMailServer
 
@@ -80,7 +70,6 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         ben.get_by_role("link", name="Ben", exact=True).click()
         ben.get_by_text("By email", exact=True).click()
         ben.get_by_label("Your email address").fill("ben@home.example")
-        wait_until_interactive(ben)
         ben.get_by_role("button", name="Email me").press("Enter")
         first = letterbox.came.get(timeout=60)
         assert (first["to"], first["from"]) == ("ben@home.example", "hall@mill.example")
@@ -105,7 +94,6 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         # Later the server rejects all email, and the hall's administrator is informed.
         letterbox.takes = b"530 5.7.0 Authentication required\r\n"
         ben.get_by_label("Your email address").fill("ben@home.example")
-        wait_until_interactive(ben)
         ben.get_by_role("button", name="Email me").press("Enter")
         expect(ben.get_by_text("The hall cannot send email at the moment.")).to_be_visible()
     (finding,) = (one for one in examine_home(writing.node.home) if one.check == "mail")

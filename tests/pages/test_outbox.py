@@ -7,7 +7,7 @@ from playwright.sync_api import Page, Route, expect
 
 from protocol.ids import format_operation_id
 from tests.pages.editor import open_preview, sign_text
-from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, intercept_next, wait_until_interactive
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, intercept_next
 from tests.pages.messages import send_message
 from tests.pages.test_offline import nothing_waits
 
@@ -87,7 +87,6 @@ def test_work_is_finished_once_although_each_step_loses_its_page(phones: Phones,
         ben.goto(hall.proposes(BEN, "Slates", "Red ones.") + "/change")
     else:
         ben.goto(f"{hall.path}/new?what={'vote' if first == 'ballot.open' else 'proposal'}")
-    wait_until_interactive(ben)
     ben.locator("#main [name=title]").fill(title)
     ben.get_by_label("Pictures or other files").set_input_files(PLAN)
     kinds = [first, "talk.names", *([] if first == "ballot.open" else ["motion.move"])]
@@ -96,7 +95,6 @@ def test_work_is_finished_once_although_each_step_loses_its_page(phones: Phones,
         ben.locator("form[data-act=ask] button.do").click()
     else:
         open_preview(ben)
-        wait_until_interactive(ben)
         sign_text(ben)
     take(ben, drafts)
 

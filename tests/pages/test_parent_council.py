@@ -10,7 +10,7 @@ from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item, wait_until_interactive
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.councils.small_councils import Person, World, wire
@@ -65,7 +65,6 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     expect(hal.locator("#wishes")).to_contain_text("Yes")
     expect(hal.locator("#wishes")).not_to_contain_text("No ")
     fay.get_by_role("radio", name="Yes", exact=True).check()
-    wait_until_interactive(fay)
     # Under older rules the form has this field. Hal's motion has no room for her reason.
     fay.locator("[data-act=tell]").evaluate(
         "form => form.append(Object.assign(document.createElement('input'), { name: 'why', value: 'It is time.' }))"

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, extract_release
-from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall, wait_until_interactive
+from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
 from tests.pages.test_offline import restart_node, wait_until_cached
 from tests.pages.test_voting import cast_of
 from tests.pages.waiting import wait_until
@@ -33,7 +33,6 @@ def test_key_draft_and_queued_vote_and_comment_outlast_an_upgrade(browser, tmp_p
         ben.get_by_role("button", name="Vote", exact=True).click()
         expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
         ben.goto(proposal)
-        wait_until_interactive(ben)
         ben.locator("#word").fill("Of brass.")
         ben.locator("#composer").get_by_role("button", name="Send").click()
         expect(ben.locator(".unsent")).to_contain_text("Of brass.")

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import Phones, RunningHall, wait_until_interactive
+from tests.pages.halls import Phones, RunningHall
 from tests.pages.secret_councils import UMA, VIC
 from tests.pages.test_secret_votes import (
     KEPT,
@@ -39,7 +39,6 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) ->
 
     vic = use_smallest_screen(phones.of(VIC, council="Birch Close"))
     vic.goto(uma.url)
-    wait_until_interactive(vic)
     summary, vote = vic.locator("#says"), vic.get_by_role("button", name="Vote", exact=True)
     first, second, third = (vic.locator(".amounts input").nth(index) for index in range(3))
     second.fill("80")

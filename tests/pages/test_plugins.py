@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.pages.halls import BEN, CLEO, Phones, find_barriers, open_pending_item, run_hall, wait_until_interactive
+from tests.pages.halls import BEN, CLEO, Phones, find_barriers, open_pending_item, run_hall
 from tests.support.nodes.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip
 
 
@@ -14,7 +14,6 @@ def open_library(phone: Page) -> None:
     phone.get_by_role("link", name="Us", exact=True).click()
     phone.get_by_role("link", name="Seed library").click()
     expect(phone.get_by_role("button", name="Offer it")).to_be_enabled()
-    wait_until_interactive(phone)
 
 
 @pytest.mark.long
@@ -45,7 +44,6 @@ def test_members_offer_ask_for_and_delete_seeds(browser: Browser, tmp_path: Path
         cleo.goto(hall.path)
         open_pending_item(cleo, "Ben would like these seeds.")
         expect(cleo.get_by_role("button", name="I have handed it over")).to_be_enabled()
-        wait_until_interactive(cleo)
         cleo.get_by_text("Delete", exact=True).click()
         cleo.get_by_role("button", name="Delete it for everyone").click()
         expect(cleo.get_by_text("No seeds are on offer.")).to_be_visible()

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, Phones, find_barriers, wait_until_interactive
+from tests.pages.halls import ADA, BEN, Phones, find_barriers
 from tests.pages.other_councils import EVE
 from tests.pages.test_main_pages import open_tab
 from tests.pages.topics import find_topic
@@ -21,7 +21,6 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
     expect(phone.locator("#rows > li")).to_have_count(1)
     expect(phone.get_by_role("link", name="Do we keep the old bench?")).to_be_visible()
     phone.get_by_label("Search by title").fill("a word of nobody's")
-    wait_until_interactive(phone)
     phone.keyboard.press("Enter")
     expect(phone.get_by_text("No title matches your search.")).to_be_visible()
     assert find_barriers(phone) == []
@@ -61,6 +60,5 @@ def test_old_comments_can_be_opened(phones: Phones) -> None:
     expect(eve.get_by_text("earlier comments")).to_have_count(0)
     oldest = eve.locator(".msg").first.get_attribute("id")
     eve.goto(eve.url.partition("?")[0])
-    wait_until_interactive(eve)
     eve.evaluate("(id) => { location.hash = id; }", oldest)
     expect(eve.locator(f"#{oldest}")).to_be_in_viewport()

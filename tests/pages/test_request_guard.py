@@ -9,6 +9,7 @@ from node.api.schemas.hall import DoorAnswer, DoorAsked, KnockAnswer, KnockAsked
 from node.api.schemas.people import MemberAnswer
 from node.client import Client
 from node.home.config import load_config
+from node.web.server.input_lock import INPUT_LOCK_HASH
 from protocol.council.epoch.transition import revocation_message
 from protocol.ids import format_did_key, format_operation_id
 from protocol.keys import REVOCATION_DOMAIN, sign
@@ -34,7 +35,7 @@ def test_every_response_has_security_headers(hall: RunningHall) -> None:
         answer = send_request(hall, "GET", path)
         assert answer.status == status
         policy = answer.headers["content-security-policy"]
-        assert policy.startswith(f"default-src 'none'; script-src {hall.url}/static/;")
+        assert policy.startswith(f"default-src 'none'; script-src {hall.url}/static/ {INPUT_LOCK_HASH};")
         assert "frame-ancestors 'none'" in policy
         assert answer.headers["cache-control"] == "no-store"
         assert answer.headers["x-content-type-options"] == "nosniff"

@@ -31,7 +31,6 @@ from tests.pages.halls import (
     launch_chromium,
     run_hall,
     wait_until_done,
-    wait_until_interactive,
 )
 from tests.pages.other_councils import found_council_of_three
 from tests.pages.test_restored_backup import download_backup, restore_backup
@@ -85,7 +84,6 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             members.append(phone := phones.of(who, fresh=True, service_workers="allow" if who is BEN else "block"))
             if who is CLEO:
                 phone.goto(vote)
-                wait_until_interactive(phone)
                 phone.get_by_role("radio", name="Yes", exact=True).check()
                 phone.get_by_role("button", name="Vote", exact=True).click()
                 expect(phone.get_by_text("You have voted.").first).to_be_visible()

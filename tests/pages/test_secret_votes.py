@@ -15,7 +15,7 @@ from protocol.log.operation import Draft, decode_envelope
 from protocol.secret_ballots.threshold_encryption import verify_sealed_vote
 from protocol.secret_ballots.vote_encoding import count_points
 from tests.attacks.councils import membership
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, wait_until_idle
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.secret_councils import LEO, MIA, UMA, VIC, WIM
 from tests.pages.test_counting_rules import (
@@ -65,7 +65,6 @@ def assert_accessible_and_fits(phone: Page) -> None:
 
 def tab_and_press(phone: Page, name: str, key: str = "Enter") -> None:
     """Move to an element with the Tab key, as people without a mouse do, and press a key there."""
-    wait_until_interactive(phone)
     for _ in range(60):
         label = phone.evaluate(_FOCUSED_LABEL)
         if label.startswith(name):
@@ -158,7 +157,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     expect(mia.locator("#head")).to_contain_text("Until ")
     assert_accessible_and_fits(mia)
     mia.get_by_role("link", name="Change my vote").click()
-    wait_until_interactive(mia)
+    wait_until_idle(mia)
     assert mia.locator("[name=choice]:checked").count() == 0
     mia.get_by_role("radio", name="No", exact=True).check()
     send_vote(mia, "No")

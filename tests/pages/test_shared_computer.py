@@ -14,7 +14,6 @@ from tests.pages.halls import (
     drop_response,
     find_barriers,
     intercept_next,
-    wait_until_interactive,
 )
 from tests.support.councils.small_councils import Person
 
@@ -46,7 +45,6 @@ def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall
     computer.goto(hall.proposes(BEN, "A kettle", "For the hall."))
     field = computer.get_by_label("Your comment")
     field.fill("I bring one.")
-    wait_until_interactive(computer)  # the script has loaded, and knows that the page is Ben's
     computer.evaluate(SIGN_IN, list(CLEO.device_seed()))  # in another window
     computer.get_by_role("button", name="Send").last.click()
     expect(computer.locator(".me")).to_have_text("Cleo")

@@ -9,7 +9,7 @@ from node.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, run_hall, wait_until_interactive
+from tests.pages.halls import Phones, run_hall
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 
@@ -46,7 +46,6 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
 
         def open_question(ballot):
             page.goto(f"{place}/question/{format_operation_id(ballot)}")
-            wait_until_interactive(page)
 
         lies = [{"effect": effect | lie} for lie in ({"ballot": other.hex()}, {"split": [[1, 1, "yes"]]})]
         for lie in (*lies, {"assent": [format_operation_id(yes)]}):
@@ -62,7 +61,6 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
             expect(page.locator("#signed")).to_contain_text("in Valley with: No")
         neighbour = phones.of(mill.people[2], council="Mill")
         neighbour.goto(place)
-        wait_until_interactive(neighbour)
         card = neighbour.locator(f"#i{format_operation_id(other)[-16:]}")
         card.evaluate("(card) => { card.open = true; }")
         card.get_by_role("button", name="Either is fine").click()
@@ -91,7 +89,6 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
 
         def press(label, lie=None):
             page.goto(f"{hall.place(home.world)}/question/{asked.id}")
-            wait_until_interactive(page)
             if lie:
                 page.evaluate(REPLY_WITH.replace("/asked/", "/votes"), lie)
             form.locator("details").evaluate_all("(all) => all.forEach((one) => { one.open = true; })")

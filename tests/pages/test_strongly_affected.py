@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.pages.editor import sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_interactive
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
 
@@ -18,7 +18,6 @@ QUESTION, HOW = "Does this strongly affect you?", "How, and what would help?"
 def mark_strongly_affected(phone: Page, words: str) -> None:
     phone.get_by_text(QUESTION).click()
     phone.get_by_label(HOW).fill(words)
-    wait_until_interactive(phone)
     phone.get_by_role("button", name="This strongly affects me").press("Enter")
     expect(phone.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
 

@@ -8,16 +8,7 @@ from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
-from tests.pages.halls import (
-    ADA,
-    BEN,
-    Phones,
-    RunningHall,
-    admit_member,
-    find_barriers,
-    run_hall,
-    wait_until_interactive,
-)
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, admit_member, find_barriers, run_hall
 from tests.pages.test_main_pages import open_tab
 from tests.support.councils.small_councils import World, small_charter
 from tests.unit.web.pages.test_decided import adopt_text
@@ -57,7 +48,6 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
 def test_election_is_opened_and_answered_with_ticks(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)
     ada.goto(f"{hall.path}/new?what=vote")
-    wait_until_interactive(ada)
     ada.get_by_text("Elect someone").click()
     for name in ("Cleo", "Ben"):
         ada.locator(".chips").get_by_text(name).click()
@@ -67,7 +57,6 @@ def test_election_is_opened_and_answered_with_ticks(phones: Phones, hall: Runnin
     assert find_barriers(ada) == []
     ada.get_by_role("button", name="Ask everyone").click()
     expect(ada.get_by_role("heading", name="Election: Beekeeper")).to_be_visible()
-    wait_until_interactive(ada)
     for name in ("Abstention", "Cleo"):
         ada.get_by_role("checkbox", name=name).check()
     expect(ada.get_by_role("checkbox", name="Abstention")).not_to_be_checked()

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id
-from tests.pages.halls import find_barriers, open_pending_item, wait_until_interactive
+from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS
 from tests.pages.test_parent_council import KEEP
 
@@ -15,7 +15,6 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
     valley = format_operation_id(hall.others["The Valley"].council.id)
     fay = phones.of(FAY, council="Mill Row")
     fay.goto(f"{hall.place(hall.others['Mill Row'])}/new?what=proposal")
-    wait_until_interactive(fay)
     fay.locator("#title").fill("A seed library")
     fay.locator("#text").fill("Each commune saves seeds for the others.")
     fay.locator("#files").set_input_files({"name": "seeds.txt", "mimeType": "text/plain", "buffer": b"a" * 70_000})

@@ -12,16 +12,7 @@ from playwright.sync_api import Browser, Playwright, expect
 
 from node.web.notifications.web_push import encrypt_message
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import (
-    ADA,
-    BEN,
-    Phones,
-    RunningHall,
-    find_barriers,
-    launch_firefox,
-    set_page_hidden,
-    wait_until_interactive,
-)
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, launch_firefox, set_page_hidden
 from tests.pages.push_service import PushService
 
 RECORD_SUBSCRIPTIONS = """
@@ -147,7 +138,6 @@ def test_notification_leads_to_its_message_in_a_page_that_is_still_open(phones: 
     ben = phones.of(BEN, service_workers="allow")
     ben.wait_for_function("() => navigator.serviceWorker.controller")
     ben.goto(address)
-    wait_until_interactive(ben)
     set_page_hidden(ben, away=True)
     proposal = address.rpartition("/")[2]
     body = {"on": parse_operation_id(proposal), "text": 0}

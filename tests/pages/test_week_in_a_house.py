@@ -20,7 +20,6 @@ from tests.pages.halls import (
     find_barriers,
     run_hall,
     wait_until_idle,
-    wait_until_interactive,
 )
 from tests.support.councils.small_councils import Person, World
 
@@ -51,7 +50,6 @@ class CountingPhone:
     def starts(self) -> None:
         """Open the first page of the council, and count presses from zero."""
         self.phone.goto(self.home)
-        wait_until_interactive(self.phone)
         self.presses = 0
 
     def press(self, *elements: Locator) -> None:
@@ -84,7 +82,6 @@ class CountingPhone:
         """
         card = self.phone.locator(".turn", has_text=title)
         expect(card).to_be_visible()
-        wait_until_interactive(self.phone)
         if card.get_attribute("open") is None:
             self.press(card.locator("summary"))
         return card

@@ -22,6 +22,7 @@ from node.features.app.proposal_apps_queries import App, find_app, list_used_app
 from node.hooks import SharedItem
 from node.web.cookies import BrowserRequest
 from node.web.rendering import get_reader, render_page
+from node.web.server.input_lock import INPUT_LOCK
 from node.web.server.request_guard import CONTENT_SECURITY_POLICY
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.ids import format_operation_id, parse_operation_id
@@ -34,7 +35,7 @@ _CROSS_ORIGIN_HEADERS: Final = {"access-control-allow-origin": "*", "cross-origi
 
 An app runs in a frame without an origin, so even files of the same web server are cross-origin for it.
 """
-_FIRST_SCRIPT: Final = _FILES.pop("before.js").decode()
+_FIRST_SCRIPT: Final = INPUT_LOCK + _FILES.pop("before.js").decode()
 _TRIAL_LINK: Final = "trying.html"
 """The name of a symbolic link in the web server's data folder, which exists while `moot app try` runs.
 

@@ -304,7 +304,7 @@ export function followEvening(context) {
 // Tick the people whom this phone helps to vote on paper.
 export async function tickHelped({ council }, element) {
   const known = (await helped(council)).map(({ membership }) => membership);
-  for (const box of element.querySelectorAll("[name=who]")) box.checked = known.includes(box.value);
+  for (const box of element.querySelectorAll("[name=who]")) box.checked ||= known.includes(box.value);
 }
 
 export function makeLetters({ path }, { assembly }, formData) {
