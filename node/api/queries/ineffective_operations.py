@@ -77,6 +77,8 @@ def _describe_uncounted_vote(ballot: Ballot, cast: bytes, now: int) -> str | Non
         )
     if cast in counted:
         return None
+    if ballot.listed() is None:
+        return "The ballot ended without a count."
     if ballot.casts[cast].voter in {other.voter for other in counted.values()}:
         return "Another vote by the same member counts in this ballot."
     return "The ballot is over, and too few of the tellers received this vote on time."

@@ -54,6 +54,7 @@ from node.api.schemas.seats import SeatsAnswer as SeatsAnswer
 from node.api.schemas.talks import TalkAnswer as TalkAnswer
 from node.api.schemas.talks import TalkLine as TalkLine
 from node.api.schemas.teller_exchange import TellerExchangeAnswer as TellerExchangeAnswer
+from node.api.schemas.teller_waits import TellerWait as TellerWait
 from node.api.schemas.upward_proposals import UpwardPlanAnswer as UpwardPlanAnswer
 from node.api.schemas.upward_proposals import UpwardProposalAnswer as UpwardProposalAnswer
 from node.api.schemas.votes import SecrecyAnswer as SecrecyAnswer

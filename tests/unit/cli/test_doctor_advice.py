@@ -201,7 +201,9 @@ def test_doctor_reports_a_decision_until_the_tellers_sign_it(tmp_path: Path) -> 
     give_keys(Config(tmp_path), keys_of(world.founder))
     with run_in_thread(tmp_path) as (home, *_):
         submit_each(home, *world.said)
-        assert "is overdue" in list_findings(home, "decisions")[0][0]
+        (found,) = (one for one in home.moot("doctor", "--json").json["findings"] if one["check"] == "decisions")
+        assert found["state"] == "bad"
+        assert "is overdue. It is waiting for: " in found["message"]
         world.epoch()
         submit_each(home, world.said[-1])
         assert list_findings(home, "decisions") == []

@@ -7,6 +7,8 @@ from typing import Any
 
 import pytest
 
+from node.api.schemas.ballot_drafts import SHORT_NOTICE
+from protocol.ids import format_node_key
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.homes import PATIENCE, Home, admit_all, run_in_thread
 
@@ -79,3 +81,25 @@ def test_four_nodes_are_tellers_and_count_a_ballot(homes: dict[str, Home], clock
     assert "Excluded, because they do not beat 'Nothing' by more than 1/2" in shown
     watched = homes["ben"].moot("council", "show").out
     assert "Ballot" not in watched, "it is over"
+
+
+@pytest.mark.slow
+def test_commands_warn_of_tellers_that_are_off_and_name_them(tmp_path: Path, clock: Clock) -> None:
+    with run_in_thread(tmp_path / "ana", clock) as (ana, *_):
+        ana.person("ana")
+        nonce, absent = read_json(ana, "council", "nonce")["nonce"], []
+        tellers = ["--teller", read_json(ana, "node", "teller", nonce)["offer"]]
+        for name in NAMES[1:]:
+            with run_in_thread(tmp_path / name, clock) as (other, node, _):
+                tellers += ["--teller", read_json(other, "node", "teller", nonce)["offer"]]
+                absent.append(format_node_key(node.service.node))
+        terms = ("--min", "1", "--reason", "few", "--notice", "3d", "--nonce", nonce)
+        ana.sign("council", "found", "--name", "Mill", *terms, *tellers)
+        done = ana.sign("ballot", "open", "Bell", "--in", "3d")
+        assert (SHORT_NOTICE in done.err, SHORT_NOTICE in done.out) == (True, False)
+        assert read_json(ana, "ballot", "show", "Bell")["warnings"][0].startswith(SHORT_NOTICE)
+        assert SHORT_NOTICE not in ana.sign("ballot", "open", "Bench", "--in", "5d").err
+        clock.pass_by(660)
+        for command in ((), ("doctor",)):
+            (line,) = (one for one in ana.moot(*command).out.splitlines() if "A new vote is waiting for" in one)
+            assert all(peer in line for peer in absent)

@@ -4,6 +4,7 @@ from node.api.messages.audience_language import audience_language
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.federation.waiting_effects import describe_ballot_title
 from node.api.messages.people import PeopleNames
+from node.councils.attendance import was_online
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.operations.ballots import (
@@ -99,8 +100,8 @@ def describe_ballot_operation(
             return f"{name} declines {subject} ({rule})"
         case Seen():
             return f"{name} has received votes in {subject} on time"
-        case CloseBody(attended=attended):
-            return f"{name} closes {subject}" + ("" if attended else ", but was off or cut off at the deadline")
+        case CloseBody():
+            return f"{name} closes {subject}{_describe_absence(council, id, body)}"
         case BallotKey():
             return f"{name} can open secret votes"
         case Unseal():
@@ -115,3 +116,13 @@ def describe_ballot_operation(
             step = {Propose: "proposes", Prevote: "votes", Precommit: "commits"}[type(body)]
             return f"{name} {step} in round {body.round} of the agreement on {subject}"
     return None
+
+
+def _describe_absence(council: Council, id: bytes, body: CloseBody) -> str:
+    """Return a clause which says that the teller of a close missed the deadline. Empty if it did not."""
+    absent, ballot = ", but was off or cut off at the deadline", council.box.ballots.get(body.ballot)
+    if not body.attended:
+        return absent
+    if ballot is None or all(was_online(ballot, one, one.closes[id]) for one in ballot.instances if id in one.closes):
+        return ""
+    return " late" if ballot.secret else absent  # In a secret ballot, a teller that is online can wait too.

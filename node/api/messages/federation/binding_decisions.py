@@ -103,7 +103,9 @@ def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusTe
     The details name the councils that were for and against it, and their reasons.
     """
     language, endorsement = reader.language, answer.endorsement
-    sides = _list_sides(endorsement.councils, language, ("no", "yes") if answer.state == "refused" else ("yes", "no"))
+    # No one is to blame for a lapse, and an answer may not have got through.
+    councils = [one for one in endorsement.councils if one.state != "silent" or answer.state != "lapsed"]
+    sides = _list_sides(councils, language, ("no", "yes") if answer.state == "refused" else ("yes", "no"))
     if answer.state == "refused":
         sides = (*sides, *filter(None, describe_endorsement_figures(endorsement, language)))
     return StatusText(answer.state, " ".join((describe_binding_outcome(answer, reader), *sides)))

@@ -123,7 +123,7 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
     entry: the council's entry in the ballot's list of voters.
     """
     seat, name, language = entry.seat, entry.voter.name, reader.language
-    if seat is None or ballot.endorsement is not None:
+    if seat is None or ballot.endorsement is not None or (ballot.brief and ballot.brief.outcome == "lapsed"):
         return ()
     notes = []
     if seat.says is not None:

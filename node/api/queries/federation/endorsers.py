@@ -22,7 +22,7 @@ from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_close import CastVote
 
 State = Literal["deciding", "yes", "no", "abstain", "silent"]
-_ANSWER_TEXTS = {"yes": "agrees", "no": "disagrees", "abstain": "abstains"}
+_ANSWER_TEXTS: dict[State, str] = {"yes": "agrees", "no": "disagrees", "abstain": "abstains"}
 
 
 class _EndorsingBallot(NamedTuple):
@@ -35,11 +35,11 @@ class _EndorsingBallot(NamedTuple):
     names: PeopleNames
     obeys: Mapping[Membership, InstructionCompliance]
     counting: Mapping[bytes, CastVote] | None
-    """Voter -> the vote that counts; None until the ballot is counted."""
+    """Voter -> the vote that counts; None until the ballot is counted, and if it lapsed."""
 
     @classmethod
     def from_ballot(cls, service: CouncilSource, council: Council, ballot: Ballot) -> "_EndorsingBallot":
-        casts = find_counted_votes(ballot)
+        casts = None if ballot.listed() is None else find_counted_votes(ballot)
         counting = None if casts is None else {cast.voter: cast for cast in casts.values()}
         return cls(ballot, PeopleNames(service, council), ballot.obedience(), counting)
 
@@ -88,12 +88,19 @@ def _build_endorser_answer(
     councils = (
         [] if child_council is None or child_ballot is None else list_endorsers(service, child_council, child_ballot)
     )
+    if state == "silent" and context.counting is None:
+        # Tellers that failed to count may also have failed to record an answer.
+        given = latest_instruction(service, council, child, ballot.id)
+        if given is not None and not given.alone and [share for share, _ in given.split] == [1]:
+            for answer in _ANSWER_TEXTS:
+                if answer == given.split[0][1]:
+                    state, instruction = answer, given
     if instruction is not None:
         status = _ANSWER_TEXTS.get(state, "answers")
     elif (uncounted := latest_instruction(service, council, child, ballot.id)) is not None:
         status = _describe_uncounted_instruction(uncounted, is_over=state == "silent")
     elif state == "silent":
-        status = "did not answer in time"
+        status = "has no recorded answer" if context.counting is None else "did not answer in time"
     elif child_council is None:
         status = "has not answered yet"
     else:
@@ -115,7 +122,7 @@ def _get_counted_answer(context: _EndorsingBallot, seat: Membership) -> tuple[St
     """Return whether a member council endorses a text according to the ballot, and its own decision on how to vote.
 
     The answer is `yes`, `no` or `abstain`. Without a vote that counts, it is `deciding` until the ballot is counted and
-    `silent` afterwards, and the decision is None.
+    `silent` afterwards, and the decision is None. After a lapse, it is the answer that the council gave.
 
     context: the ballot that asks the member councils to endorse the text.
     seat: the member council's membership.
@@ -126,7 +133,7 @@ def _get_counted_answer(context: _EndorsingBallot, seat: Membership) -> tuple[St
     else:
         cast = None if compliance is None else compliance.point.cast((), context.ballot.body.question)
     if cast is None or compliance is None:
-        return ("deciding" if context.counting is None else "silent"), None
+        return ("silent" if context.ballot.certified else "deciding"), None
     state: State = msgspec.convert(cast.choice, Literal["yes", "no", "abstain"])
     return state, compliance.point.instruction
 

@@ -2,7 +2,7 @@
 
 from node.api.messages.tellers.tellers import REAPPOINT_COMMAND, advise_on_exchange, describe_alarm
 from node.api.schemas import CouncilAnswer
-from node.cli.terminal.formatting import one_line, short_id
+from node.cli.terminal.formatting import clean_text, one_line, short_id
 from node.client import Client
 from node.client.teller_exchange import fetch_teller_exchange
 from node.i18n.languages import TERMINAL_LANGUAGE
@@ -26,5 +26,5 @@ def format_exchange_advice(client: Client, council: str, council_option: str) ->
     if not exchange.reasons or exchange.settled:
         return []
     answer = client.get(f"/v1/councils/{council}", CouncilAnswer, digest="false")
-    reasons = one_line(f"{answer.name}: {' '.join(exchange.reasons)}")
+    reasons = clean_text(f"{one_line(answer.name)}: {' '.join(exchange.reasons)}")
     return [reasons, f"  {advise_on_exchange(exchange, answer)}{council_option}"]

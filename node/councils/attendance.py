@@ -1,0 +1,35 @@
+"""Read from the tellers' closes who was online at a ballot's deadline, and whether the count is held up."""
+
+from typing import Final
+
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.close_attempt import CloseAttempt
+from protocol.tellers.ballot_close import TellerClose
+
+_DECRYPTION_MS: Final = 2 * 3_600_000
+"""How long working tellers may take to open secret votes. They can first wait an hour for other nodes."""
+
+
+def is_punctual(attempt: CloseAttempt, close: TellerClose) -> bool:
+    """Return whether a teller closed an attempt as soon as it ended."""
+    return close.at < attempt.deadline + ATTENDANCE_PERIOD
+
+
+def was_online(ballot: Ballot, attempt: CloseAttempt, close: TellerClose) -> bool:
+    """Return whether a close shows that its teller was on, and in contact with the others, at the deadline.
+
+    In an extension of a ballot that could lapse, a teller that slept may attend too. Its close is then late.
+    """
+    may_have_slept = attempt.number > 0 and (ballot.profile.f > 0 or ballot.endorsing)
+    return close.attended and (not may_have_slept or is_punctual(attempt, close))
+
+
+def is_count_delayed(ballot: Ballot, now: int) -> bool:
+    """Return whether the tellers of a ballot that has ended are not expected to sign a result at once."""
+    attempt = ballot.current
+    if attempt.number and len({close.teller for close in attempt.closes.values()}) < len(ballot.counting):
+        return True  # After an extension, tellers can wait a week for the last close.
+    end = min([ballot.get_end(attempt, now), *(close.at for close in attempt.closes.values())])
+    is_decrypting = ballot.secret and attempt.agreement.decided is not None
+    return now >= end + (_DECRYPTION_MS if is_decrypting else ATTENDANCE_PERIOD)
