@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from itertools import combinations, permutations
+from itertools import combinations, pairwise, permutations
 from pathlib import Path
 
 import pytest
@@ -255,7 +255,16 @@ async def test_four_tellers_extend_a_ballot_only_if_they_are_cut_off(tmp_path: P
             await wait_for_tellers(lambda ballot: bool(ballot.instances[0].closes))
             await connect()
             await wait_for_tellers(lambda ballot: ballot.instances[0].agreement.decided is not None)
-            now += 5 * MINUTE
+            now += 600 * MINUTE  # All of them sleep through the end of the extension.
+            if attempts > 1:
+                for one, other in pairwise([*nodes[1:], nodes[1]]):
+                    await one.syncer.sync_now(other.host.peer, id)
+                    await one.teller.sign_due_operations(id)
+                    assert not council_at(one, id).box.ballots[opened].current.closes
+                now += MINUTE // 2
+                for one, other in pairwise([*nodes[1:], nodes[1]]):
+                    await one.syncer.sync_now(other.host.peer, id)
+                now += MINUTE // 2
             await wait_for_tellers(lambda ballot: ballot.final is not None)
             ballot = council_at(nodes[-1], id).box.ballots[opened]
             assert (len(ballot.instances), read_decision(ballot.final.record)["voted"]) == (attempts, 1)

@@ -5,7 +5,7 @@ Operations written at one computer reach the others during `run`. A computer may
 """
 
 import random
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Set
 from dataclasses import dataclass, field
 from importlib import import_module
 from typing import Any
@@ -58,6 +58,9 @@ class Computer(PunctualWitness):
     """Returns whether it reaches at least half of the other computers that are on."""
     council: Any = None
     duty: Any = None
+    node: bytes | None = None
+    """The key of its node, if it runs a teller."""
+    has_synced: Callable[[Set[bytes]], bool] | None = None
 
     def received(self, operation: bytes) -> int | None:
         return self.times.get(operation)
@@ -98,8 +101,8 @@ class Computer(PunctualWitness):
     def start(self) -> None:
         """Restart the program that counts votes on this computer. It keeps only the log and what it had saved to disk."""
         if self.seed is not None:
-            is_current = self.program == Program()
-            more = {"check_connection": lambda deadline: self.is_connected()} if is_current else {}
+            checks = {"check_connection": lambda deadline: self.is_connected(), "has_synced": self.has_synced}
+            more = checks if self.program == Program() else {}
             self.duty = self.program.Tellership(self.council, self.seed, self, keys=self.keys, **more)
 
 
@@ -119,6 +122,8 @@ class Computers:
         self.all: dict[str, Computer] = {}
         self.notices_cuts = False
         """Whether a teller regards the other computers as steady, and extends a ballot if it is cut off."""
+        self.unreachable: set[bytes] = set()
+        """The keys of nodes that are off, among those that are not simulated, such as the tellers of member councils."""
         self._flying: list[tuple[int, str, str, tuple[bytes, bytes]]] = []
         self.trace: list[tuple[int, str, str]] = []
         """The time, computer and kind of each operation by a teller, with the rule by which it declined, if it did."""
@@ -144,6 +149,8 @@ class Computers:
             self.hear(name, other) for other, peer in self.all.items() if other != name and peer.seed
         )
         computer.is_connected = lambda: self._is_connected(name)
+        computer.node = None if teller is None else teller.node
+        computer.has_synced = lambda nodes: any(self._reaches(name, node) for node in nodes)
         computer.take(self._known(like) if like else self._initial_operations, self.now)
         computer.start()
         self.all[name] = computer
@@ -152,6 +159,10 @@ class Computers:
     def _is_connected(self, name: str) -> bool:
         heard = [self.hear(name, other) for other, peer in self.all.items() if other != name and peer.on]
         return not self.notices_cuts or 2 * sum(heard) >= len(heard)
+
+    def _reaches(self, name: str, node: bytes) -> bool:
+        heard = [self.hear(name, other) for other, peer in self.all.items() if peer.node == node]
+        return any(heard) if heard else node not in self.unreachable
 
     def _known(self, name: str) -> list[tuple[bytes, bytes]]:
         computer = self[name]

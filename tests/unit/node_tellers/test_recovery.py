@@ -9,6 +9,7 @@ import pytest
 from node.councils.council_service import CouncilService
 from node.storage.store import Store
 from node.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
+from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 
 pytestmark = pytest.mark.trio
@@ -188,3 +189,18 @@ async def test_a_teller_back_after_days_first_checks_whether_others_replaced_it(
     assert hall.recall.find_possible_sources(world.council.id) is None, "that is no copy"
     hall.now += 540
     assert not hall.recall.is_waiting(world.council.id)
+
+
+@pytest.mark.parametrize(
+    "starts", ["cut_off", "away", "cut_off+away", "cut_off away", "away cut_off", "restored cut_off"]
+)
+async def test_a_quorum_ends_the_wait_only_after_a_crash(tmp_path: Path, starts: str) -> None:
+    halls = tuple(Teller(f"hall {n}") for n in range(4))
+    world, _ = found_with_members(halls=halls)
+    teller = await create_teller(tmp_path, world, halls[0].node)
+    for start in starts.split():
+        teller.recall.begin(world.council.id, **dict.fromkeys(start.split("+"), True))
+    for node in (world.founder.node, halls[1].node, halls[2].node):
+        assert teller.recall.is_waiting(world.council.id)
+        teller.recall.handle_synced(world.council.id, node)
+    assert teller.recall.is_waiting(world.council.id) == (starts != "cut_off")

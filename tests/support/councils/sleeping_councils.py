@@ -1,0 +1,160 @@
+"""Ballots on simulated computers that are switched off and on, with a teller that may lie."""
+
+from dataclasses import replace
+
+from protocol.codec import encode
+from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from tests.attacks.councils import found_with_members
+from tests.support.councils.council_replicas import Computer, Computers
+from tests.support.councils.small_councils import Teller, seed
+from tests.support.federations.delegate_federations import DELEGATE_DEVICE
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.federations import build_mandate, pack_epochs
+
+HOUR, DAY = 3600, 86_400
+TELLERS = ("t0", "t1", "t2", "t3")
+
+
+class Liar:
+    """Makes a computer's teller confirm votes as usual, but list only `casts`, and always state `attended`.
+
+    first: before this attempt, it asks for an extension instead.
+    signs_epochs: whether it takes part in the agreement on epochs.
+    """
+
+    def __init__(self, computer: Computer, *, attended=True, casts=(), first=0, signs_epochs=True):
+        self.tasks, self.attended, self.casts, self.first, self.wake = computer.duty, attended, casts, first, None
+        self.signs_epochs, self.ballots = signs_epochs, computer.council.box.ballots
+        computer.duty, computer.start = self, lambda: None
+
+    def poll(self, now):
+        action, self.wake = self.tasks.poll(now), self.tasks.wake
+        if action is None or (not self.signs_epochs and "of" in action.body and action.body["of"] not in self.ballots):
+            return None
+        if action.kind != "teller.close":
+            return action
+        if action.body["instance"] < self.first:
+            return replace(action, body=action.body | {"attended": False})
+        return replace(
+            action, body=action.body | {"attended": self.attended}, parts=(encode([sorted(self.casts), []]),)
+        )
+
+
+class Vote(Computers):
+    """Computers on which the ballot `id` runs. Spans of time are in seconds."""
+
+    id: bytes
+
+    @property
+    def copies(self):
+        """The ballot on each computer that has it, by the computer's name."""
+        return {name: one.council.box.ballots[self.id] for name, one in self.all.items() if self.id in one.times}
+
+    @property
+    def ballot(self):
+        """The copy that has got furthest."""
+        return max(self.copies.values(), key=lambda one: (one.final is not None, one.current.number))
+
+    @property
+    def outcome(self):
+        """`open`, `adopted`, `rejected`, or the outcome in a certificate without a result."""
+        if self.ballot.final is None:
+            return "open"
+        record = read_decision(self.ballot.final.record)
+        if record["outcome"] != "decided":
+            return record["outcome"]
+        return "adopted" if is_decision_adopted(record) else "rejected"
+
+    def switch_off(self, *names):
+        for name in names:
+            self[name].on = False
+
+    def switch_on(self, *names):
+        for name in names:
+            self.wake(name)
+
+    def run_to_end(self, offset):
+        """Let the time pass until `offset` after the present deadline."""
+        span = (self.ballot.current.deadline - self.now) / 1000 + offset
+        assert span > 0
+        self.run(span)
+
+    def extend(self, sleepers=("t2", "t3")):
+        """Let these tellers miss the first deadline by an hour."""
+        self.switch_off(*sleepers)
+        self.run_to_end(HOUR)
+        self.switch_on(*sleepers)
+        self.run(120)
+        assert self.ballot.current.number == 1
+
+
+class VillageVote(Vote):
+    """Seven members vote at the computer `hall`, which is not one of the four tellers."""
+
+    def __init__(self, **charter):
+        halls = tuple(Teller(f"hall {n}") for n in range(4))
+        world, self.people = found_with_members("Ben", "Cyd", "Dov", "Eve", "Fay", "Gil", halls=halls, **charter)
+        super().__init__(world, "hall")
+        self.id = self.ask("hall", self.people[0], 3 * DAY)
+        self.run(60)
+        self._silent = iter(self.people)
+
+    def vote(self, *choices, at="hall"):
+        """Let the next members vote, and return the ids of their votes."""
+        votes = [self.cast(at, next(self._silent), self.id, choice) for choice in choices]
+        self.run(60)
+        return votes
+
+
+class ValleyVote(Vote):
+    """Four communes vote. Like real nodes, the tellers report their standpoints.
+
+    endorsing: whether an endorsement is open from the start. Otherwise call `ask_delegates`.
+    """
+
+    def __init__(self, tellers=4, *, endorsing=False, **more):
+        communes = [found_commune(f"Commune {n}", 1) for n in range(4)]
+        self.valley = valley = found_federation(*communes, halls=tellers, durations={"notice": 3 * DAY})
+        self.delegates = [commune.people[0] for commune in communes]
+        for place, commune in enumerate(communes):
+            commune.decide(build_mandate(commune.world, valley.world, commune.people[0]))
+            valley.bring(place)
+        if endorsing:
+            self.id = valley.ask(valley.adopt()[1], deadline=valley.world.clock + 4000 * DAY)
+        super().__init__(self.valley.world, **more)
+        self.run(60)
+
+    def ask_delegates(self, at="t0", margin=DAY):
+        """Open a ballot that lasts `margin` longer than it must, and that the third commune's delegate would carry."""
+        council = self[at].council
+        deadline = self.now + 1000 * (council.charter.durations.notice + margin)
+        body = {
+            "title": 0,
+            "epoch": council.head.digest,
+            "deadline": deadline,
+            "question": {"rule": "majority-simple/1"},
+        }
+        self.id = self.say(at, self.delegates[0], "ballot.open", body, texts=("A boat?",), device=DELEGATE_DEVICE)
+        for who, choice in zip(self.delegates, ["no", "yes", "yes", "abstain"], strict=True):
+            self.cast(at, who, self.id, choice, device=DELEGATE_DEVICE)
+        self.cast(at, self.world.founder, self.id, "abstain")  # The quorum then survives a recall.
+        self.run(60)
+
+    def decide(self, place, answer, at="t0"):
+        """Let a commune answer, or `recall` its delegate. Return the operation that brings this to a computer."""
+        commune = self.valley.below[place].world
+        commune.clock = self.now
+        effect = {"kind": "instruct", "ballot": self.id, "split": [[1, 1, answer]]}
+        if answer == "recall":
+            effect = {"kind": "recall", "person": commune.founder.key}
+        self.valley.below[place].decide({"parent": self.valley.id, **effect})
+        body, part = {"seat": self.valley.seats[place], "epochs": 0}, pack_epochs([(*commune.said[-1].parts(), None)])
+        return self.tell(at, seed("node", commune.teller.name), "seat.carry", body, part=part)
+
+    def _poll(self, name):
+        computer = self[name]
+        if computer.on and computer.seed is not None:
+            for ballot, seat in list(list_unreported_standpoints(computer.council, self.now)):
+                self.tell(name, computer.seed, "seat.tell", {"ballot": ballot, "seat": seat}, ballot)
+        return super()._poll(name)
