@@ -19,6 +19,7 @@ from node.home.start_record import ShutdownKind, ShutdownRecord, check_database_
 from node.p2p.retry_interval import RetryIntervals
 from node.startup.home_lock import lock_home
 from node.storage.store import Store
+from node.support.library_check import check_libsodium
 from node.support.system import read_steady_clock
 from node.tellers.ballot_key_file import BallotKeyFile
 from node.tellers.clock import Clock, read_wall_clock
@@ -48,8 +49,10 @@ def open_stored_state(
 ) -> Iterator[StoredState]:
     """Lock a data folder and load its councils. When the context ends, close the database and record the shutdown.
 
-    Raise `Refused` if the folder is in use, or its database is unusable. `node.run.open_node` explains the arguments.
+    Raise `Refused` if the folder is in use, or its database or libsodium is unusable. `node.run.open_node` explains the
+    arguments.
     """
+    check_libsodium()
     config.prepare()
     with lock_home(config) as killed_pid:
         with contextlib.suppress(OSError):  # If the disk is full, the database reports that more clearly.

@@ -1,5 +1,6 @@
 import errno
 import fcntl
+import io
 import json
 import os
 import shutil
@@ -13,7 +14,9 @@ import trio
 from node.client import process_of
 from node.errors import Refused, StoreFailed
 from node.home.config import PORT, Config, Settings
+from node.maintenance.repair import repair_database
 from node.run import Node, lock_home, open_node, serve
+from node.serialization.log_export import check_log
 from node.support.isolated_tasks import flatten_exceptions
 from node.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
@@ -29,6 +32,19 @@ async def test_second_node_in_one_home_is_refused(tmp_path: Path) -> None:
                 pass
     async with node_at(tmp_path):
         pass
+
+
+async def test_no_log_is_judged_with_a_faulty_libsodium(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(
+        "protocol.secret_ballots.elliptic_curve_group.crypto_core_ed25519_is_valid_point", lambda _: True
+    )
+    with pytest.raises(Refused, match="Update libsodium"):
+        async with node_at(tmp_path):
+            pass
+    with pytest.raises(Refused, match="Update libsodium"):
+        check_log(io.BytesIO())
+    with pytest.raises(Refused, match="Update libsodium"):
+        repair_database(Config(tmp_path))
 
 
 async def test_home_locked_by_another_command_is_refused(tmp_path: Path) -> None:
