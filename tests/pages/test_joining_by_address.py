@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, Page, expect
 from node.api.schemas import CouncilLine
 from node.client import Client
 from node.home.config import Config
-from node.home.recovery_words import words_to_seed
+from node.home.recovery_words import seed_to_words, words_to_seed
 from node.testing import LOOPBACK
 from protocol.council.charter import NEWEST_RULES
 from tests.pages.gateways import run_gateway_and_hall, start_warm_moot
@@ -128,6 +128,16 @@ def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, mo
         laptop.home.sign("propose", "A ferry", "--text", "One boat.")
         follow_links(lea, "Topics")
         expect(lea.get_by_text("A ferry").first).to_be_visible()
+
+        lea.goto(f"https://{address}{lea.locator('body').get_attribute('data-path')}/me")
+        copy = lea.locator("#copies li", has_text=laptop.home.moot("node", "status", "--json").json["peer"][-8:])
+        expect(copy).to_be_visible()
+        lost = lea.locator("#devices li:has([name=keep])").first
+        lost.get_by_text("I have lost it").click()
+        lost.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
+        lost.get_by_role("button", name="Remove").click()
+        expect(lea.get_by_text("Removed on")).to_be_visible()
+        expect(copy).to_have_count(0)
 
 
 def test_a_member_joins_through_a_gate(browser: Browser, tmp_path: Path) -> None:

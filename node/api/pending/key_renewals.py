@@ -1,9 +1,10 @@
-"""Pending items for members' new phones and new keys, which another member has to vouch for."""
+"""Pending items for members' new phones and new keys, which others vouch for, and for nodes that old keys listed."""
 
 from collections.abc import Iterator
 from typing import Final
 
 from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.api.queries.members.own_nodes import list_own_nodes
 from node.i18n.languages import gettext_noop
 from protocol.council.operations.kinds import Rekey
 from protocol.ids import format_operation_id
@@ -12,9 +13,19 @@ _OWN_NEW_PHONE: Final = gettext_noop("There is a new phone in your name. Is it y
 _NEW_PHONE: Final = gettext_noop("%(name)s has a new phone.")
 _OWN_NEW_COMPUTER: Final = gettext_noop("There is a new computer in your name. Is it yours?")
 _NEW_COMPUTER: Final = gettext_noop("%(name)s has a new computer.")
+_REMINDER_MS: Final = 30 * 86_400_000
+
+
+def _list_orphaned_nodes(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    for id in snapshot.council.head.members:
+        nodes = list_own_nodes(snapshot.council, id, snapshot.service.node)
+        time = max((node.orphaned for node in nodes if node.orphaned is not None), default=None)
+        if time is not None and not snapshot.has_passed(time + _REMINDER_MS):
+            yield PendingItem(format_operation_id(id), (ActionRequest("orphaned-node", {id}, time),), is_optional=True)
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    yield from _list_orphaned_nodes(snapshot)
     proposed_keys = {
         motion.effect.person
         for motion in snapshot.council.pending().motions.values()
@@ -40,5 +51,6 @@ FEATURE: Final = Feature(
     item_kinds={
         "phone": ItemKind(1, _NEW_PHONE, ("look",), "#today", "moot hall"),
         "renewed": ItemKind(1, gettext_noop("%(name)s has lost their phone and recovery words, and has new ones."), ("look",), "#today", "moot hall"),
+        "orphaned-node": ItemKind(1, gettext_noop("A computer that you added with an old key can still read everything here. Remove it if it is lost."), ("look",), "me#copies", "moot device list"),
     },
 )  # fmt: skip

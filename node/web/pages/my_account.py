@@ -19,7 +19,7 @@ from node.web.stays_on import is_at_added_computer
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit, VisitDependency
 from protocol.council.epoch.teller_owners import list_owned_tellers
 from protocol.council.operations.kinds import Move
-from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
+from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_node_key, parse_operation_id
 
 _MAX_OPERATIONS: Final = 20
 
@@ -63,6 +63,7 @@ def show_account(visit: VisitDependency) -> Response[str]:
         if visit.is_for_download
         else describe_unconfirmed(visit.hall, visit.device, visit.names.language),
         devices=signed.devices,
+        nodes={key.hex(): one for one in signed.nodes if (key := parse_node_key(one.peer)) != visit.service.node},
         here=this_device,
         deeds=[
             _build_signed_operation(visit, operation, is_here) for operation, is_here in operations[:_MAX_OPERATIONS]

@@ -92,16 +92,21 @@ def test_another_member_can_enrol_a_new_computer_with_the_old_key(mill: RunningN
         check_new_computer_syncs(new.home, mill.home)
 
 
-def test_revoking_a_stolen_device_explains_how_to_revoke_its_node(mill: RunningNode, tmp_path: Path) -> None:
+@pytest.mark.parametrize("keeps_node", [False, True])
+def test_a_stolen_device_is_revoked_with_its_node(mill: RunningNode, tmp_path: Path, keeps_node: bool) -> None:
     ben = ("--as", "ben")
     secrets = Keystore(mill.home.config.keys_dir, cost=CHEAP).unlock("ben", PASSPHRASE.encode())
     with run_in_thread(tmp_path / "laptop") as laptop:
         Keystore(laptop.home.config.keys_dir, cost=CHEAP).create("ben", PASSPHRASE.encode(), secrets.person_seed)
         offer = laptop.home.sign("device", "offer", get_bens_membership(mill)).out
         enrolled = mill.home.sign(*ben, "device", "enrol", offer, *WAIT, "--json").json
-    lines = mill.home.sign(*ben, "device", "revoke", enrolled["device"], *WAIT).out.splitlines()
-    assert lines[-1] == f"moot node revoke {enrolled['node']}"
-    mill.home.sign(*ben, *lines[-1].split()[1:], *WAIT)
+    options = ["--keep-node"] if keeps_node else []
+    lines = mill.home.sign(*ben, "device", "revoke", enrolled["device"], *options, *WAIT).out.splitlines()
+    assert ("can still read everything" in mill.home.moot(*ben).out) == keeps_node
+    if keeps_node:
+        assert lines[-1] == f"moot node revoke {enrolled['node']}"
+        assert lines[-1] in mill.home.moot(*ben, "device", "list").err
+        mill.home.sign(*ben, *lines[-1].split()[1:], *WAIT)
     assert enrolled["node"] not in mill.home.moot(*ben, "device", "list").out
 
 

@@ -10,6 +10,7 @@ from node.api.messages.json_data import to_json_value
 from node.api.messages.operations import describe_operation
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballots import find_ballot_title
+from node.api.queries.members.own_nodes import list_own_nodes
 from node.api.schemas.news import DeedAnswer, DeviceAnswer, OwnAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -40,7 +41,14 @@ def build_signed_operations(service: CouncilSource, council: Council, me: bytes,
         for standing in standings
     ]
     devices.sort(key=lambda row: (row.until is not None, -row.since, row.device))
-    return OwnAnswer(membership=format_operation_id(me), devices=devices)
+    nodes = tuple(list_own_nodes(council, me, service.node))
+    return OwnAnswer(membership=format_operation_id(me), devices=devices, nodes=nodes)
+
+
+def find_first_signature(council: Council, me: bytes) -> int | None:
+    """Return when one of a member's devices first signed anything, by its own clock, in ms. None if none has."""
+    devices = (one for one in council.standings.all if one.role == "device" and one.membership == me)
+    return next((council.dag.time[row] for one in devices for row in _list_signed_rows(council, one.number)), None)
 
 
 class _DeviceRows:

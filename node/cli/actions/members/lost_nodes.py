@@ -1,0 +1,53 @@
+"""Tell a member what the computer of a removed device can still read, and how to stop that."""
+
+from collections.abc import Sequence
+
+from node.api.schemas import CouncilLine, MemberAnswer, NodeAnswer
+from node.api.schemas.news import OwnAnswer, OwnNodeAnswer
+from node.cli.actions.members.consequences import describe_node_access
+from node.cli.actions.signing import Signer
+from node.cli.terminal.formatting import clean_text, print_lines, print_notes
+from node.client import Client
+
+
+def fetch_own_nodes(client: Client, council: str, membership: str) -> Sequence[OwnNodeAnswer]:
+    """Return a member's nodes, each with the device to which it belongs."""
+    return client.get(f"/v1/councils/{council}/own/{membership}", OwnAnswer, most=1).nodes
+
+
+def warn_of_orphaned_nodes(nodes: Sequence[OwnNodeAnswer]) -> None:
+    """Print a note for each node that is still listed although its device was removed."""
+    for node in nodes:
+        if node.orphaned is not None:
+            print_notes(
+                [
+                    "A computer that you added with an old key can still read everything. If you still use it, type 'moot node enrol' there.",
+                    f"If it is lost: moot node revoke {node.peer}",
+                ]
+            )
+
+
+def print_remaining_access(signer: Signer, device: str, removed: Sequence[str]) -> None:
+    """Print which nodes were removed with a device, which remain, and in which other councils it still signs."""
+    client = signer.client
+    for node in removed:
+        print_lines(f"Its node is removed with it: {node}")
+        print_lines(
+            describe_node_access(signer, node) or "It keeps what it already has, but then gets no more updates."
+        )
+    here = client.get("/v1/node", NodeAnswer).peer
+    if others := [node for node in signer.me.nodes if node != here and node not in removed]:
+        print_lines(
+            "Your other nodes can still read everything. To remove one:"
+            if removed
+            else "If it also has a copy of the council, it can still read everything there. To stop that:"
+        )
+        for node in others:
+            print_lines(f"moot node revoke {node}")
+            print_lines([f"  {line}" for line in describe_node_access(signer, node)])
+    for line in client.get("/v1/councils", list[CouncilLine]):
+        if line.current and line.council != signer.council.council:
+            roll = client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer])
+            if any(one.person == signer.me.person and device in one.devices for one in roll):
+                command = f"moot device revoke {device} -c {line.council}"
+                print_notes([f"{clean_text(line.name)} still lists that device. To remove it there too: {command}"])

@@ -1,0 +1,77 @@
+"""A node whose device was removed is found, however it was listed and however the device was removed."""
+
+import pytest
+
+from node.api.queries.members.own_nodes import list_own_nodes
+from protocol.council.operations.members import revocation_message
+from protocol.ids import format_did_key
+from protocol.keys import REVOCATION_DOMAIN, sign
+from tests.attacks.councils import membership
+from tests.support.councils.small_councils import Person, Teller, World
+from tests.support.federations.federations import decide
+from tests.support.pages.page_client import open_pages
+
+ADA, BEN, CLEO = map(Person, ("Ada", "Ben", "Cleo"))
+WARNING = "can still read everything here"
+
+
+def found() -> tuple[World, bytes]:
+    """Return a council and Ben's membership. His device 0 listed his node, and he also has device 1."""
+    world = World(ADA)
+    ben = world.admit(BEN, ADA)
+    world.admit(CLEO, ADA, BEN)
+    proofs = BEN.enrolment(ben, 1)
+    del proofs["person"]
+    world.say(ADA, "device.enrol", {"membership": ben, **proofs})
+    world.epoch()
+    return world, ben
+
+
+def list_node(world: World, who: Person, owner: Person, device: int = 0) -> None:
+    proof = owner.listing(membership(world, who))["node_possession"]
+    world.say(who, "node.enrol", {"node": owner.node, "possession": proof, "addresses": []}, device=device)
+    world.epoch()
+
+
+@pytest.mark.trio
+@pytest.mark.slow
+@pytest.mark.parametrize("answer", ["remove", "keep"])
+async def test_owner_is_asked_about_the_node_of_a_device_that_a_neighbour_removed(tmp_path, answer):
+    world, ben = found()
+    async with open_pages(tmp_path, world) as hall:
+        assert WARNING not in await hall.page(BEN, device=1)
+        grant = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, ben, BEN.device()))
+        world.say(ADA, "device.revoke", {"membership": ben, "device": BEN.device(), "grant": grant})
+        world.epoch(world.clock)
+        await hall.hears()
+        assert WARNING in await hall.page(BEN, device=1)
+        assert WARNING not in await hall.page(ADA)
+        assert f'data-node="{BEN.node.hex()}"' in await hall.page(BEN, "/me", device=1)
+        if answer == "keep":
+            list_node(world, BEN, BEN, 1)
+        else:
+            world.say(BEN, "node.revoke", {"node": BEN.node}, device=1)
+            world.epoch()
+        await hall.hears()
+        assert WARNING not in await hall.page(BEN, device=1)
+
+
+@pytest.mark.parametrize("is_own_motion", [True, False])
+def test_new_keys_orphan_a_node_and_take_it_over_if_they_were_proposed_there(is_own_motion):
+    (world, ben), fresh = found(), Person("Ben", 1)
+    effect = {"kind": "rekey", "membership": ben, "replaces": BEN.key, **fresh.enrolment(ben)}
+    decide(world, [BEN, ADA, CLEO] if is_own_motion else [ADA, CLEO], effect)
+    (node,) = list_own_nodes(world.council, ben, ADA.node)
+    assert node.orphaned is not None
+    assert node.device == format_did_key((fresh if is_own_motion else BEN).device())
+
+
+def test_the_hall_a_teller_and_a_shared_computer_are_not_removed_unasked():
+    world, ben = found()
+    assert list_own_nodes(world.council, ben, ADA.node)[0].personal
+    assert not list_own_nodes(world.council, ben, BEN.node)[0].personal
+    list_node(world, CLEO, BEN)
+    assert not list_own_nodes(world.council, ben, ADA.node)[0].personal
+    counting = World(ADA, tellers=(Teller("Ada"),)).council
+    (node,) = list_own_nodes(counting, counting.id, BEN.node)
+    assert (node.counts, node.personal) == (True, False)
