@@ -8,6 +8,16 @@ import { call, sayAll } from "../sending/submit_operation.js";
 const leftName = (council) => `left ${council}`;
 export const noteLeft = (council, membership, grant) => keep(leftName(council), { membership, grant });
 
+const MAX_REMOVALS = 200;
+const identify = ({ kind, membership, device, operation }) => [kind, membership, device, operation].join();
+
+// Return the hall's list, followed by the latest entries that only this phone has, which another restore may need.
+function mergeRemovals(listed, stored) {
+  const known = new Set(listed.map(identify));
+  const others = stored.filter((one) => !known.has(identify(one))).slice(0, MAX_REMOVALS / 2);
+  return [...listed.slice(0, MAX_REMOVALS - others.length), ...others];
+}
+
 // Publish again the departure and the revocations that a restored hall has lost. Return whether the owner had left, and
 // has now left again.
 // me: the membership of the page's user.
@@ -18,14 +28,18 @@ export async function remembered({ path, council, device, say }, me) {
     return true;
   }
   const name = `out ${council}`, number = Number(document.body.dataset.out), stored = (await kept(name)) ?? { number: 0, all: [] };
-  if (number > stored.number) {
-    const removals = await (await fetch(`${path}/out`)).json();
-    await keep(name, { number, all: removals });
-  } else if (number < stored.number && stored.told !== number) {
+  // The number alone does not show a loss, since other removals after a restore can make up for it.
+  const { restored } = document.body.dataset, state = `${restored} ${number}`;
+  if (restored && stored.all.length && stored.told !== state) {
     const missing = await call(`${path}/out`, stored.all);
     const revoked = ({ membership, device, grant }) => ["device.revoke", { membership: parseOperation(membership), device: parsePerson(device), grant: unhex(grant) }];
     if (missing.length) await sayAll(device, council, missing.map(revoked));
-    await keep(name, { ...stored, told: number });
+    stored.told = state;
+    await keep(name, stored);
+  }
+  if (number !== stored.number) {
+    const listed = await (await fetch(`${path}/out`)).json();
+    await keep(name, { ...stored, number, all: mergeRemovals(listed, stored.all) });
   }
   return false;
 }

@@ -11,11 +11,13 @@ from node.home.start_record import RESTORE_FACT
 from node.web.auth.revoked_access import Revocation, list_reminders, list_revocations, submit_revocations
 from node.web.visits import Visit
 from protocol.council.epoch.transition import revocation_message
+from protocol.council.operations.members import program_message
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_did_key, format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, sign
+from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.attacks.councils import membership
-from tests.support.councils.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World, wire
+from tests.support.federations.federations import decide
 from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
@@ -99,3 +101,48 @@ async def test_a_phone_gets_the_revocations_to_remember(tmp_path: Path) -> None:
         assert house.world.epoch() is not None
         await house.hears()
         assert list_revocations.fn(make_visit(house, BEN)) == [revocation]
+
+
+def replace_keys(world: World, member: bytes, number: int) -> None:
+    old, new = world.council.head.members[member].person, Person("Cleo", number)
+    decide(world, [ADA, BEN], {"kind": "rekey", "membership": member, "replaces": old, **new.enrolment(member)})
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_old_phone", [False, True])
+async def test_a_restore_names_the_keys_nodes_and_programs_that_it_brings_back(
+    tmp_path: Path, is_old_phone: bool
+) -> None:
+    async with open_hall(tmp_path) as house:
+        world = house.world
+        ben, cleo, kinds = membership(world, BEN), membership(world, CLEO), ["comment.write"]
+        program, message = (
+            {"membership": ben, "device": BEN.device(1)},
+            program_message(ben, BEN.key, BEN.device(1), kinds),
+        )
+        proofs = {
+            "grant": sign(BEN.seed, ENROLMENT_DOMAIN, message),
+            "possession": sign(BEN.device_seed(1), POSSESSION_DOMAIN, message),
+        }
+        world.say(BEN, "program.enrol", {**program, **proofs, "kinds": kinds})
+        replace_keys(world, cleo, 1)
+        backup = [wire(one) for one in world.said]
+        world.say(BEN, "node.revoke", {"node": BEN.node})
+        grant = sign(BEN.seed, REVOCATION_DOMAIN, revocation_message(world.council.id, ben, BEN.device(1)))
+        world.say(BEN, "device.revoke", {**program, "grant": grant})
+        replace_keys(world, cleo, 2)
+        await house.hears()
+        assert 'data-out="4"' in await house.page(ADA)
+        remembered = list_revocations.fn(visit := make_visit(house, ADA))
+        if is_old_phone:
+            remembered = [Revocation("keys", one.membership) if one.kind == "keys" else one for one in remembered]
+        assert submit_revocations.fn(visit, remembered) == list_reminders(visit) == []
+    async with open_pages(tmp_path / "restored", world, is_empty=True) as house:
+        await house.node.service.submit(backup)
+        house.node.store.save_fact(RESTORE_FACT, b"%d %d" % (world.clock - 1000, world.clock))
+        assert [one.grant for one in submit_revocations.fn(make_visit(house, ADA), remembered)] == [grant.hex()]
+        page = await house.page(BEN, "/restored")
+        assert f"/us/{format_operation_id(cleo)}" in page
+        assert "/me#copies" in page
+        await house.hears()
+        assert list_reminders(make_visit(house, ADA)) == []
