@@ -4,8 +4,9 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.api.messages.discussion.attachments import attachment_text, proposal_title
-from node.api.messages.people import PeopleNames
+from node.api.messages.reader_context import capitalize
 from node.api.queries.discussion.alternatives import carries_data
+from node.api.queries.members.early_decisions import describe_early_decisions
 from node.councils.continuation import find_predecessor, is_charter_copied
 from node.hooks import FormDefaults
 from node.web.auth.invitation_codes import InvitationCode
@@ -17,6 +18,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 class Successor(NamedTuple):
     """A council on this node that continues an older one.
 
+    founder: the name by which the reader's council knows the founder's key.
     joined: how many of the old members it has, by their keys.
     has_other_rules: whether its voting rules are known to differ from a copy of the old ones.
     has_asked: whether the reader's request to join it is open.
@@ -47,13 +49,21 @@ def list_successors(visit: Visit, old: bytes) -> Iterator[Successor]:
         yield Successor(
             council,
             format_operation_id(council.id),
-            PeopleNames(visit.service, council).person(council.id).name,
+            visit.names.key_holder(council.founded.person),
             0 if before is None else len(people.intersection(before.head.persons())),
             before is not None and not is_charter_copied(before.charter, council.coming().charter),
             hall.find_membership(council, visit.device) is not None,
             any(request.person == visit.person for _, _, request in pending.requests.values()),
             next((one for one in codes if one and one.invitation == first and not hall.check_uses_left(one)), None),
         )
+
+
+def list_early_decisions(visit: Visit, new: Council, old: Council) -> list[str]:
+    """Return a sentence for each thing that a successor decided without the reader and most of the old members."""
+    return [
+        capitalize(words, visit.names.language)
+        for words in describe_early_decisions(visit.service, new, old, visit.person)
+    ]
 
 
 def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:

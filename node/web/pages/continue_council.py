@@ -11,11 +11,12 @@ from litestar.params import FromPath, JSONBody, RawBody
 from litestar.response import Redirect
 
 from node.api.queries.federation.seats import is_common_council
+from node.api.queries.members.early_decisions import find_continued_council
 from node.api.schemas import Accepted
 from node.councils.continuation import copy_charter
 from node.councils.minimum_size import compute_minimum_size
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
-from node.web.components.successors import find_own_federation, list_successors
+from node.web.components.successors import find_own_federation, list_early_decisions, list_successors
 from node.web.pages.found_parent_council import store_founding
 from node.web.pages.join_parent_council import build_joining_fields
 from node.web.rendering import render_page
@@ -50,6 +51,7 @@ def show_continuation(visit: VisitDependency) -> Response[str]:
         old_id=format_operation_id(council.id),
         old_name=council.charter.name,
         successors=successors,
+        early={one.id: list_early_decisions(visit, one.council, council) for one in successors},
         depths={one.operation.id: one.operation.depth for one in invitations if one},
         person=format_did_key(visit.person),
         is_hosted=visit.hall.room is not None,
@@ -73,6 +75,15 @@ def show_federation_continuation(visit: VisitDependency, parent: FromPath[str]) 
         successors=[one for one in list_successors(visit, id) if one.council.id in visit.council.head.parents],
         **build_joining_fields(visit),
     )
+
+
+@get("/c/{council:str}/early", sync_to_thread=False)
+def show_early_decisions(visit: VisitDependency) -> Response[str]:
+    """Show what this council, which continues another, decided before the reader joined it."""
+    old = find_continued_council(visit.service, visit.council, visit.council.head.members[visit.me])
+    if old is None or not (decisions := list_early_decisions(visit, visit.council, old)):
+        return Redirect(visit.path)
+    return render_page(visit, "early_decisions.html", "now", decisions=decisions)
 
 
 def _check_can_continue(visit: Visit) -> None:
@@ -104,4 +115,4 @@ async def submit_successor(visit: VisitDependency, body: RawBody) -> Accepted:
     return Accepted()
 
 
-ROUTES = [show_continuation, show_federation_continuation, draft_successor, submit_successor]
+ROUTES = [show_continuation, show_federation_continuation, show_early_decisions, draft_successor, submit_successor]

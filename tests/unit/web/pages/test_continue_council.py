@@ -2,6 +2,7 @@
 
 import pytest
 
+from node.api.pending.inbox import list_inbox_items
 from node.councils.continuation import copy_charter, find_predecessor, format_predecessor_fact
 from node.councils.founding_rules import create_founding_charter, is_founding_charter
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
@@ -11,26 +12,26 @@ from protocol.council.charter import NEWEST_RULES
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 from protocol.log.operation import Draft
-from tests.attacks.councils import leave
+from tests.attacks.councils import leave, membership
 from tests.pages.halls import admit_member
 from tests.support.councils.real_charters import build_adoption
 from tests.support.councils.restored_councils import replace_teller
-from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
+from tests.support.councils.small_councils import Person, Teller, World, attachment, small_charter, wire
 from tests.support.federations.federations import decide, found_test_commune
 from tests.support.pages.page_client import open_pages
 
 pytestmark = pytest.mark.slow
 
 
-async def sign_founding(hall, who, route="/continue/draft") -> World:
+async def sign_founding(hall, who, route="/continue/draft", name="") -> World:
     """Return a new council, founded as the hall drafts it."""
     _, draft = await hall.press(who, route, {"name": "Hill 2", "people": 1})
     enrolment = who.enrolment(bytes.fromhex(draft["nonce"]))
     body = decode(bytes.fromhex(draft["body"]), 1 << 16) | {key: enrolment[key] for key in ("person", "grant")}
     unsigned = Draft(
-        b"", who.device(), 0, (), draft["now"], "council.found", body | {"name": 0}, (attachment(who.name),)
+        b"", who.device(), 0, (), draft["now"], "council.found", body | {"name": 0}, (attachment(name or who.name),)
     )
-    world, founding = World(who, clock=draft["now"]), unsigned.signed(who.device_seed())
+    world, founding = World(who, tellers=(Teller("elsewhere"),), clock=draft["now"]), unsigned.signed(who.device_seed())
     world.council, world.said = Council.found(founding), [founding]
     return world
 
@@ -111,6 +112,47 @@ async def test_invitation_discloses_other_rules_and_strangers_and_ends_with_the_
         world.epoch()
         await service.submit([wire(one) for one in world.said])
         assert "invites us to continue" not in await hall.page(ada)
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("is_rigged", [True, False])
+async def test_what_the_founder_took_is_shown_before_and_after_joining(tmp_path, is_rigged):
+    ada, ben, cleo, dan = people = [Person(name) for name in ("Ada", "Ben", "Cleo", "Dan")]
+    world = World(ada, named=True)
+    for number in (1, 2, 3):
+        admit_member(world, people[number], people[:number])
+    async with open_pages(tmp_path / "hall", world) as hall:
+        new, service = await sign_founding(hall, ben, name="Ada" if is_rigged else "Ben"), hall.node.service
+        await hall.post(ben, "/continue/found", wire(new.said[0]))
+        office = {"kind": "office", "office": "treasurer", "members": [new.council.id]}
+        if is_rigged:
+            decide(new, [ben], office)
+        await service.submit([wire(one) for one in new.said])
+        assert "treasurer" not in await hall.page(cleo, "/continue") + await hall.page(cleo), "she is not invited"
+        invitation = new.invite(ben)
+        await service.submit([wire(one) for one in new.said])
+        hall.hall.invitation_codes.add_invitation(new.council.id, invitation.id, invitation.seed)
+        pages = [await hall.page(cleo), await hall.page(cleo, "/continue")]
+        assert "Ben invites us" in pages[0]
+        admit_member(new, cleo, [ben])
+        admit_member(new, dan, [ben, cleo])
+        decide(new, [ben, cleo, dan], office | {"office": "gardener"})
+        await service.submit([wire(one) for one in new.said])
+        pages += [
+            await hall.page(cleo, f"//c/{format_operation_id(new.council.id)}/early"),
+            await hall.page(ada, "/continue"),
+        ]
+        for page in pages:
+            assert ("treasurer" in page) == ("Ben uses the name “Ada”" in page) == is_rigged
+            assert "gardener" not in page, "most of the old members had joined"
+
+    async with open_pages(tmp_path / "laptop", world) as laptop:  # It has no record of what continues what.
+        service = laptop.node.service
+        await service.submit([wire(one) for one in new.said])
+        asked = (service, service.councils[new.council.id], membership(new, cleo))
+        assert any("treasurer" in item.words for item in list_inbox_items(*asked, only=["early"])) == is_rigged
+        world.clock = new.clock + 31 * 86_400_000
+        assert list_inbox_items(*asked, only=["early"]) == []
 
 
 def test_rules_of_a_first_day_are_not_copied():
