@@ -37,6 +37,17 @@ def test_a_restored_sole_teller_reports_once():
     assert not list_awaited_key_holders(ballot)
 
 
+@pytest.mark.parametrize(("restored", "is_confirmed"), [((0,), True), ((0, 1), False)])
+def test_votes_are_confirmed_only_while_they_can_be_opened(restored, is_confirmed):
+    lane = SecretCouncil("Ben", "Cyd")
+    ballot = lane.open(PLAIN)
+    lane.restore(*restored)
+    lane.run(0)
+    cast = lane.vote(ballot, lane.people[0], "yes")
+    lane.run(60)
+    assert len(ballot.seen.get(cast, ())) == (3 if is_confirmed else 0)
+
+
 def test_one_liar_among_four_cannot_end_a_ballot():
     lane, ballot = hold_vote("4")
     decline(lane, ballot, 0)
