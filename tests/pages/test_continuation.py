@@ -63,7 +63,7 @@ def sign_with_words(phone, who: Person, button: str) -> None:
 
 def continue_federation(hill, *others) -> Counter[str]:
     """Found and start the new federation. Return the presses in each hall, from the page "Now" onwards."""
-    with mock.patch.object(Locator, "click", autospec=True, side_effect=Locator.click) as presses:
+    with mock.patch.object(Locator, "click", autospec=Locator.click, side_effect=Locator.click) as presses:
         lea = hill.of(LEA)
         lea.locator("main a[href$='/margin']").first.click()
         follow_links(lea, "Continue in a new federation")

@@ -46,8 +46,8 @@ def get_valley(commune: Commune) -> CouncilAnswer:
 def start_valley(communes: Sequence[Commune]) -> None:
     """Found and start the federation, and count what people press and type for that, from the page "Now" onwards."""
     with (
-        mock.patch.object(Locator, "click", autospec=True, side_effect=Locator.click) as presses,
-        mock.patch.object(Locator, "fill", autospec=True, side_effect=Locator.fill) as typing,
+        mock.patch.object(Locator, "click", autospec=Locator.click, side_effect=Locator.click) as presses,
+        mock.patch.object(Locator, "fill", autospec=Locator.fill, side_effect=Locator.fill) as typing,
     ):
         lea = gather_applications(communes)
         assert find_barriers(lea) == []
