@@ -5,6 +5,7 @@ from typing import Final
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.close_attempt import CloseAttempt
+from protocol.council.voting.lost_keys import list_awaited_key_holders
 from protocol.tellers.ballot_close import TellerClose
 
 _DECRYPTION_MS: Final = 2 * 3_600_000
@@ -31,5 +32,6 @@ def is_count_delayed(ballot: Ballot, now: int) -> bool:
     if attempt.number and len({close.teller for close in attempt.closes.values()}) < len(ballot.counting):
         return True  # After an extension, tellers can wait a week for the last close.
     end = min([ballot.get_end(attempt, now), *(close.at for close in attempt.closes.values())])
-    is_decrypting = ballot.secret and attempt.agreement.decided is not None
+    absent = set(list_awaited_key_holders(ballot)) - {close.teller for close in attempt.closes.values()}
+    is_decrypting = ballot.secret and attempt.agreement.decided is not None and not absent
     return now >= end + (_DECRYPTION_MS if is_decrypting else ATTENDANCE_PERIOD)

@@ -10,6 +10,7 @@ from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.lost_keys import list_awaited_key_holders
 from protocol.ids import format_operation_id
 from protocol.tellers.secret_votes import MAX_QUORUMS, get_choice_format
 
@@ -47,6 +48,12 @@ def list_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[s
         if ballot.votes is None
         else list_teller_administrators(names, council.branch.links[ballot.epoch], ballot.votes.tellers)
     )
+
+
+def list_awaited_openers(names: PeopleNames, council: Council, ballot: Ballot) -> list[str]:
+    """Return those of `list_openers` whose computers a closed ballot waits for, since others have lost their keys."""
+    awaited = list_awaited_key_holders(ballot)
+    return list_teller_administrators(names, council.branch.links[ballot.epoch], awaited) if awaited else []
 
 
 def build_sealing(ballot: Ballot, voter: bytes) -> SealingAnswer | None:
