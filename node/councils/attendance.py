@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, allows_late_attendance
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.close_attempt import CloseAttempt
 from protocol.council.voting.lost_keys import list_awaited_key_holders
@@ -22,8 +22,7 @@ def was_online(ballot: Ballot, attempt: CloseAttempt, close: TellerClose) -> boo
 
     In an extension of a ballot that could lapse, a teller that slept may attend too. Its close is then late.
     """
-    may_have_slept = attempt.number > 0 and (ballot.profile.f > 0 or ballot.endorsing)
-    return close.attended and (not may_have_slept or is_punctual(attempt, close))
+    return close.attended and (not allows_late_attendance(ballot, attempt) or is_punctual(attempt, close))
 
 
 def is_count_delayed(ballot: Ballot, now: int) -> bool:
