@@ -9,6 +9,7 @@ import pytest
 import trio
 
 from node.councils.submission_result import Accepted, Rejected
+from node.home.keystore import NodeKeys
 from node.p2p.join_requests import JOIN_PROTOCOL
 from node.p2p.retry_interval import RetryIntervals
 from node.p2p.sync import CROWDED
@@ -16,13 +17,15 @@ from node.p2p.sync_initiator import SyncInitiator
 from node.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
 from node.p2p.sync_session import SYNC_PROTOCOL
 from node.run import Node
-from node.testing import LOOPBACK, QUICK, connected, settled
+from node.testing import LOOPBACK, QUICK, connected, node_at, settled
 from node.transport import Stream
 from protocol.council.charter import KNOWN_RULES, Charter
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.errors import Refusal
 from protocol.keys import derive_public_key
 from protocol.log.operation import Content, Draft, Envelope
-from tests.support.councils.small_councils import Invitation, Person, Teller, World, small_charter
+from tests.support.councils.small_councils import Invitation, Person, Teller, World, seed, small_charter
+from tests.vectors.council_histories import PunctualWitness, open_ballot, run_tellers
 
 from .councils import (
     GUARD,
@@ -498,8 +501,54 @@ async def test_quiet_peers_are_asked_less_and_less_often(tmp_path: Path) -> None
             assert rounds(ada, hall) == [1, 2, 4, 8, 16]
             await wait_until_in_sync(id, ada, hall)
             assert rounds(hall, ada, school) == [1, 2, 4, 8, 16]
-            hall.syncer._quiet_rounds.clear()
-            assert rounds(hall, school) == [number for number in range(1, 21) if number not in (1, 2, 4, 8, 16)]
+
+
+async def test_idle_tellers_sync_every_four_minutes_and_busy_ones_in_every_round(tmp_path: Path) -> None:
+    tellers = (HALL, Teller("school"), Teller("barn"))
+    world = World(founder=ADA, charter=small_charter(tellers="3-absence"), tellers=tellers)
+    tasks = [TellerTasks(world.council, teller.seed, PunctualWitness()) for teller in tellers]
+    id, deadline = world.council.id, world.clock + 30 * 86_400_000
+    open_ballot(world, tasks, {"rule": "majority-simple/1"}, deadline=deadline)
+    run_tellers(world, tasks, 20)
+
+    def run_node(teller: Teller):
+        """Run a teller's node without its signing key, so that only the test adds operations."""
+        keys = NodeKeys(seed("node", teller.name), seed("unused", teller.name))
+        return node_at(tmp_path / teller.name, keys=keys, pace=RetryIntervals(every=3600), clock=lambda: world.clock)
+
+    with trio.fail_after(GUARD):
+        async with run_node(HALL) as hall, run_node(tellers[1]) as school:
+            for node in (hall, school):
+                await submit(node, all_envelopes(world))
+            await connect_pairs((school, hall))
+            hall.syncer._intervals = RetryIntervals()
+
+            async def count_syncs(asking: Node, asked: Node, seconds: int) -> int:
+                """Sync, and return in how many of 16 rounds the hall would ask the school this much later."""
+                world.clock += 1
+                await asking.syncer.sync_now(asked.host.peer, id)
+                while hall.syncer._peers[school.host.peer].synced_at.get(id) != world.clock:
+                    await trio.lowlevel.checkpoint()
+                world.clock += 1000 * seconds
+                return sum(hall.syncer._choose_round(id) == [school.host.peer] for _ in range(16))
+
+            assert await count_syncs(hall, school, 0) == 16  # The operations are new.
+            assert await count_syncs(hall, school, 239) == 1
+            assert await count_syncs(school, hall, 239) == 1
+            assert await count_syncs(hall, school, 240) == 16
+            assert await count_syncs(hall, school, -5) == 16
+            for minutes, expected in ((-11, 1), (-9, 16), (60, 16)):
+                world.clock = deadline + 60_000 * minutes
+                assert await count_syncs(hall, school, 0) == expected
+            for last_kind, expected in (("teller.propose", 16), ("", 1)):
+                if last_kind:
+                    run_tellers(world, tasks, 10 * 86_400)
+                    request = world.request(world.invite(ADA), BEN)
+                    world.move(ADA, {"kind": "admit", "request": request}, (request,))
+                run_tellers(world, tasks, 60, last_kind)
+                await hall.service.submit(all_envelopes(world))
+                assert not council_at(hall, id).box.running
+                assert [await count_syncs(hall, school, 0) for _ in range(2)] == [16, expected]
 
 
 async def test_operations_that_cannot_be_inserted_are_not_requested_repeatedly(tmp_path: Path) -> None:
