@@ -25,7 +25,7 @@ def list_latest_events(visit: Visit, since: int) -> Iterator[PastEvent]:
 
     since: older posts are left out (ms).
     """
-    for app in list_used_apps(visit.service, visit.council, visit.names):
+    for app in list_used_apps(visit.service, visit.council, visit.names, since):
         if entries := _list_new_entries(visit, app, since):
             last, title = entries[-1]
             shown = title if len(title) <= _MAX_TITLE_LENGTH else f"{title[: _MAX_TITLE_LENGTH - 1]}…"

@@ -127,17 +127,21 @@ def preload_data(service: CouncilSource, council: Council) -> Iterator[None]:
 
 @cached_by_epochs
 def _list_adopted_versions(council: Council) -> list[tuple[bytes, bytes]]:
-    """List the proposals with a text in force: the id of each, and that of the version in force."""
-    adoptions = ((id, council.head.in_force(id)) for id in council.head.adopted if id in council.talk.proposals)
-    return [(id, adoption.version) for id, adoption in adoptions if adoption is not None]
+    """List the proposals with files in force: the id of each, and that of the version in force."""
+    head, proposals = council.head, council.talk.proposals
+    adoptions = ((id, head.in_force(id)) for id in head.adopted if id in proposals)
+    return [(id, one.version) for id, one in adoptions if one and proposals[id].versions[one.version].body.files]
 
 
-def list_used_apps(service: CouncilSource, council: Council, names: PeopleNames) -> list[App]:
-    """List the apps (members' HTML files) that the council decided to use, sorted by title."""
+def list_used_apps(service: CouncilSource, council: Council, names: PeopleNames, since: int | None = None) -> list[App]:
+    """List the apps (members' HTML files) that the council decided to use, sorted by title.
+
+    since: only those with a post after this time (ms). The files of other proposals are not read.
+    """
 
     def iter_apps() -> Iterator[App]:
         for proposal, version in _list_adopted_versions(council):
-            if version not in _TEXTS_WITHOUT_APP:
+            if version not in _TEXTS_WITHOUT_APP and (since is None or council.beside.entries(proposal, since)):
                 app = find_app(service, council, names, council.talk.proposals[proposal])
                 if app is not None:
                     yield app

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.api.messages.people import PeopleNames
-from node.features.app import queries
+from node.features.app import proposal_apps_queries, queries
 from node.features.app.app_html import (
     MAX_APP_BYTES,
     build_app_headers,
@@ -282,6 +282,17 @@ async def test_a_question_in_an_app_says_who_reads_the_answer(tmp_path: Path, vi
         page = plain_page_text(await hall.page(BEN, f"/a/{format_operation_id(app)}"))
         assert words in page
         assert "Never type your 24 recovery words into an app." in page
+
+
+@pytest.mark.trio
+async def test_now_does_not_search_the_files_of_adopted_texts_for_apps(tmp_path: Path) -> None:
+    world, _ = make_council()
+    text = propose_files(world, ADA, f"A file that only {tmp_path} has.")
+    adopt_version(world, text, text)
+    async with open_pages(tmp_path, world) as hall:
+        for path, is_read in (("", False), ("/us", True)):
+            await hall.page(BEN, path)
+            assert ((text, 2) in proposal_apps_queries._APP_FILES) is is_read
 
 
 def list_titles(apps: Sequence[App]) -> list[str]:
