@@ -34,7 +34,7 @@ def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_pat
     """If a new route fails here, give its placeholder a value in `bench/_asked.py`, or list it there as unused."""
     result = years._create_and_measure(tmp_path / "home", 1, quick=True)
     assert {"…/p/{proposal}", "API …/proposals/{proposal}"} <= result["pages"].keys()
-    assert "the first after a comment" in years.table({"one": result, "ten": result})
+    assert "the first after a comment" in "".join(years._lines(result, result))
 
 
 def test_the_councils_of_benchmarks_have_the_rules_of_new_councils_and_all_their_members():

@@ -1,12 +1,15 @@
 """Find the decisions that a council referred to its member councils, and what became of them. Texts are not included."""
 
-from dataclasses import dataclass
+from bisect import bisect_right
+from dataclasses import dataclass, field
+from operator import attrgetter
 from typing import Any, Final, Literal
-from weakref import WeakKeyDictionary
 
 from node.api.messages.failure_reasons import NOT_ENDORSED, SUPERSEDED
+from node.councils.history_index import fold_epochs, list_endorsements_about
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.state import DecidedEffect, ProposedEffect
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.waiting_effects import has_to_wait
@@ -22,8 +25,6 @@ _OUTDATED_BALLOT: Final = (
 )
 """The reasons for a lapse that concern only the ballot, and not the decision that it asked about."""
 _SUPERSEDED_ENTRY: Final[EpochEntry] = {"kind": "lapse", "why": SUPERSEDED}
-_CACHE: "WeakKeyDictionary[Council, tuple[bytes, list[Referral]]]" = WeakKeyDictionary()
-"""A council -> the digest of its latest epoch, and its referrals up to that one."""
 
 
 @dataclass(slots=True)
@@ -81,15 +82,16 @@ def get_referred_subject(entry: EpochEntry) -> bytes | None:
 
 def find_referral(council: Council, subject: bytes | None, until: int | None = None) -> Referral | None:
     """Return the latest referral of a subject, or None. until: the number of the last epoch to consider."""
-    matches = (one for one in reversed(list_referrals(council)) if one.subject == subject)
-    return next((one for one in matches if until is None or one.epoch <= until), None)
+    same = _read_referrals(council).by_subject.get(subject, [])
+    count = len(same) if until is None else bisect_right(same, until, key=attrgetter("epoch"))
+    return same[count - 1] if count else None
 
 
 def find_entry_referral(council: Council, entry: EpochEntry) -> Referral | None:
     """Return the referral that an entry of an epoch's record began, or None."""
     if get_referred_subject(entry) is None:
         return None
-    return next((one for one in list_referrals(council) if one.reason == entry.get("reason")), None)
+    return next((one for one in reversed(list_referrals(council)) if one.reason == entry.get("reason")), None)
 
 
 def get_latest_entry(council: Council, entry: EpochEntry) -> EpochEntry:
@@ -105,44 +107,53 @@ def find_waiting(council: Council, effect: object) -> Referral | None:
 
 def list_referrals(council: Council) -> list[Referral]:
     """List all referrals of a council, the oldest first."""
-    if council not in _CACHE or _CACHE[council][0] != council.head.digest:
-        _CACHE[council] = council.head.digest, _read_referrals(council)
-    return _CACHE[council][1]
+    return _read_referrals(council).all
 
 
-def _read_referrals(council: Council) -> list[Referral]:
-    asked = {
-        certificate: ballot.body.endorses
-        for ballot in council.box.ballots.values()
-        if ballot.endorsing and ballot.body.effect is None
-        for certificate in ballot.certificates
-    }
-    referrals: list[Referral] = []
-    waiting: list[Referral] = []
-    for link in council.branch.links:
-        for entry in link.effects:
-            for one in waiting:
-                if one.end is None and one.subject in entry.get("supersedes", ()):
-                    one.end = link.number, _SUPERSEDED_ENTRY
-            if (subject := get_referred_subject(entry)) is not None:
-                referrals.append(Referral(subject, _read_effect(council, entry), link.number, entry["reason"]))
-                waiting = [*(one for one in waiting if one.end is None or one.subject != subject), referrals[-1]]
-                continue
-            for one in waiting:
-                reason = entry.get("reason", b"")
-                about = (asked.get(reason), entry.get("endorsed"), entry.get("version"), entry.get("charter"))
-                # If only the ballot lapses, the councils are asked again.
-                is_end = entry["kind"] not in ("decision", "endorsed") and (
-                    entry["kind"] != "lapse" or "endorsed" in entry or entry["why"] not in _OUTDATED_BALLOT
-                )
-                # A charter that was returned can still be endorsed.
-                if one.subject in about and is_end and (one.end is None or entry["kind"] == "charter"):
-                    one.end = link.number, entry
+@dataclass(slots=True)
+class _Referrals:
+    """A council's referrals up to some epoch, the oldest first. waiting: those that later epochs can still end."""
+
+    all: list[Referral] = field(default_factory=list)
+    by_subject: dict[bytes | None, list[Referral]] = field(default_factory=dict)
+    waiting: list[Referral] = field(default_factory=list)
+
+
+def _add_epoch(referrals: _Referrals, council: Council, link: BranchEpoch) -> None:
+    waiting = referrals.waiting
+    for entry in link.effects:
         for one in waiting:
-            if one.end is None and one.subject not in link.waiting:
+            if one.end is None and one.subject in entry.get("supersedes", ()):
                 one.end = link.number, _SUPERSEDED_ENTRY
-        waiting = [one for one in waiting if one.subject in link.waiting]
-    return referrals
+        if (subject := get_referred_subject(entry)) is not None:
+            referral = Referral(subject, _read_effect(council, entry), link.number, entry["reason"])
+            referrals.all.append(referral)
+            referrals.by_subject.setdefault(subject, []).append(referral)
+            waiting = [*(one for one in waiting if one.end is None or one.subject != subject), referral]
+            continue
+        for one in waiting:
+            # If only the ballot lapses, the councils are asked again.
+            is_end = entry["kind"] not in ("decision", "endorsed") and (
+                entry["kind"] != "lapse" or "endorsed" in entry or entry["why"] not in _OUTDATED_BALLOT
+            )
+            # A charter that was returned can still be endorsed.
+            if is_end and (one.end is None or entry["kind"] == "charter") and _is_about(council, entry, one.subject):
+                one.end = link.number, entry
+    for one in waiting:
+        if one.end is None and one.subject not in link.waiting:
+            one.end = link.number, _SUPERSEDED_ENTRY
+    referrals.waiting = [one for one in waiting if one.subject in link.waiting]
+
+
+_read_referrals = fold_epochs(_Referrals, _add_epoch)
+
+
+def _is_about(council: Council, entry: EpochEntry, subject: bytes) -> bool:
+    """Return whether an entry names a subject, or follows from a ballot that asked to endorse it."""
+    return subject in (entry.get("endorsed"), entry.get("version"), entry.get("charter")) or any(
+        ballot.body.effect is None and entry.get("reason") in ballot.certificates
+        for ballot in list_endorsements_about(council, subject)
+    )
 
 
 def _read_effect(council: Council, entry: EpochEntry) -> dict[str, Any]:

@@ -10,6 +10,7 @@ from node.api.queries.ballots.ballot_results import find_counted_votes
 from node.api.queries.federation.instructions import latest_instruction
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas.endorsements import EndorserAnswer
+from node.councils.history_index import list_endorsements_about
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.federation.matters import list_bound_seats
@@ -158,8 +159,8 @@ def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | 
     wanted = Instruct(parent, ballot)
     candidates = [
         other
-        for other in child.box.ballots.values()
-        if other.endorsing and not other.refused() and read_effect(other.body.effect) == wanted
+        for other in list_endorsements_about(child, ballot)
+        if not other.refused() and read_effect(other.body.effect) == wanted
     ]
     return min(candidates, key=lambda other: (not other.certified, other.epoch, other.id), default=None)
 

@@ -12,6 +12,7 @@ from node.api.messages.effects import describe_effect
 from node.api.messages.motions.charter_diff import describe_charter_changes
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
+from node.councils.history_index import fold_epochs
 from node.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
@@ -51,18 +52,28 @@ def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames,
     return f"{words} ({describe_charter_changes(names, before, motion.body.effect.charter)})"
 
 
+def _add_notable_epoch(numbers: list[int], _: Council, link: BranchEpoch) -> None:
+    """Add an epoch's number, unless it only records those of member councils, as most of a federation's do."""
+    if not link.seats or any(entry["kind"] != "carried" for entry in link.effects):
+        numbers.append(link.number)
+
+
+_list_notable_epochs = fold_epochs(list[int], _add_notable_epoch)
+
+
 @cached_by_epochs
 def list_lone_decisions(parent: Council) -> list[EpochEntry]:
     """List the entries of epochs by which a council's founder alone changed something that a start does not change."""
     links, entries = parent.branch.links, list[EpochEntry]()
     founder = Membership(parent.id)
-    alone = {link.digest for link in links if link.members.keys() == {founder}}
+    notable = [links[number] for number in _list_notable_epochs(parent)]
+    alone = {link.digest for link in notable if link.members.keys() == {founder}}
     if parent.charters[0].template == "federation":  # The fellow founders that she has admitted may be her own keys.
         alone |= {link.digest for link in takewhile(lambda link: not link.seats, links)}
-    founders = {one for link in links if link.digest in alone for one in link.members}
+    founders = {one for link in notable if link.digest in alone for one in link.members}
     # While they all stay, this is a council of people and communes, as its pages say.
     has_handed_over = not founders <= parent.head.members.keys()
-    for link in links[1:]:
+    for link in notable[1:]:
         for entry in link.effects:
             if entry["kind"] in _HARMLESS or entry.get("referred") or "endorsed" in entry:
                 continue

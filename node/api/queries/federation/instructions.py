@@ -5,9 +5,12 @@ from typing import NamedTuple
 from node.api.messages.json_data import effect_data, is_same_effect
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
 from node.api.queries.motions.twins import group_twins
+from node.councils.history_index import fold_epochs
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.record import Motion
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.seats import Instruct
 from protocol.light_client.instruction import Instruction, apply_instruction
 
@@ -30,11 +33,17 @@ def own_instruction(council: Council, parent: bytes, ballot: bytes) -> Instructi
 
     None if there is none.
     """
-    for link in reversed(council.branch.links):
-        for effect in reversed(link.effects):
-            if effect["kind"] == "instruct" and (effect["parent"], effect["ballot"]) == (parent, ballot):
-                return apply_instruction({}, link.number, effect).get((parent, ballot))
-    return None
+    latest = _index_instructions(council).get((parent, ballot))
+    return None if latest is None else apply_instruction({}, *latest).get((parent, ballot))
+
+
+def _add_instructions(latest: dict[tuple[bytes, bytes], tuple[int, EpochEntry]], _: Council, link: BranchEpoch) -> None:
+    for entry in link.effects:
+        if entry["kind"] == "instruct":
+            latest[entry["parent"], entry["ballot"]] = link.number, entry
+
+
+_index_instructions = fold_epochs(dict[tuple[bytes, bytes], tuple[int, EpochEntry]], _add_instructions)
 
 
 class ProposedInstruction(NamedTuple):

@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from node.api.queries.federation.endorsers import list_endorsers
 from node.api.schemas.endorsements import EndorserAnswer
+from node.councils.history_index import list_endorsements_about
 from node.councils.visitor_view import CouncilSource
 from node.federation.endorsement_ballots import find_endorsement_ballot, find_lapse_reason, list_same_questions
 from protocol.council import lapse_reasons
@@ -29,6 +30,20 @@ def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
     return None if any(map(ballot.effect, ballot.certified.values())) else "uncounted"
 
 
+def is_refused(council: Council, proposal: bytes) -> bool:
+    """Return whether the member councils refused a proposal's adopted text, in each ballot since its adoption.
+
+    This reads no answers. Other texts can be returned too, such as those that had a second reading.
+    """
+    adopted = council.head.adopted[proposal]
+    outcomes = [
+        any(council.settled[id][1]["kind"] == "returned" for id in ballot.certificates if id in council.settled)
+        for ballot in list_endorsements_about(council, adopted.version)
+        if ballot.epoch >= adopted.epoch and (ballot.certificates or not ballot.refused())
+    ]
+    return bool(outcomes) and all(outcomes) and adopted.version not in council.head.stayed
+
+
 def is_spare_endorsement(council: Council, ballot: Ballot) -> bool:
     """Return whether the councils answer this ballot's question in another one, as when two tellers ask at once."""
     if ballot.body.endorses is None:
@@ -45,8 +60,8 @@ def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tu
         return one.epoch, council.time_of(one.id)
 
     endorsers, same = list_endorsers(service, council, ballot), list_same_questions(council, ballot)
-    before = (one for one in same if one.accepted() and get_order(one) < get_order(ballot))
-    previous = max(before, key=get_order, default=None)
+    order, latest_first = get_order(ballot), sorted(same, key=get_order, reverse=True)
+    previous = next((one for one in latest_first if get_order(one) < order and one.accepted()), None)
     if previous is None or (cause := find_void_cause(council, previous)) is None:
         return None, endorsers
     said = list_endorsers(service, council, previous)

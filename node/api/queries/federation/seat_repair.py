@@ -14,6 +14,7 @@ from node.api.queries.federation.repeated_decisions import Repetition, list_repe
 from node.api.queries.federation.unheard_seats import find_split_parents, list_moved_resumes, list_splits
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas.seats import RepairAnswer, RepairStep
+from node.councils.history_index import list_entries
 from node.councils.lost_epochs import LostEpochs, find_lost_epochs
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
@@ -96,7 +97,8 @@ def _get_time(service: CouncilSource, council: Council, operation: bytes) -> int
 
 def _list_resumed(service: CouncilSource, council: Council) -> Iterator[tuple[bytes, int]]:
     """Yield the digest of each epoch that a council has resumed, and when."""
-    for link in council.branch.links:
+    for number in dict(list_entries(council, "resume")):
+        link = council.branch.links[number]
         for digest in sorted(read_resumed_epochs(link.effects)):
             yield digest, _get_time(service, council, link.operation)
 

@@ -56,10 +56,10 @@ def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
     """Map discussions to their last visible message from a position in the log on, the latest arrival first."""
     council, last = visit.council, dict[bytes, bytes]()
     remarks, talks, annotations = council.talk.remarks, council.talks.said, council.beside.said
-    find_subject = cache(partial(find_discussion, council))
+    versions, find_subject = council.talk.proposal_of, cache(partial(find_discussion, council))
     for id in reversed(council.dag.ids[first:]):
         message = council.beside.suggestion(id) if id in annotations else remarks.get(id)
-        if message or id in talks or id in council.talk.proposal_of:
+        if message or id in talks or id in versions:
             subject = find_subject(message.on if message else id)
             if subject not in last and read_visible(visit, id) is not None:
                 last[subject] = id

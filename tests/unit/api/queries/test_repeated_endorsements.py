@@ -5,8 +5,8 @@ import pytest
 from node.api.messages.audience_language import audience_language
 from node.api.messages.federation.repeated_endorsements import describe_repetition
 from node.api.pending.inbox import list_inbox_items
-from node.api.queries.federation.binding_decisions import list_endorsement_results
 from node.api.queries.federation.endorsements import build_endorsements, get_endorsement
+from node.api.queries.motions.decisions import list_decisions
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, wire
 from tests.support.federations.endorsing_federations import found_commune, found_federation
@@ -44,7 +44,7 @@ async def test_a_result_that_a_new_seat_outdates_is_explained_and_never_promised
     async with open_pages(tmp_path, communes[0].world) as pages:
         service = pages.node.service
         parent, home = await load(service, valley)
-        told = {one.id: one.above.state for one in list_endorsement_results(service, home)}
+        told = {one.id: one.above.state for one in list_decisions(service, home, above=True) if one.above}
         assert told[format_operation_id(ballot)] == "lapsed"
         assert "how many must agree has changed" in get_endorsement(service, parent, ballot).words
         (asked,) = build_endorsements(service, home).asked
@@ -70,4 +70,4 @@ async def test_a_duplicate_neither_asks_nor_reports_a_refusal_once_the_councils_
         assert bool(parent.box.ballots[duplicate].certified) is is_counted
         assert build_endorsements(service, home).asked == []
         assert get_endorsement(service, parent, subject).ballot == format_operation_id(ballot)
-        assert [one.above.state for one in list_endorsement_results(service, home)] == ["holds"]
+        assert [one.above.state for one in list_decisions(service, home, above=True) if one.above] == ["holds"]

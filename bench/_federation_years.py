@@ -1,0 +1,93 @@
+"""Measure the everyday pages of a commune and of its federation, while the last weeks of their logs arrive."""
+
+from collections import deque
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from functools import partial
+from pathlib import Path
+from statistics import mean
+from types import SimpleNamespace
+from typing import Any, Final, cast
+
+from node.councils.council_service import CouncilService
+from node.councils.submission_result import Accepted
+from protocol.ids import format_operation_id
+from protocol.log.operation import Draft, Envelope
+from tests.support.councils.small_councils import Person, attachment, wire
+from tests.support.federations.aged_federations import AgedFederation
+from tests.support.federations.delegate_federations import DELEGATE_DEVICE
+from tests.support.pages.page_client import open_pages
+
+__all__ = ["create_logs", "measure_pages"]
+
+Logs = Sequence[Sequence[Envelope]]
+"""The operations of a commune, its federation, and the region above that."""
+
+_PAGES: Final = {"Now": "", "Topics": "/proposals", "Decided": "/decided"}
+_READER: Final = Person("Commune 0's founder")
+_BATCH_SIZE: Final = 400
+
+
+def create_logs(weeks: Sequence[int], *, small: bool) -> Iterator[Logs]:
+    """Yield the logs after each of these rising numbers of weeks.
+
+    small: three communes and one teller, instead of five and four.
+    """
+    federation = AgedFederation(3, 1) if small else AgedFederation(5, 4)
+    for age in weeks:
+        while federation.weeks < age:
+            federation.pass_week()
+        yield [list(world.said) for world in federation.worlds]
+
+
+async def measure_pages(
+    home: Path, logs: Logs, measure: Callable[[Callable[[], Awaitable[str]]], Awaitable[float]], repeats: int
+) -> dict[str, list[float]]:
+    """Return each page's mean costs: after a new epoch of the federation, after a new talk, and when nothing is new.
+
+    The reader is the commune's delegate, who has marked no news as read. Nothing is prepared in the background.
+
+    measure: views a page with the function that it gets, and returns the cost.
+    """
+    readers = {"commune": (logs[0][0].operation.id, 0), "federation": (logs[1][0].operation.id, DELEGATE_DEVICE)}
+    epochs = [one.operation.time for one in logs[1] if one.operation.kind == "council.epoch"]
+    times, unsent = iter(epochs[-1 - repeats * len(readers) * len(_PAGES) :]), [deque(log) for log in logs]
+    world = SimpleNamespace(clock=next(times))
+    async with open_pages(home, cast(Any, world), is_empty=True) as pages:
+        service = pages.node.service
+        await _submit_due(service, unsent)
+        views = {
+            f"{page} of the {name}": partial(pages.page, _READER, f"//c/{format_operation_id(id)}{path}", device=device)
+            for name, (id, device) in readers.items()
+            for page, path in _PAGES.items()
+        }
+        for view in views.values():
+            await view()
+        costs = {name: list[tuple[float, ...]]() for name in views}
+        for name, view in [*views.items()] * repeats:
+            world.clock = next(times)
+            await _submit_due(service, unsent)
+            after_epoch = await measure(view)
+            await _submit(service, [_open_talk(service, *reader) for reader in readers.values()])
+            costs[name].append((after_epoch, await measure(view), await measure(view)))
+    return {name: [mean(column) for column in zip(*rows, strict=True)] for name, rows in costs.items()}
+
+
+async def _submit_due(service: CouncilService, unsent: Sequence[deque[Envelope]]) -> None:
+    """Move the operations that were signed by the node's present time from these logs to the node."""
+    for log in unsent:
+        due = []
+        while log and log[0].operation.time <= service.clock():
+            due.append(log.popleft())
+        await _submit(service, due)
+
+
+async def _submit(service: CouncilService, envelopes: Sequence[Envelope]) -> None:
+    for start in range(0, len(envelopes), _BATCH_SIZE):
+        outcomes = await service.submit([wire(one) for one in envelopes[start : start + _BATCH_SIZE]])
+        assert all(isinstance(one, Accepted) for one in outcomes), outcomes
+
+
+def _open_talk(service: CouncilService, council: bytes, device: int) -> Envelope:
+    heads, author, title = service.get_heads(council, ()), _READER.device(device), attachment("A cargo bike?")
+    draft = Draft(council, author, heads.depth, heads.deps, service.clock(), "talk.open", {"title": 0}, (title,))
+    return draft.signed(_READER.device_seed(device))

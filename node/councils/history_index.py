@@ -1,0 +1,85 @@
+"""Look things up in a council's history without reading all of it again after each operation.
+
+A federation gains an epoch for every answer of a commune, so these indexes only read what is new. They hold ids, since
+a reference to the council would keep it in memory. Callers share the results, and must not change them.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TypeVar
+from weakref import WeakKeyDictionary
+
+from protocol.council.cached_value import CachedValue
+from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.epoch_entry import EpochEntry
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+T = TypeVar("T")
+
+
+def fold_epochs(create: Callable[[], T], add: Callable[[T, Council, BranchEpoch], None]) -> Callable[[Council], T]:
+    """Return a function that gives a council's value from `create`, after `add` has updated it once for each epoch.
+
+    A `Council` only gains epochs. `add` must not keep an epoch's `operation`, which can still change.
+    """
+    folded = WeakKeyDictionary[Council, tuple[int, T]]()
+
+    def get_value(council: Council) -> T:
+        count, value = folded.get(council) or (0, create())
+        if links := council.branch.links[count:]:
+            folded.pop(council, None)  # If `add` fails, the next call starts again.
+            for link in links:
+                add(value, council, link)
+            folded[council] = count + len(links), value
+        return value
+
+    return get_value
+
+
+def _add_entries(entries: dict[str, list[tuple[int, EpochEntry]]], _: Council, link: BranchEpoch) -> None:
+    for entry in link.effects:
+        entries.setdefault(entry["kind"], []).append((link.number, entry))
+
+
+_group_entries = fold_epochs(dict[str, list[tuple[int, EpochEntry]]], _add_entries)
+
+
+def list_entries(council: Council, kind: str) -> Sequence[tuple[int, EpochEntry]]:
+    """List the entries of one kind in a council's epochs, each with the number of its epoch, the oldest first."""
+    return _group_entries(council).get(kind, ())
+
+
+@dataclass(slots=True)
+class _Endorsements:
+    """The ids of a council's endorsement ballots by what they ask about. read: how much of `box.changed` they cover."""
+
+    read: int = 0
+    ids: dict[bytes | None, dict[bytes, None]] = field(default_factory=dict)
+
+
+_ENDORSEMENTS = WeakKeyDictionary[Council, _Endorsements]()
+_APPLICATIONS = WeakKeyDictionary[Council, CachedValue[dict[bytes, bytes]]]()
+
+
+def list_endorsements_about(council: Council, id: bytes | None) -> list[Ballot]:
+    """List the ballots that ask to endorse the subject `id`, or that relay the parent council's ballot `id`."""
+    box, index = council.box, _ENDORSEMENTS.setdefault(council, _Endorsements())
+    for changed in dict.fromkeys(box.changed[index.read :]):
+        if (ballot := box.ballots.get(changed)) is not None and ballot.endorsing:
+            index.ids.setdefault(ballot.body.endorses, {})[changed] = None
+            if isinstance(effect := read_effect(ballot.body.effect), Instruct):
+                index.ids.setdefault(effect.ballot, {})[changed] = None
+    index.read = len(box.changed)
+    return [box.ballots[one] for one in index.ids.get(id, ()) if one in box.ballots]
+
+
+def map_applications(council: Council) -> Mapping[bytes, bytes]:
+    """Map every council that ever applied for a seat in this one to its latest application."""
+    carried = council.fold.seats.carried
+    return _APPLICATIONS.setdefault(council, CachedValue()).of(
+        (len(carried), next(reversed(carried.values()), None)),
+        lambda: {record.links[0].council: id for id, record in carried.items() if record.seat == id},
+    )

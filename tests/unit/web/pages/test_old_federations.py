@@ -1,0 +1,42 @@
+"""Tests that everyday pages do not describe everything that a federation has ever decided."""
+
+import pytest
+
+from bench._federation_years import create_logs, measure_pages
+from node.api.queries.motions.decisions import list_decisions
+from tests.support.councils.small_councils import World, wire
+from tests.support.harness.step_counter import count_instructions
+from tests.support.pages.page_client import open_pages
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+async def count_steps(view):
+    with count_instructions() as count:
+        await view()
+    return count.steps
+
+
+async def test_pages_cost_about_the_same_after_three_times_as_many_questions(tmp_path):
+    """At both ages, the lists are full, and the last questions are of the same kinds, with the same outcomes."""
+    young, old = [
+        await measure_pages(tmp_path / str(number), logs, count_steps, 1)
+        for number, logs in enumerate(create_logs((12, 40), small=True))
+    ]
+    growth = {page: max(b / a for a, b in zip(young[page], old[page], strict=True)) for page in young}
+    assert max(growth.values()) < 1.25, growth
+
+
+async def test_the_latest_decisions_are_the_beginning_of_the_whole_list(tmp_path):
+    """A text comes into force after its count, and a relayed one days later in another council."""
+    (logs,) = create_logs((8,), small=True)
+    async with open_pages(tmp_path, World(clock=logs[1][-1].operation.time), is_empty=True) as pages:
+        service = pages.node.service
+        await service.submit([wire(one) for log in logs for one in log])
+        commune = service.councils[logs[0][0].operation.id]
+        whole = list_decisions(service, commune, above=True)
+        assert sum(bool(one.above or one.by) for one in whole) == 1 + 8  # The first is about joining the region.
+        for count, last in enumerate(whole, 1):
+            if last.above or last.by:
+                assert list_decisions(service, commune, most=count, above=True) == whole[:count]
+                assert list_decisions(service, commune, last.time - 1, above=True) == whole[:count]
