@@ -262,8 +262,7 @@ async def test_four_tellers_extend_a_ballot_only_if_they_are_cut_off(tmp_path: P
                     await one.teller.sign_due_operations(id)
                     assert not council_at(one, id).box.ballots[opened].current.closes
                 now += MINUTE // 2
-                for one, other in pairwise([*nodes[1:], nodes[1]]):
-                    await one.syncer.sync_now(other.host.peer, id)
+                await connect()
                 now += MINUTE // 2
             await wait_for_tellers(lambda ballot: ballot.final is not None)
             ballot = council_at(nodes[-1], id).box.ballots[opened]

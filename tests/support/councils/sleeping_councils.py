@@ -10,7 +10,7 @@ from tests.support.councils.council_replicas import Computer, Computers
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE
 from tests.support.federations.endorsing_federations import found_commune, found_federation
-from tests.support.federations.federations import build_mandate, pack_epochs
+from tests.support.federations.federations import build_mandate, epochs_from, pack_epochs
 
 HOUR, DAY = 3600, 86_400
 TELLERS = ("t0", "t1", "t2", "t3")
@@ -26,11 +26,14 @@ class Liar:
     def __init__(self, computer: Computer, *, attended=True, casts=(), first=0, signs_epochs=True):
         self.tasks, self.attended, self.casts, self.first, self.wake = computer.duty, attended, casts, first, None
         self.signs_epochs, self.ballots = signs_epochs, computer.council.box.ballots
+        self.is_silent = False
         computer.duty, computer.start = self, lambda: None
 
     def poll(self, now):
         action, self.wake = self.tasks.poll(now), self.tasks.wake
-        if action is None or (not self.signs_epochs and "of" in action.body and action.body["of"] not in self.ballots):
+        if action is None or self.is_silent:
+            return None
+        if not self.signs_epochs and "of" in action.body and action.body["of"] not in self.ballots:
             return None
         if action.kind != "teller.close":
             return action
@@ -65,6 +68,18 @@ class Vote(Computers):
         if record["outcome"] != "decided":
             return record["outcome"]
         return "adopted" if is_decision_adopted(record) else "rejected"
+
+    def list_proposers(self):
+        """Return the names of four honest tellers, the first proposer of the present attempt first."""
+        return sorted(TELLERS, key=lambda name: self[name].duty.key != self.ballot.current.agreement.proposer(0))
+
+    def propose(self, name, closes):
+        """Let a teller propose these closes in the first round."""
+        body = {"of": self.id, "instance": self.ballot.current.number, "round": 0, "valid_round": -1}
+        assert (
+            self.tell(name, self[name].seed, "teller.propose", body | {"closes": sorted(closes)}, *closes)
+            in self.copies[name].current.agreement.valid
+        )
 
     def switch_off(self, *names):
         for name in names:
@@ -149,8 +164,12 @@ class ValleyVote(Vote):
         if answer == "recall":
             effect = {"kind": "recall", "person": commune.founder.key}
         self.valley.below[place].decide({"parent": self.valley.id, **effect})
-        body, part = {"seat": self.valley.seats[place], "epochs": 0}, pack_epochs([(*commune.said[-1].parts(), None)])
-        return self.tell(at, seed("node", commune.teller.name), "seat.carry", body, part=part)
+        return self.carry(place, at)
+
+    def carry(self, place, at):
+        commune, seat = self.valley.below[place].world, self.valley.seats[place]
+        part = pack_epochs(epochs_from(commune, self[at].council.head.seats[seat].number + 1))
+        return self.tell(at, seed("node", commune.teller.name), "seat.carry", {"seat": seat, "epochs": 0}, part=part)
 
     def _poll(self, name):
         computer = self[name]
