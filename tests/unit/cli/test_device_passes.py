@@ -108,6 +108,7 @@ def test_a_stolen_device_is_revoked_with_its_node(mill: RunningNode, tmp_path: P
         assert lines[-1] in mill.home.moot(*ben, "device", "list").err
         mill.home.sign(*ben, *lines[-1].split()[1:], *WAIT)
     assert enrolled["node"] not in mill.home.moot(*ben, "device", "list").out
+    assert mill.home.sign(*ben, "node", "revoke", enrolled["node"], *WAIT, "--json").json["effective"]
 
 
 @pytest.mark.long

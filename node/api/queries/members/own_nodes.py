@@ -11,7 +11,7 @@ from node.api.queries.cache import cached_by_epochs
 from node.api.schemas.news import OwnNodeAnswer
 from protocol.council.council import Council
 from protocol.council.epoch_entry import EpochEntry
-from protocol.ids import Membership, format_did_key, format_node_key
+from protocol.ids import Membership, format_did_key, format_node_key, format_operation_id
 
 _SAME_COMMAND_MS: Final = 60_000
 
@@ -54,6 +54,20 @@ def list_own_nodes(council: Council, me: bytes, here: bytes) -> list[OwnNodeAnsw
             )
         )
     return answers
+
+
+def map_node_removals(council: Council, me: bytes) -> dict[str, str]:
+    """Map the id of each node that a member has removed to that of her last `node.revoke` for it."""
+    return {
+        format_node_key(one["node"]): format_operation_id(one["reason"])
+        for one in _list_removals(council)
+        if one["membership"] == me
+    }
+
+
+@cached_by_epochs
+def _list_removals(council: Council) -> list[EpochEntry]:
+    return [entry for link in council.branch.links for entry in link.effects if entry["kind"] == "revoke-node"]
 
 
 @cached_by_epochs

@@ -10,7 +10,7 @@ from node.api.messages.json_data import to_json_value
 from node.api.messages.operations import describe_operation
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.members.own_nodes import list_own_nodes
+from node.api.queries.members.own_nodes import list_own_nodes, map_node_removals
 from node.api.schemas.news import DeedAnswer, DeviceAnswer, OwnAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -42,7 +42,9 @@ def build_signed_operations(service: CouncilSource, council: Council, me: bytes,
     ]
     devices.sort(key=lambda row: (row.until is not None, -row.since, row.device))
     nodes = tuple(list_own_nodes(council, me, service.node))
-    return OwnAnswer(membership=format_operation_id(me), devices=devices, nodes=nodes)
+    return OwnAnswer(
+        membership=format_operation_id(me), devices=devices, nodes=nodes, node_removals=map_node_removals(council, me)
+    )
 
 
 def find_first_signature(council: Council, me: bytes) -> int | None:

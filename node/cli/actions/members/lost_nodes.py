@@ -15,6 +15,11 @@ def fetch_own_nodes(client: Client, council: str, membership: str) -> Sequence[O
     return client.get(f"/v1/councils/{council}/own/{membership}", OwnAnswer, most=1).nodes
 
 
+def fetch_node_removals(signer: Signer) -> dict[str, str]:
+    """Map each node that the signer has removed to the operation that did so."""
+    return signer.client.get(f"{signer.path}/own/{signer.me.membership}", OwnAnswer, most=1).node_removals
+
+
 def warn_of_orphaned_nodes(nodes: Sequence[OwnNodeAnswer]) -> None:
     """Print a note for each node that is still listed although its device was removed."""
     for node in nodes:
