@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from random import Random
 from typing import Any
+from unittest import mock
 
 from node.serialization.invitation_ticket import (
     NEWER_RULES_VERSION,
@@ -23,6 +24,7 @@ from node.serialization.invitation_ticket import (
 from protocol import keys
 from protocol.codec import decode, encode
 from protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_charter, parse_charter
+from protocol.council.teller_tasks.ballots import BallotTasks
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 from protocol.log.operation import Envelope
@@ -500,6 +502,8 @@ def endorsement_vector() -> dict[str, Any]:
 
 
 @default_rules("folkmoot/1")  # so that a new version of the rules changes no file
+# When a teller confirms votes is its own choice. In the published vectors, it always collects them for ten seconds.
+@mock.patch.object(BallotTasks, "_get_receipt_time", lambda self, ballot, oldest: oldest + 10_000)
 def build_files() -> dict[str, str]:
     """Return the text of each file with test vectors, by file name."""
     builders = {
