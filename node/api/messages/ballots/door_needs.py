@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from node.api.queries.ballots.turnout import count_needed_voters
 from node.i18n.languages import Language
 from node.parsing.ballot_question import get_rule
 from node.parsing.opened_ballots import opens_election
@@ -23,19 +24,15 @@ def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> l
     """List what a running ballot needs besides its own terms, or why it cannot take effect. Empty for other ballots."""
     if ballot.certified or ballot.declined() or ballot.withdrawn():
         return []
-    if ballot.endorsing or ballot.body.committee is not None:
-        return []
     state, effect = council.coming(), read_effect(ballot.body.effect)
-    if not state.charter.behaviour.one_door or door.ends_first_day(state.charter, effect):
+    if not _meets_door(state, ballot, effect):
         return []
     if ballot.drawn:
         if not isinstance(effect, Elect):
             return []
         pool = frozenset(ballot.now(Membership(one)) for one in effect.candidates if one is not None)
         return list_lot_warnings(state, effect.office, pool, language)
-    consent = Consent(
-        "ballot" if ballot.assembly is None else "assembly", asked=frozenset(map(ballot.now, ballot.roll))
-    )
+    consent = _build_consent(ballot)
     if not door.asks_majority(state, consent):
         today = state.list_voters().keys()
         text = language.gettext(
@@ -66,14 +63,44 @@ def list_lot_warnings(state: EpochState, office: str, pool: frozenset[Membership
     return [reason + " " + language.gettext("Those who are drawn here only get the role if we agree to it afterwards.")]
 
 
-def _describe_turnout(state: EpochState, ballot: Ballot, consent: Consent, language: Language) -> Iterator[str]:
-    """Yield a sentence if the door requires more voters than the ballot's own quorum."""
+def count_effective_turnout(council: Council, ballot: Ballot) -> int:
+    """Return how many have to vote for a ballot to have a result, and for that result to take effect."""
+    state, effect = council.coming(), read_effect(ballot.body.effect)
+    needed = count_needed_voters(ballot, len(ballot.roll))
+    if not _meets_door(state, ballot, effect) or (effect is None and ballot.assembly is None):
+        return needed
+    return _raise_turnout(state, _build_consent(ballot), needed)
+
+
+def _meets_door(state: EpochState, ballot: Ballot, effect: object) -> bool:
+    """Return whether the door will check who took part in a ballot."""
+    if ballot.endorsing or ballot.body.committee is not None:
+        return False
+    return state.charter.behaviour.one_door and not door.ends_first_day(state.charter, effect)
+
+
+def _build_consent(ballot: Ballot) -> Consent:
+    return Consent("ballot" if ballot.assembly is None else "assembly", asked=frozenset(map(ballot.now, ballot.roll)))
+
+
+def _raise_turnout(state: EpochState, consent: Consent, needed: int) -> int:
+    """Return the lowest number of voters, from `needed` upwards, that the door accepts."""
     asked = [*state.list_voters().keys() & consent.asked]
-    needed = own = max(ballot.quorum.needed(len(ballot.roll)), MIN_VOTES if ballot.secret else 1)
     while needed < len(asked) and door.find_fault(state, None, replace(consent, voted=frozenset(asked[:needed]))):
         needed += 1
-    if needed > own:
-        yield language.gettext("This only takes effect if at least %(needed)s of us vote.", needed=needed)
+    return needed
+
+
+def _describe_turnout(state: EpochState, ballot: Ballot, consent: Consent, language: Language) -> Iterator[str]:
+    """Yield a sentence if the door requires more voters than the ballot's own quorum."""
+    own = max(ballot.quorum.needed(len(ballot.roll)), MIN_VOTES if ballot.secret else 1)
+    if (needed := _raise_turnout(state, consent, own)) > own:
+        yield describe_effective_turnout(needed, language)
+
+
+def describe_effective_turnout(needed: int, language: Language) -> str:
+    """Say how many have to vote for a result to take effect."""
+    return language.gettext("This only takes effect if at least %(needed)s of us vote.", needed=needed)
 
 
 def _describe_signatures(state: EpochState, effect: object, language: Language) -> Iterator[str]:

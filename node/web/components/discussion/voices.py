@@ -78,6 +78,22 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], len(messages))
 
 
+def find_last_message(visit: Visit, ballot: bytes, member: bytes) -> Voice | None:
+    """Return a member's last message about a ballot. None if there is none, or if it is erased, hidden or muted."""
+    council, remarks = visit.council, visit.council.talk.remarks
+    own = [
+        one
+        for one in list_contributions(council, find_discussion(council, ballot))
+        if one in remarks and remarks[one].author == member
+    ]
+    last = max(own, key=council.dag.rows.__getitem__, default=None)
+    if last is None or is_hidden(council, last) or find_muted(visit, [member]):
+        return None
+    words = is_editable(comment_text(visit.service, council, last)) and read_words(visit.service, council, last)
+    address = f"{visit.path}/w/{format_operation_id(last)}"
+    return Voice(visit.names.person(member), "message", words, address) if words else None
+
+
 def _find_vote_page(visit: Visit, id: bytes) -> str | None:
     """Return the address of the ballot in which the operation `id` is a vote. None if it is anything else."""
     envelope = None if id in visit.council.talk.remarks else visit.service.find_envelope(visit.council.id, id)

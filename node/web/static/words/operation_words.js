@@ -91,7 +91,7 @@ export const DECIDING = new Map(Object.entries({
   "seat.tell": describeSeatRecords,
   "ballot.support": async (copy, { body }) => gettext("Asked for a vote on “%(title)s”.", { title: await readTitle(copy, body.proposal) }),
   "ballot.early": async (copy, { body }) => gettext("Asked to end “%(title)s” early.", { title: await readTitle(copy, body.ballot) }),
-  "ballot.withdraw": async (copy, { body }) => gettext("Withdrew “%(title)s”.", { title: await readTitle(copy, body.ballot) }),
+  "ballot.withdraw": async (copy, { body }) => gettext("Asked to cancel “%(title)s”.", { title: await readTitle(copy, body.ballot) }),
   "proposal.withdraw": async (copy, { body }) => gettext("Withdrew “%(title)s”.", { title: await readTitle(copy, body.proposal) }),
   "proxy.give": async (copy, { body }) => (body.to ? gettext("Gave a proxy to %(name)s.", { name: await nameMember(body.to, copy) }) : gettext("Took back a proxy.")),
   "replacement.offer": describeReplacement,
