@@ -21,6 +21,7 @@ _VOTE_TEXTS: Final = {
     "disagree": gettext_noop("%(people)s disagreed"),
     "block": gettext_noop("%(people)s cannot live with it"),
     "abstain": gettext_noop("%(people)s said either is fine"),
+    "uncounted": gettext_noop("%(people)s voted, but that was not counted"),
     None: gettext_noop("%(people)s did not vote"),
 }
 """A voter's answer -> a sentence that says who gave it. None: they did not vote."""
@@ -51,7 +52,7 @@ def describe_affected_votes(ballot: BallotAnswer, reader: Reader) -> str:
     answers: dict[str | None, list[str]] = {}
     for declaration in ballot.touched:
         cast = casts.get(declaration.member.membership)
-        answer = cast.choice if cast is not None and cast.counted else None
+        answer = None if cast is None else cast.choice if cast.counted else "uncounted"
         is_known = isinstance(answer, str) and answer in _VOTE_TEXTS and ballot.question.answers
         if cast is not None and cast.counted and not is_known:
             # The vote is secret, or is a choice among options, so only the names are given.

@@ -12,7 +12,7 @@ _SIDE_TEXTS = {
     "no": gettext_noop("Against: %(councils)s."),
     "yes": gettext_noop("For: %(councils)s."),
     "abstain": gettext_noop("Left it to the others: %(councils)s."),
-    "silent": gettext_noop("Did not answer in time: %(councils)s."),
+    "silent": gettext_noop("No answer was counted from: %(councils)s."),
 }
 _OUTCOME_TEXTS = {
     "holds": gettext_noop("This has been in force since %(date)s, here too."),

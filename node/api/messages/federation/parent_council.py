@@ -43,12 +43,12 @@ def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = Fal
                 language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")
             )
     if answer.later is not None:
-        sentences.append(
-            language.gettext(
-                "We have answered: %(what)s. Our answer is on its way there.",
-                what=translate_choice(answer.later, language),
-            )
+        template = (
+            gettext_noop("We answered: %(what)s. That did not reach the vote in time.")
+            if answer.late
+            else gettext_noop("We have answered: %(what)s. Our answer is on its way there.")
         )
+        sentences.append(language.gettext(template, what=translate_choice(answer.later, language)))
     if answer.said is not None and answer.delegate is not None:
         sentences.append(
             language.gettext(

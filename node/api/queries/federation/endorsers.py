@@ -101,7 +101,7 @@ def _build_endorser_answer(
     elif (uncounted := latest_instruction(service, council, child, ballot.id)) is not None:
         status = _describe_uncounted_instruction(uncounted, is_over=state == "silent")
     elif state == "silent":
-        status = "has no recorded answer" if context.counting is None else "did not answer in time"
+        status = "has no recorded answer"  # It may have given one that has not reached this node.
     elif child_council is None:
         status = "has not answered yet"
     else:
@@ -148,7 +148,7 @@ def _describe_uncounted_instruction(instruction: Instruction, *, is_over: bool) 
         return "answered without asking its own member councils, which does not count"
     if len(instruction.split) != 1 or instruction.split[0][0] != 1:
         return "gave no clear answer, which does not count"
-    return f"answered {instruction.split[0][1]}, {'but too late' if is_over else 'but this has not arrived yet'}"
+    return f"answered {instruction.split[0][1]}, {'but this arrived too late' if is_over else 'but this has not arrived yet'}"
 
 
 def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | None:

@@ -23,7 +23,7 @@ _ANSWERS: Final = {
     "no": "✗ no",
     "abstain": "– abstain",
     "deciding": "○ not yet",
-    "silent": "○ no answer",
+    "silent": "○ missing",
     "not asked": "○ not asked",
 }
 

@@ -18,6 +18,7 @@ UNANSWERED = {
     ("fields", "words"),
     [
         ({}, "We have given no answer."),
+        ({"later": "no", "late": True}, "We answered: No. That did not reach the vote in time."),
         ({"said": "yes", "verdict": "free"}, "We have given no answer. Dan voted: Yes."),
         ({"told": "yes", "said": "yes", "verdict": "as told"}, "We answered: Yes. Dan voted: Yes."),
         (

@@ -101,6 +101,9 @@ async def test_result_says_how_affected_members_voted(hall: CouncilOnNode) -> No
         "Of those strongly affected, Ada voted yes; Ben voted no; Cleo did not vote.",
         "This strongly affected Ada, Ben and Cleo.",
     ]
+    hall.cast(CLEO, ballot, "no")
+    await hall.settle()
+    assert describe_affected_votes(hall.shown(ballot), Reader(0)).endswith("Cleo voted, but that was not counted.")
 
 
 async def test_strong_effects_are_not_asked_about_in_votes_on_people(hall: CouncilOnNode) -> None:

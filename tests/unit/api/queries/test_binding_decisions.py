@@ -101,7 +101,7 @@ def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path:
     top.answer(1, again, "yes")
     top.count(again)
     _, (later, earlier) = list_decisions_below(tmp_path, top)
-    assert later.endswith("For: Barn and Mill. Did not answer in time: Quay.")
+    assert later.endswith("For: Barn and Mill. No answer was counted from: Quay.")
     assert earlier.startswith("This was in force here too, until another text replaced it.")
 
 
