@@ -4,6 +4,7 @@ import { write } from "./drafts.js";
 import { change } from "../base/browser_storage.js";
 import { isBegun, listQueued, needsAuthor, ruleOf, sendQueued, withdraw } from "./outbox.js";
 import { awaited } from "./presses.js";
+import { createRetries } from "./retries.js";
 
 // Register the service worker. There is none over http, in some private windows, or inside other apps. The hall's
 // content security policy allows only this address.
@@ -49,14 +50,16 @@ function createBox(owner, name, item, onChange) {
 }
 
 // Show queued items where they were written. Tasks, files and what needs its author are shown on every page.
-export async function show(owner, onChange) {
+// voteBoxes: those of unsent_votes.js.
+export async function show(owner, onChange, voteBoxes) {
   const queued = (owner ? await listQueued(owner) : []).filter(([name]) => awaited.get(name) !== false);
   unpress();
   for (const old of document.querySelectorAll("#main .unsent")) old.remove();
   let ticked = null;
   const top = document.getElementById("main").firstChild;
+  top.before(...voteBoxes);
   for (const [name, item] of queued) {
-    const form = formOf(item), { showTick, showAnswers } = ruleOf(item);
+    const form = formOf(item), { showTick, showAnswers } = needsAuthor(item) ? {} : ruleOf(item);
     if (!form && !needsAuthor(item) && !item.task && !item.files?.length) continue;
     const list = form && showTick?.(form, item.body);
     if (list) {
@@ -126,16 +129,9 @@ function showToday() {
   for (const day of days.slice(0, today ? days.indexOf(today) + 1 : days.length)) day.remove();
 }
 
-// Send the outbox in the background, and try again with growing pauses until nothing is left.
-const FIRST_PAUSE_MS = 3000, LONGEST_PAUSE_MS = 300000;
-let isRunning = false, isWanted = false, timer;
-export async function deliver(sender, onProgress, pause = FIRST_PAUSE_MS) {
-  isWanted = isRunning;
-  if (isRunning) return;
-  isRunning = true;
-  clearTimeout(timer);
-  const isComplete = await sendQueued(sender, onProgress).catch(() => false);  // the storage may answer next time
-  isRunning = false;
-  if (isWanted) deliver(sender, onProgress);
-  else if (!isComplete) timer = setTimeout(deliver, pause, sender, onProgress, Math.min(2 * pause, LONGEST_PAUSE_MS));
+// Return a function that sends the outbox in the background, until nothing is left.
+const LONGEST_PAUSE_MS = 300000;
+export function createDelivery(sender, onProgress) {
+  const files = createRetries(() => sendQueued(sender, onProgress, true), LONGEST_PAUSE_MS);
+  return createRetries(() => sendQueued(sender, onProgress, false).finally(() => void files.now()), LONGEST_PAUSE_MS).now;
 }

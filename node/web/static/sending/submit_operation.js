@@ -5,6 +5,7 @@ import { checkBeforeSigning } from "./deciding_kinds.js";
 import { sign } from "../base/key.js";
 import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope, hash } from "../base/operation.js";
+import { fetchUnlessStalled } from "./uploads.js";
 import { note } from "./repeated_operations.js";
 
 // Sign the hall's challenge, which proves that this browser has the key. The origin is signed too, so that no other
@@ -50,9 +51,12 @@ export function inWords(form, error) {
 
 const SESSIONLESS_PATHS = ["/challenge", "/session", "/open", "/who", "/phones", "/knock", "/called"];
 
-export async function call(path, body, type = "application/json", method = "POST", mayRetry = true) {
-  const response = await fetch(path, {
+// options: a `signal` that ends the request, and a `transport` to use instead of `fetch`.
+export async function call(path, body, type = "application/json", method = "POST", options = {}) {
+  const { signal, transport = fetch, mayRetry = true } = options;
+  const response = await transport(path, {
     method,
+    signal,
     headers: { "content-type": type },
     body: type === "application/json" ? JSON.stringify(body) : body,
   }).catch(() => {
@@ -66,7 +70,7 @@ export async function call(path, body, type = "application/json", method = "POST
   const device = response.status === 403 && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
   if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule });
   await signIn(device, challengeOf(response));
-  return call(path, body, type, method, false);
+  return call(path, body, type, method, { ...options, mayRetry: false });
 }
 
 // Return the position of a new operation in the log. needs: the ids that its body names.
@@ -100,8 +104,8 @@ export async function say(device, council, kind, body, { needs = [], ...contents
 
 export const sayAt = async (device, council, kind, body, at, contents = {}) => handIn(council, await prepared(device, council, kind, body, at, contents));
 
-export async function handIn(council, operation) {
-  const outcome = await call("/operations", operation.bytes, "application/cbor");
+export async function handIn(council, operation, signal) {
+  const outcome = await call("/operations", operation.bytes, "application/cbor", "POST", { signal });
   if (!["accepted", "known"].includes(outcome.state) || outcome.without_effect) throw Object.assign(new Error(outcome.message ?? outcome.without_effect ?? outcome.state), { rule: outcome.rule, id: outcome.id });
   const id = operationText(operation.id);
   await note(council, [operation.bytes]).catch(() => {});  // a phone may refuse to store anything
@@ -115,7 +119,8 @@ export async function handIn(council, operation) {
 }
 
 // Send an attachment that was too large for the envelope of its operation.
-export const upload = (council, id, index, content) => call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT");
+export const upload = (council, id, index, content, signal) =>
+  call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT", { signal, transport: fetchUnlessStalled });
 
 // Let the browser ask before it leaves a page that has the only copy of a file. Return the function that ends this.
 export function warnOnLeaving() {

@@ -7,6 +7,7 @@ import { hex, parseOperation } from "../base/ids.js";
 import { formatFields } from "../words/operation_words.js";
 import { gettext } from "../base/phone_words.js";
 import { insistMatches } from "../base/mismatch.js";
+import { readText } from "../proofs/proof_signatures.js";
 import { fetchCharter } from "../copy/signed_charters.js";
 import { findRecord } from "../copy/signed_records.js";
 import { Away } from "../sending/submit_operation.js";
@@ -35,10 +36,10 @@ async function readBallot(council, ballot) {
   const records = recordsOf(council), opening = await records.find(parseOperation(ballot)), { kind, body } = opening;
   insistMatches(kind === "ballot.open" || kind === "assembly.open");
   const sealing = body.hidden || body.secret?.length ? await loadSealing(council, opening, records) : { hidden: false, secret: null };
-  return { sealing, lines: await describeDecision(body, records) };
+  return { sealing, title: readText(opening, body.title), lines: await describeDecision(body, records) };
 }
 
-// Return `{sealing, lines}` for a ballot.
+// Return `{sealing, title, lines}` for a ballot.
 const loaded = new Map();
 export async function loadBallot(council, ballot) {
   if (!loaded.has(ballot)) loaded.set(ballot, await readBallot(council, ballot));

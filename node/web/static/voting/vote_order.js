@@ -9,6 +9,8 @@ import { insistMatches } from "../base/mismatch.js";
 import { recordsOf } from "./signed_ballots.js";
 import { Away, place } from "../sending/submit_operation.js";
 
+export const MAX_DEPS = 64;
+
 // Shared computers, and phones whose storage fails, only know what they have sent while the page is open.
 const inMemory = new Map();
 export const findSent = async (name) => inMemory.get(name) ?? (await kept(name).catch(() => null));
@@ -52,6 +54,7 @@ export async function isLatestVote(device, council, { time, body }) {
 // Return `{revision, replaces, at, earliest, isBehind}` for the next operation of a sequence. `earliest` is its lowest
 // time. `isBehind`: whether the hall has lost an earlier one that would count instead, if it turned up again.
 // sequence: {name, kind, subject, needs}: the name for `noteLatest`, and the ids of the ballot or call, and of other deps.
+//   Those include the member's last answers from all devices, for which the log's heads may have no room.
 // named: the id of the operation to replace according to the server. It may come from a device that this one does not
 //   know, so it is followed unless this phone knows a later one.
 // enclosed: the position after that operation, if it came with the page.
@@ -62,7 +65,8 @@ export async function placeNext(device, council, { name, kind, subject, needs = 
   const offered = theirs && summarise(theirs), known = [offered, sent, ...copied].filter(Boolean);
   const latest = known.reduce((best, one) => (one.revision > best.revision ? one : best), known[0] ?? null);
   async function follow(last) {
-    const replaces = last && operationText(unhex(last.id)), deps = [subject, ...needs, ...(last ? [replaces] : [])], revision = last ? last.revision + 1 : 0;
+    const replaces = last && operationText(unhex(last.id)), revision = last ? last.revision + 1 : 0;
+    const deps = [...new Set([subject, ...(last ? [replaces] : []), ...needs])].slice(0, MAX_DEPS);
     let at = await place(council, deps, last === offered ? enclosed : null);
     if (!deps.every((id) => at.deps.includes(id))) {
       const depths = await Promise.all(deps.map(async (id) => (id === replaces && last.depth) || (await find(id)).depth));

@@ -1,0 +1,48 @@
+// @ts-check
+// Time limits and retries for all that waits to be sent: the outbox (outbox.js), and votes (vote_queue.js).
+import { withinSeconds } from "../base/browser_storage.js";
+import { Away } from "./submit_operation.js";
+
+// The hall takes one upload of a member at a time, and may still count one that broke off.
+/** @type {(error: any) => boolean} */
+export const isTemporary = (error) =>
+  error instanceof Away || error.status >= 500 || [408, 429].includes(error.status) || error.rule === "upload" || ["storage", "full"].includes(error.message);
+
+// Return the result of a request, or throw `Away` if it takes too long, as on a connection that died unnoticed. Its
+// signal then frees the connection. So does `cancelled`.
+/** @type {<T>(seconds: number, request: (signal: AbortSignal) => Promise<T>, cancelled?: AbortSignal) => Promise<T>} */
+export async function unlessSilent(seconds, request, cancelled) {
+  if (cancelled?.aborted) throw new Away();
+  const controller = new AbortController();
+  cancelled?.addEventListener("abort", () => controller.abort());
+  const answer = request(controller.signal);
+  await withinSeconds(seconds, Promise.allSettled([answer])).catch(() => {
+    controller.abort();
+    throw new Away();
+  });
+  return answer;
+}
+
+const FIRST_PAUSE_MS = 3000;
+
+// Return functions that start `attempt`, either `now` or `soon`. It is repeated with growing pauses until it returns
+// true, and never runs twice at a time.
+/** @type {(attempt: () => Promise<boolean>, longestPauseMs: number) => { now: () => Promise<void>, soon: () => void }} */
+export function createRetries(attempt, longestPauseMs) {
+  let isRunning = false, isWanted = false, timer = 0;
+  function schedule(pause = FIRST_PAUSE_MS) {
+    clearTimeout(timer);
+    timer = setTimeout(run, pause, Math.min(2 * pause, longestPauseMs));
+  }
+  async function run(pause = FIRST_PAUSE_MS) {
+    isWanted = isRunning;
+    if (isRunning) return;
+    isRunning = true;
+    clearTimeout(timer);
+    const isComplete = await attempt().catch(() => false);  // the storage may answer next time
+    isRunning = false;
+    if (isWanted) run();
+    else if (!isComplete) schedule(pause);
+  }
+  return { now: () => run(), soon: () => schedule() };
+}
