@@ -34,7 +34,7 @@ def own_instruction(council: Council, parent: bytes, ballot: bytes) -> Instructi
     None if there is none.
     """
     latest = _index_instructions(council).get((parent, ballot))
-    return None if latest is None else apply_instruction({}, *latest).get((parent, ballot))
+    return None if latest is None else apply_instruction({}, latest[0], dict(latest[1])).get((parent, ballot))
 
 
 def _add_instructions(latest: dict[tuple[bytes, bytes], tuple[int, EpochEntry]], _: Council, link: BranchEpoch) -> None:
