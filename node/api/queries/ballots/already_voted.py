@@ -21,7 +21,7 @@ class PriorVotes:
         self._dag = council.dag
         self._last = defaultdict[bytes, dict[bytes, int]](dict)  # effect -> voter -> the depth of their latest vote
         for ballot in council.box.ballots.values():
-            if ballot.current.deadline < since or not ballot.casts:
+            if not ballot.casts or ballot.body.effect is None or ballot.current.deadline < since:
                 continue
             effect = read_effect(ballot.body.effect)
             if effect is not None:

@@ -177,7 +177,7 @@ def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
     return {
         cast.id: ballot.id
         for ballot in council.box.ballots.values()
-        if ballot.current.deadline > since
+        if ballot.casts and ballot.current.deadline > since
         for cast in ballot.casts.values()
         if cast.choice == "block" and cast in ballot.latest(Membership(cast.voter))
     }

@@ -52,9 +52,18 @@ def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames,
     return f"{words} ({describe_charter_changes(names, before, motion.body.effect.charter)})"
 
 
-def _add_notable_epoch(numbers: list[int], _: Council, link: BranchEpoch) -> None:
-    """Add an epoch's number, unless it only records those of member councils, as most of a federation's do."""
-    if not link.seats or any(entry["kind"] != "carried" for entry in link.effects):
+def _add_notable_epoch(numbers: list[int], parent: Council, link: BranchEpoch) -> None:
+    """Add an epoch's number, unless seats had a part in all of its decisions, as in most epochs of a federation."""
+    links = parent.branch.links
+
+    def may_be_lone(entry: EpochEntry) -> bool:
+        ballot = parent.box.ballots.get(entry.get("ballot", b""))
+        people = {id for id, member in parent.branch.people.items() if member.seat is None}
+        is_early = ballot is not None and not links[ballot.epoch].seats
+        return is_early or entry["kind"] == "admit" or _is_decided_by(parent, link, entry, people)
+
+    decisions = (entry for entry in link.effects if entry["kind"] not in _HARMLESS)
+    if not link.seats or not links[link.number - 1].seats or any(map(may_be_lone, decisions)):
         numbers.append(link.number)
 
 

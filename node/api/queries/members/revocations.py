@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.api.queries.cache import cached_by_epochs
+from node.councils.history_index import list_entries
 from protocol.council.council import Council
 
 REVOCATION_KINDS: Final = {
@@ -15,7 +15,6 @@ REVOCATION_KINDS: Final = {
 """The kind of an epoch's entry -> the name under which phones remember it."""
 
 
-@cached_by_epochs
 def count_revocations(council: Council) -> int:
     """Return how often access was revoked in a council. Phones fetch the list again when this number changes."""
-    return sum(entry["kind"] in REVOCATION_KINDS for link in council.branch.links for entry in link.effects)
+    return sum(len(list_entries(council, kind)) for kind in REVOCATION_KINDS)
