@@ -4,7 +4,7 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
-from statistics import mean
+from statistics import median
 from types import SimpleNamespace
 from typing import Any, Final, cast
 
@@ -42,7 +42,7 @@ def create_logs(weeks: Sequence[int], *, small: bool) -> Iterator[Logs]:
 async def measure_pages(
     home: Path, logs: Logs, measure: Callable[[Callable[[], Awaitable[str]]], Awaitable[float]], repeats: int
 ) -> dict[str, list[float]]:
-    """Return each page's mean costs: after a new epoch of the federation, after a new talk, and when nothing is new.
+    """Return each page's median costs: after a new epoch of the federation, after a comment, and when nothing is new.
 
     The reader is the commune's delegate, who has marked no news as read. Nothing is prepared in the background.
 
@@ -67,9 +67,9 @@ async def measure_pages(
             world.clock = next(times)
             await _submit_due(service, unsent)
             after_epoch = await measure(view)
-            await _submit(service, [_open_talk(service, *reader) for reader in readers.values()])
+            await _submit(service, [_write_comment(service, *reader) for reader in readers.values()])
             costs[name].append((after_epoch, await measure(view), await measure(view)))
-    return {name: [mean(column) for column in zip(*rows, strict=True)] for name, rows in costs.items()}
+    return {name: [median(column) for column in zip(*rows, strict=True)] for name, rows in costs.items()}
 
 
 async def _submit_due(service: CouncilService, unsent: Sequence[deque[Envelope]]) -> None:
@@ -87,7 +87,8 @@ async def _submit(service: CouncilService, envelopes: Sequence[Envelope]) -> Non
         assert all(isinstance(one, Accepted) for one in outcomes), outcomes
 
 
-def _open_talk(service: CouncilService, council: bytes, device: int) -> Envelope:
-    heads, author, title = service.get_heads(council, ()), _READER.device(device), attachment("A cargo bike?")
-    draft = Draft(council, author, heads.depth, heads.deps, service.clock(), "talk.open", {"title": 0}, (title,))
+def _write_comment(service: CouncilService, council: bytes, device: int) -> Envelope:
+    heads, author, text = service.get_heads(council, (council,)), _READER.device(device), attachment("A cargo bike?")
+    body = {"on": council, "text": 0}
+    draft = Draft(council, author, heads.depth, heads.deps, service.clock(), "comment.write", body, (text,))
     return draft.signed(_READER.device_seed(device))

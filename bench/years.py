@@ -381,7 +381,7 @@ def table(result: dict[str, Any]) -> str:
 
 def _list_federation_lines(one: dict[str, Any], ten: dict[str, Any]) -> Iterator[str]:
     yield f"{'a federation, operations':56s} {one['operations']:16,d} {ten['operations']:16,d}"
-    yield "its pages after a new epoch, after a new talk, and when nothing is new, ms:"
+    yield "its pages after a new epoch, after a comment, and when nothing is new, ms:"
     for page, times in one["pages"].items():
         yield _format_row(f"  {page}", times, ten["pages"][page])
 
