@@ -343,7 +343,7 @@ def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
     open_page(people.dora)
     expect_text(people.dora, german("%(name)s has a new phone.", name="Ben"))
     press_button(people.dora, german("Yes, confirm it"))
-    expect_text(new, "Your vote came from a phone or computer that is lost.")
+    expect_text(new, "does not count: its device was removed.")
     people.ben.reload()
     expect_text(people.ben, "This page is for members.")
     check_accessibility(new)

@@ -30,7 +30,7 @@ class CouncilSnapshot:
     (ms), unless the council changes earlier.
 
     zone: the time zone in which days begin.
-    me: the only member whose debts are needed; None for all.
+    me: the only member whose debts or notes are needed; None for all.
     """
 
     def __init__(
@@ -246,6 +246,21 @@ class Debt(NamedTuple):
     page: str
 
 
+class AnswerNote(NamedTuple):
+    """A note on "Now" about a member's own answer. It asks nothing, so it causes no badge and no notification.
+
+    id: that of the pending item.
+    words: what became of the answer, in the reader's language.
+    page: where to check or change it, relative to the council's address.
+    """
+
+    id: str
+    title: str | None
+    words: str
+    page: str
+    can_change: bool = True
+
+
 def _list_nothing(_: CouncilSnapshot) -> Iterator[object]:
     return iter(())
 
@@ -257,6 +272,7 @@ class Feature(NamedTuple):
     list_items, list_responsibilities, list_debts: functions that yield the pending items, responsibilities and debts of
         a council.
     undo_operations: each of the feature's actions -> the action that undoes it, or an empty string if none does.
+    list_notes: yields the notes for the snapshot's member `me`.
     """
 
     item_kinds: Mapping[str, ItemKind]
@@ -264,3 +280,4 @@ class Feature(NamedTuple):
     list_responsibilities: Callable[[CouncilSnapshot], Iterator[Responsibility]] = _list_nothing  # type: ignore[assignment]  # An empty iterator fits any type.
     list_debts: Callable[[CouncilSnapshot], Iterator[Debt]] = _list_nothing  # type: ignore[assignment]  # As above.
     undo_operations: Mapping[str, str] = {}
+    list_notes: Callable[[CouncilSnapshot], Iterator[AnswerNote]] = _list_nothing  # type: ignore[assignment]  # As above.

@@ -16,7 +16,7 @@ from weakref import WeakKeyDictionary
 import node.api.pending
 from node import hooks
 from node.api.messages.audience_language import audience_language
-from node.api.pending.feature import CouncilSnapshot, Debt, Feature, ItemKind, PendingItem, Responsibility
+from node.api.pending.feature import AnswerNote, CouncilSnapshot, Debt, Feature, ItemKind, PendingItem, Responsibility
 from node.api.schemas.pending import TurnAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -177,6 +177,11 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
     return cached
 
 
+def list_answer_notes(service: CouncilSource, council: Council, me: Membership) -> list[AnswerNote]:
+    """List what a member should know about her own answers, although she is not asked to answer again."""
+    return list(_collect(CouncilSnapshot(service, council, me=me), "list_notes"))
+
+
 def list_responsibilities(
     service: CouncilSource, council: Council, zone: tzinfo | None = None
 ) -> Iterator[Responsibility]:
@@ -195,9 +200,9 @@ def list_debts(service: CouncilSource, council: Council, me: Membership | None =
 
 
 def _collect(
-    snapshot: CouncilSnapshot, method: Literal["list_items", "list_responsibilities", "list_debts"]
+    snapshot: CouncilSnapshot, method: Literal["list_items", "list_responsibilities", "list_debts", "list_notes"]
 ) -> list[Any]:
-    """Collect a council's open votes and tasks (pending items), responsibilities or debts from all features.
+    """Collect a council's open votes and tasks (pending items), responsibilities, debts or notes from all features.
 
     If a feature raises an exception, that is logged and counted, and the feature is skipped.
 

@@ -2,9 +2,12 @@
 
 from typing import Final
 
+from msgspec.structs import replace
+
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.referrals import find_entry_referral
 from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.appointment_fate import find_last_appointment
 from node.api.queries.ballots.vote_progress import (
     build_ballot_progress,
     build_instruction_progress,
@@ -26,7 +29,7 @@ from protocol.council.epoch.record import OWN_ACT_BODIES
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.epochs_to_carry import is_on_branch
 from protocol.council.operations.kinds import OPERATION_KINDS, Adopt, Move
-from protocol.ids import format_operation_id
+from protocol.ids import Membership, format_operation_id
 
 _IN_FORCE: Final = ProgressAnswer.done("This is in force.")
 _UNRECORDED: Final = ProgressAnswer.pending("The tellers have not recorded this yet.")
@@ -56,7 +59,12 @@ def build_progress(service: CouncilSource, council: Council, id: bytes) -> Progr
         return _follow_request(council, id)
     if OPERATION_KINDS.get(kind) in OWN_ACT_BODIES:
         return _IN_FORCE if id in council.settled else _UNRECORDED
-    return ProgressAnswer.failed("kind", f"This is stored. There is nothing to wait for after {kind}.")
+    stored = ProgressAnswer.failed("kind", f"This is stored. There is nothing to wait for after {kind}.")
+    if kind != "proxy.give":
+        return stored
+    assembly = council.assemblies[body["call"]]
+    last = find_last_appointment(council, assembly, Membership(assembly.proxies.all[id].voter))
+    return replace(stored, fate=None if last is None else last.fate)
 
 
 def _follow_request(council: Council, id: bytes) -> ProgressAnswer:

@@ -11,6 +11,11 @@ from litestar.params import FromPath
 
 from node import hooks
 from node.api.queries.ballots import proxies
+from node.api.queries.ballots.appointment_fate import (
+    describe_last_appointment,
+    find_last_appointment,
+    list_appointment_needs,
+)
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
 from node.web.rendering import get_reader, render_page
@@ -69,6 +74,8 @@ def show_proxy_form(visit: VisitDependency, assembly: FromPath[str]) -> Response
         when=format_time(called.body.begins, reader),
         candidates=_list_candidates(visit, called, visit.me),
         replaces=None if replaced is None else format_operation_id(replaced.id),
+        needs=[format_operation_id(id) for id in list_appointment_needs(visit.council, called, visit.me)],
+        doubt=describe_last_appointment(find_last_appointment(visit.council, called, visit.me), visit.names),
         most=0 if rules is None else rules.proxies,
         has_vote=visit.council.head.members[visit.me].has_vote,
     )

@@ -170,7 +170,7 @@ def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None
 
     visit: the reader's `Visit` to the council that the item belongs to.
     """
-    if item.kind not in _VOTES:
+    if item.kind not in _VOTES or item.kind == "vote-again":
         return None
     ballot = ballots.get_ballot(visit.council, parse_operation_id(item.id))
     line = ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot)

@@ -111,10 +111,7 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
         valley.mill, lambda: valley.stands("Buy the bus?")[0] == "instructed to vote yes, which counts as its vote"
     )
     shown = valley.mill.moot("--as", "ben", "ballot", "show", "Buy", "-c", "valley").out
-    assert (
-        "Mill has answered: Yes. That is your vote; you do not need to do anything. You voted: No. That has no effect."
-        in shown
-    )
+    assert "Mill decided “Yes”. That counts instead." in shown
     assert "To vote: " not in shown
     warned = valley.sign("ben", "ballot", "cast", "Buy", "no", "-c", "valley").out
     assert "That has no effect: your council has decided to vote yes, and that is its vote." in warned

@@ -49,7 +49,7 @@ def test_a_new_delegate_finds_the_open_votes(tmp_path: Path) -> None:
     first_vote = sitting.says("yes")
     pending, state = describe_vote(tmp_path, sitting)
     assert not pending
-    assert state.startswith("Your vote is signed")
+    assert state.startswith("Your “Yes” is on its way.")
     recall = {"kind": "recall", "parent": sitting.parent.council.id, "person": sitting.ben.key}
     decide(sitting.child, sitting.people, recall)
     sitting.bring()
@@ -62,7 +62,7 @@ def test_a_new_delegate_finds_the_open_votes(tmp_path: Path) -> None:
     sitting.says("no", sitting.cyd, revision=1, replaces=first_vote)
     pending, state = describe_vote(tmp_path, sitting)
     assert not pending
-    assert state.startswith("Your vote is signed")
+    assert state.startswith("Your “No” is on its way.")
     sitting.answers()
     assert (
         "The vote by Ben does not count: someone else represents Mill Lane now." in describe_vote(tmp_path, sitting)[1]
@@ -96,7 +96,7 @@ def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: P
     sitting.says("yes")
     sitting.bring()
     sitting.tells()
-    assert describe_vote(tmp_path, sitting) == ([], f"{expected} You voted: Yes. That has no effect.")
+    assert describe_vote(tmp_path, sitting) == ([], "Mill Lane decided “No”. That counts instead.")
     # The council changes its answer, and the new one is shown even before it is delivered.
     decide(sitting.child, sitting.people, {**instruction, "split": YES})
     assert describe_vote(tmp_path, sitting) == (
@@ -105,10 +105,7 @@ def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: P
     )
     sitting.answers()
     state = describe_vote(tmp_path, sitting)[1]
-    assert (
-        "Mill Lane answered: No. That was its vote. Mill Lane answered “Yes” too late for this vote. That is why your “Yes” does not count."
-        in state
-    )
+    assert "Mill Lane decided “No”. That counts instead. Mill Lane answered “Yes” too late for this vote." in state
 
 
 @pytest.mark.slow
@@ -121,7 +118,7 @@ def test_delegate_is_asked_until_she_picks_an_allowed_choice(tmp_path: Path) -> 
     sitting.says("no")
     pending, state = describe_vote(tmp_path, sitting)
     assert len(pending) == 1
-    assert "You voted: No. That has no effect." in state
+    assert "Your “No” does not count: Mill Lane has ruled it out." in state
     sitting.says("yes", revision=1, replaces=next(iter(sitting.parent.council.box.ballots[sitting.ballot].casts)))
     assert describe_vote(tmp_path, sitting)[0] == []
 
@@ -136,7 +133,7 @@ def test_a_late_vote_is_reported_as_not_counted(tmp_path: Path, late: bool) -> N
     if late:
         sitting.says("yes")
     state = describe_vote(tmp_path, sitting)[1]
-    assert ("Your vote arrived too late and does not count." in state) is late
+    assert ("Your “Yes” was not counted. The counting computer did not confirm it in time." in state) is late
 
 
 def test_a_seat_without_a_delegate_cannot_vote(tmp_path: Path) -> None:

@@ -34,8 +34,7 @@ def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: boo
             council=name,
             what=translate_choice(seat.says, language),
         )
-        notes = (_describe_void_vote(seat, language),) if seat.said not in (None, seat.says) else ()
-        return StatusText("told", text, (), notes)
+        return StatusText("told", text)
     if seat.delegate is None and unseen:
         return StatusText("mute", language.gettext("No one can vote on behalf of %(council)s here.", council=name))
     if seat.delegate is None:
@@ -44,12 +43,6 @@ def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: boo
         )
         return StatusText("mute", text)
     return None
-
-
-def _describe_void_vote(seat: SeatVote, language: Language) -> str:
-    return language.gettext(
-        "You voted: %(what)s. That has no effect.", what=translate_choice(seat.said or "", language)
-    )
 
 
 def _list_former_delegates(seat: SeatVote) -> list[str]:
@@ -89,8 +82,6 @@ def list_seat_notes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
             "%(council)s lets you choose from these: %(what)s.", council=entry.voter.name, what=seat.may
         )
         notes.append(text)
-        if seat.asked and seat.said is not None:
-            notes.append(_describe_void_vote(seat, language))
     return (*notes, *list_seat_wishes(entry, language))
 
 
@@ -118,7 +109,7 @@ def list_seat_wishes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
 
 
 def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) -> tuple[str, ...]:
-    """Describe the vote that was counted for a member council, and why it differs from its delegate's, if it does.
+    """Describe the vote that was counted for a member council, apart from the fate of its delegate's own.
 
     entry: the council's entry in the ballot's list of voters.
     """
@@ -126,7 +117,7 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
     if seat is None or ballot.endorsement is not None or (ballot.brief and ballot.brief.outcome == "lapsed"):
         return ()
     notes = []
-    if seat.says is not None:
+    if seat.says is not None and not (entry.last and entry.last.fate == "instructed"):
         notes.append(
             language.gettext(
                 "%(council)s answered: %(what)s. That was its vote.",
@@ -146,15 +137,6 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
             "%(council)s let its delegate choose from these: %(what)s.", council=name, what=seat.may
         )
         notes.append(text)
-    is_uncounted = entry.cast is not None and entry.cast.counted is False and seat.said is not None
-    if is_uncounted and seat.verdict == "differs":
-        notes.append(
-            language.gettext(
-                "That is why your “%(what)s” does not count.", what=translate_choice(seat.said or "", language)
-            )
-        )
-    elif is_uncounted and seat.says is None:
-        notes.append(language.gettext("Your vote arrived too late and does not count."))
     if others := _list_former_delegates(seat):
         people = language.format_list(others)
         text = language.gettext(
@@ -163,6 +145,6 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
             council=name,
         )
         notes.append(text)
-    if seat.vote is None and not notes:
+    if seat.vote is None and entry.last is None and not notes:
         notes.append(language.gettext("No one voted on behalf of %(council)s.", council=name))
     return tuple(notes)

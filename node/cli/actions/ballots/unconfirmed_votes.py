@@ -1,17 +1,19 @@
-"""Warn the people at this computer of their votes that are signed, but that too few tellers have confirmed."""
+"""Warn the people at this computer of their votes that too few tellers have confirmed, or that do not count."""
 
 import http.client
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from node.api.messages.ballots.ballot_status import is_received
+from node.api.messages.ballots.fate_lines import describe_fate
 from node.api.schemas import CouncilLine
 from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.fates import LastAnswer
 from node.api.schemas.votes import CastAnswer
 from node.cli.actions.ballots.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
-from node.cli.terminal.formatting import format_deadline, one_line, print_notes
+from node.cli.terminal.formatting import clean_text, format_deadline, one_line, print_notes
+from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import command_argument
 from node.client import Client
 from node.errors import Refused
@@ -32,7 +34,7 @@ class _ImpatientClient(Client):
 
 
 def show_unconfirmed_votes(client: Client, councils: _Councils) -> None:
-    """Print a warning on stderr, followed by an empty line, for each unconfirmed vote of the local members."""
+    """Print a warning on stderr, followed by an empty line, for each vote of the local members that is in doubt."""
     for warning in _list_warnings(client, councils, is_stopped=is_node_stopped()):
         print_notes([*warning, ""])
 
@@ -51,10 +53,21 @@ def describe_votes_before_stop(config: Config) -> list[str]:
 
 def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> Iterator[list[str]]:
     for line, local_members, council_option in councils:
-        for ballot, name, cast in _find_unconfirmed(client, line.council, local_members):
+        for ballot, name, cast, last in _list_doubtful_votes(client, line.council, local_members):
             title = one_line(ballot.title or "(no title)")
             vote = "changed vote" if cast.revision else "vote"
             argument = command_argument(client, line.council, ballot.ballot, ballot.title, "ballot")
+            if last.fate != "sent" and not last.asked:  # A request is among the pending items.
+                words = clean_text(describe_fate(last, ballot, terminal_reader()).words)
+                yield [
+                    f"{name}, about “{title}” in {one_line(line.name)}:",
+                    f"  {words}",
+                    f"  moot ballot show {argument}{council_option}",
+                ]
+            # A teller on this computer has the vote already, and writes its receipts in batches.
+            is_here = all(teller.here for teller in ballot.tellers) and not is_node_stopped()
+            if is_here or last.received or last.standing is None:
+                continue
             yield [
                 f"Not confirmed: {name}'s {vote} on “{title}” in {one_line(line.name)}.",
                 f"  It is signed, but {_describe_receipts(ballot, cast)}.",
@@ -68,21 +81,24 @@ def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> 
             ]
 
 
-def _find_unconfirmed(
+def _list_doubtful_votes(
     client: Client, council: str, local_members: dict[str, str]
-) -> Iterator[tuple[BallotAnswer, str, CastAnswer]]:
-    """Yield `(ballot, voter's name, latest vote)` from the ballots that have no result yet."""
+) -> Iterator[tuple[BallotAnswer, str, CastAnswer, LastAnswer]]:
+    """Yield `(ballot, voter's name, listed vote, last answer)` from the ballots that have no result yet."""
     only_voter = next(iter(local_members)) if len(local_members) == 1 else None
     for line in list_running_ballots(client, council) if local_members else ():
         if line.void is not None or not line.voted:
             continue
         ballot = client.get(f"/v1/councils/{council}/ballots/{line.ballot}", BallotAnswer, voter=only_voter)
-        if all(teller.here for teller in ballot.tellers) and not is_node_stopped():
-            continue  # The only teller has the vote already, and writes its receipts in batches.
         for vote in ballot.votes:
             name = local_members.get(vote.voter.membership or "")
-            if name and vote.cast is not None and not vote.cast.lost and not is_received(ballot, vote.cast):
-                yield ballot, name, vote.cast
+            if (
+                name
+                and vote.cast is not None
+                and vote.last is not None
+                and vote.last.fate in ("sent", "crossed", "void")
+            ):
+                yield ballot, name, vote.cast, vote.last
 
 
 def _describe_receipts(ballot: BallotAnswer, cast: CastAnswer) -> str:

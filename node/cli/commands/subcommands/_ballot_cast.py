@@ -61,7 +61,11 @@ def cast(
       moot ballot cast "Buy a stove?" yes
 
     At a terminal, you first see the council, your role, the question and your answer, and are asked whether to sign.
-    Your last answer before the deadline is the one that counts.
+
+    You can change your answer until the deadline. If you answer on two devices that have not heard from each other, the
+    older answer may count. `moot` then says which one does, and one more answer settles it. There are two limits. An
+    answer that arrives at the deadline, or an agreement that decides at once, leaves no time to ask you. And a thief
+    who uses up your changes, at most 63, keeps you from answering again in that vote.
 
     If you are a delegate, an answer against your council's instruction does not count, and everyone can see it. At a
     terminal, the command warns you before it asks. A script is not asked.
@@ -80,6 +84,7 @@ def cast(
         revision: How many times you have changed your answer.
         choice: Your answer, or null in a secret vote.
         stands: The state of your answer, such as whether it has been received.
+        fate: What has become of your last answer, such as sent, confirmed or crossed.
         instructed: If you are a delegate, your council's instruction in words. Null if this computer knows of none.
         counts: False if your answer contradicts that instruction, and so will not count. Otherwise true.
     """
@@ -151,6 +156,7 @@ def cast(
     cast_id = cast_vote(signer, id_text, draft, chosen, reason)
     vote_state, answer = _wait_for_vote_state(signer, path, cast_id, answer.needed if wait else 0, seconds)
     if caller.as_json:
+        progress = signer.client.get(f"{signer.path}/operations/{cast_id}/progress", ProgressAnswer)
         return print_json(
             {
                 "ballot": id_text,
@@ -158,6 +164,7 @@ def cast(
                 "revision": draft.revision,
                 "choice": None if answer.secret else chosen,
                 "stands": vote_state,
+                "fate": progress.fate,
                 "instructed": find_instruction(answer, signer.me.membership),
                 "counts": not draft.against_instruction,
             }

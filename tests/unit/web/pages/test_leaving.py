@@ -98,7 +98,7 @@ async def test_a_departed_members_vote_is_not_shown_as_counting(hall: CouncilOnN
     result = shown_vote(hall.service, hall.council, hall.council.box.ballots[ballot])
     (ben_vote,) = [one for one in result.votes if one.voter.membership == ben]
     assert ben_vote.cast is not None
-    assert (ben_vote.cast.lost, status.describe_vote_status(result, ben_vote.cast, Reader(0).language)) == (
+    assert (ben_vote.cast.lost, status.describe_vote_status(ben_vote.cast, ben_vote.last, Reader(0).language)) == (
         True,
         "has left, does not count",
     )
