@@ -1,5 +1,7 @@
 """Tests of links that are opened in the browser of a chat app. Chromium imitates the apps."""
 
+from itertools import cycle
+
 import pytest
 from playwright.sync_api import expect
 
@@ -12,30 +14,34 @@ pytestmark = pytest.mark.long
 IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_1 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Mobile/15E148"
 SAFARI = f"{IPHONE} Version/18.1 Safari/604.1"
 STANDALONE = 'Object.defineProperty(navigator, "standalone", { value: %s });'
+BROWSERS = [
+    (SAFARI, "window.TelegramWebviewProxy = {};", True),
+    (f"{SAFARI} [WAiOS/2.25.1]", "", True),
+    ("Mozilla/5.0 (Linux; Android 13; Pixel 6; wv) Chrome/130.0.0.0 Mobile Safari/537.36", "", True),
+    (f"{SAFARI} KAKAOTALK/25.1.0 (INAPP)", "", True),
+    ("Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.1.15 (KHTML, like Gecko)", "", True),
+    ("Mozilla/5.0 (Macintosh; Intel Mac OS X 10.15; rv:133.0) Gecko/20100101 Firefox/133.0", "", False),
+    (IPHONE, STANDALONE % "false", True),
+    (IPHONE, STANDALONE % "true", False),
+    (SAFARI, STANDALONE % "false", False),
+]
+"""The user agent of each browser, a script that imitates it further, and whether it belongs to an app."""
 
 
-@pytest.mark.parametrize(
-    ("agent", "script", "is_app"),
-    [
-        (SAFARI, "window.TelegramWebviewProxy = {};", True),
-        (f"{SAFARI} [WAiOS/2.25.1]", "", True),
-        ("Mozilla/5.0 (Linux; Android 13; Pixel 6; wv) Chrome/130.0.0.0 Mobile Safari/537.36", "", True),
-        (f"{SAFARI} KAKAOTALK/25.1.0 (INAPP)", "", True),
-        ("Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.1.15 (KHTML, like Gecko)", "", True),
-        ("Mozilla/5.0 (Macintosh; Intel Mac OS X 10.15; rv:133.0) Gecko/20100101 Firefox/133.0", "", False),
-        (IPHONE, STANDALONE % "false", True),
-        (IPHONE, STANDALONE % "true", False),
-        (SAFARI, STANDALONE % "false", False),
-    ],
-)
-def test_only_apps_get_the_advice(phones: Phones, hall: RunningHall, agent: str, script: str, is_app: bool) -> None:
-    phone = phones.new(user_agent=agent)
-    phone.add_init_script(script)
-    for link, button in ((f"{hall.path}/proposals", "Continue"), (f"{hall.url}/phone", "It’s me")):
+def test_only_apps_get_the_advice(phones: Phones, hall: RunningHall) -> None:
+    phone = phones.new()
+    session = phone.context.new_cdp_session(phone)
+    session.send("Page.enable")
+    pages = [(f"{hall.path}/proposals", "Continue"), (f"{hall.url}/phone", "It’s me")]
+    # Both pages use the same detection, so they take turns. Each meets apps and other browsers.
+    for (agent, script, is_app), (link, button) in zip(BROWSERS, cycle(pages)):
+        session.send("Emulation.setUserAgentOverride", {"userAgent": agent})
+        added = session.send("Page.addScriptToEvaluateOnNewDocument", {"source": script})
         phone.goto(link)
         expect(phone.get_by_role("button", name=button, exact=True)).to_be_enabled()
-        expect(phone.locator("#inapp")).to_be_visible(visible=is_app)
+        expect(phone.locator("#inapp"), f"{agent} {script}").to_be_visible(visible=is_app)
         assert not is_app or phone.locator("#inapp samp").inner_text() == link
+        session.send("Page.removeScriptToEvaluateOnNewDocument", added)
 
 
 def test_the_invitation_goes_along_to_the_browser(phones: Phones, hall: RunningHall) -> None:

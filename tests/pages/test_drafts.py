@@ -24,10 +24,6 @@ def ben(phones: Phones) -> Page:
     return phones.of(BEN, fresh=True)
 
 
-def visit(phone: Page, address: str) -> None:
-    phone.goto(address)
-
-
 def amend(hall: RunningHall, address: str, text: str) -> None:
     id = address.rpartition("/")[2]
     body = {"proposal": parse_operation_id(id), "replaces": parse_operation_id(id), "text": 0}
@@ -44,16 +40,16 @@ def open_paragraph(phone: Page, words: str, step: str) -> None:
 def test_a_draft_is_merged_with_a_newer_text(ben: Page, hall: RunningHall) -> None:
     address, disputed = hall.proposes(ADA, "Allotment", TEXT), hall.proposes(ADA, "Orchard gate", TEXT)
     for one, text in ((address, TEXT + ADDED), (disputed, TEXT.replace("lokced", "open"))):
-        visit(ben, f"{one}/change")
+        ben.goto(f"{one}/change")
         ben.locator("#text").fill(text)
         amend(hall, one, CORRECTED)
-    visit(ben, f"{address}/change")
+    ben.goto(f"{address}/change")
     expect(ben.locator("#text")).to_have_value(CORRECTED + ADDED)
     sign_text(ben)
     ben.wait_for_url("**/p/*?text=*")
     expect(ben.locator("main")).to_contain_text(ADDED.strip())
 
-    visit(ben, f"{disputed}/change")
+    ben.goto(f"{disputed}/change")
     expect(ben.locator(".wordings .said")).to_contain_text(["is locked", "is open"])
     assert ben.evaluate(COUNT) == 1
 
@@ -64,7 +60,7 @@ def test_drafts_stay_with_their_paragraphs_or_are_offered(ben: Page, hall: Runni
         ben.locator("#wording"),
         ben.locator(".earlier-draft"),
     )
-    visit(ben, address)
+    ben.goto(address)
     for paragraph, words in (("gate", "The gate stays open."), ("Tools", "Tools go home.")):
         open_paragraph(ben, paragraph, "Change")
         wording.fill(words)
@@ -72,7 +68,7 @@ def test_drafts_stay_with_their_paragraphs_or_are_offered(ben: Page, hall: Runni
     ben.locator("#on-paragraph").fill("In winter too?")
     amend(hall, address, f"Welcome.\n\n{CORRECTED}")
 
-    visit(ben, address)
+    ben.goto(address)
     open_paragraph(ben, "Hens", "Comment")
     expect(ben.locator("#on-paragraph")).to_have_value("In winter too?")
     open_paragraph(ben, "Tools", "Change")
@@ -90,27 +86,27 @@ def test_drafts_stay_with_their_paragraphs_or_are_offered(ben: Page, hall: Runni
 
 def test_new_proposals_do_not_share_a_draft(ben: Page, hall: RunningHall) -> None:
     address, title, text = f"{hall.path}/new?what=proposal", ben.locator("#title"), ben.locator("#text")
-    visit(ben, address)
+    ben.goto(address)
     title.fill("A bike shed")
     text.fill("By the north wall.")
     for rule in ("quiet", "guests"):
-        visit(ben, f"{address}&rule={rule}")
+        ben.goto(f"{address}&rule={rule}")
         text.press_sequentially(rule)
-    visit(ben, f"{address}&rule=quiet")
+    ben.goto(f"{address}&rule=quiet")
     expect(text).to_have_value("quiet")
     propose_text(ben, "Silence after ten")
-    visit(ben, address)
+    ben.goto(address)
     expect(title).to_have_value("A bike shed")
     expect(text).to_have_value("By the north wall.")
     assert ben.evaluate(COUNT) == 2
 
 
 def test_an_offered_draft_outlasts_an_update_of_the_page(ben: Page, hall: RunningHall) -> None:
-    visit(ben, f"{hall.path}/me")
+    ben.goto(f"{hall.path}/me")
     act = ben.locator("#call").evaluate("(field) => field.form.dataset.act")
     key = f"draft {BEN.device().hex()} {urlsplit(ben.url).path} {act} call"
     ben.evaluate(KEEP, [key, {"texts": [["reach", "Ring twice", "Knock"]]}])
-    visit(ben, ben.url)
+    ben.goto(ben.url)
     first = ben.locator(".earlier-draft").element_handle()
     hall.proposes(ADA, "Doorbell signs", "Each bell gets a name.")
     ben.wait_for_function("(box) => !box.isConnected", arg=first)
@@ -126,11 +122,11 @@ def test_drafts_of_earlier_releases_appear(ben: Page, hall: RunningHall) -> None
         (f"{address}/change", "amend title", [["text", TEXT + ADDED, TEXT]]),
     ):
         ben.evaluate(KEEP, [f"draft {BEN.device().hex()} {urlsplit(page).path} {form}", {"texts": texts, "picked": []}])
-    visit(ben, address)
+    ben.goto(address)
     expect(ben.locator("#word")).to_have_value("I have a key.")
-    visit(ben, f"{hall.path}/new?what=proposal")
+    ben.goto(f"{hall.path}/new?what=proposal")
     expect(ben.locator("#title")).to_have_value("A pond")
-    visit(ben, f"{address}/change")
+    ben.goto(f"{address}/change")
     expect(ben.locator(".earlier-draft")).to_contain_text(ADDED.strip())
     expect(ben.locator("#text")).to_have_value(CORRECTED)
     ben.get_by_role("button", name="Discard").click()

@@ -88,21 +88,22 @@ def open_pictures(phone: Page, hall: RunningHall, code: str) -> None:
     phone.goto(f"{hall.url}/pictures")
 
 
-@pytest.mark.parametrize("code", list_languages())
-def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, code: str) -> None:
+def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site) -> None:
     hall, valley, address = site
     with Phones(browser, hall.url, copies=0) as phones:
-        phone = phones.of(valley.below[0].people[1], council="Cedar", locale=code)
-        for page in ("/delegate", ""):
-            phone.goto(address + page)
-            expect(phone.locator("html")).to_have_attribute("lang", code)
-            phone.evaluate("document.querySelectorAll('main details').forEach((one) => { one.open = true })")
-            assert phone.evaluate(FIND_FAULTS) == []
-            if not page or code in ("en", "ar"):
-                assert find_barriers(phone) == []
-        open_pictures(phone, hall, code)
-        expect(phone.locator("svg.chart")).to_have_count(12)
-        assert phone.evaluate(FIND_FAULTS) == []
+        phone = phones.of(valley.below[0].people[1], council="Cedar")
+        for code in list_languages():
+            phone.set_extra_http_headers({"accept-language": code})
+            for page in ("/delegate", ""):
+                phone.goto(address + page)
+                expect(phone.locator("html")).to_have_attribute("lang", code)
+                phone.evaluate("document.querySelectorAll('main details').forEach((one) => { one.open = true })")
+                assert phone.evaluate(FIND_FAULTS) == [], code
+                if not page or code in ("en", "ar"):
+                    assert find_barriers(phone) == [], code
+            open_pictures(phone, hall, code)
+            expect(phone.locator("svg.chart")).to_have_count(12)
+            assert phone.evaluate(FIND_FAULTS) == [], code
 
 
 def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
