@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections.abc import Iterable
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
@@ -152,8 +153,9 @@ class _PageReader:
         """Read a page on which each button for a text stands with that text under a heading."""
         page = await self._open(path)
         for form in self._list_forms(page):
-            for version in await self._press(where, form):
-                self._compare_frame(where, version, form.closest("details") or page)
+            versions = await self._press(where, form)
+            for version in versions:
+                self._compare_frame(where, version, form.closest("details") or page, versions)
                 self._find_blocks(where, version, page)
                 printed = [text.read() for poster in page.select(".poster") for text in poster.select(".said")]
                 title, text = read_words(self._c, version)
@@ -206,8 +208,11 @@ class _PageReader:
                 if reply.get("rule") != "meeting-point":
                     await self.read_forms(path, "a meeting's page")
 
-    def _compare_frame(self, where: str, version: bytes, frame: Element) -> None:
-        """Compare the first heading and the first text within an element with a version, and look for its author."""
+    def _compare_frame(self, where: str, version: bytes, frame: Element, signed: Iterable[bytes] = ()) -> None:
+        """Compare the first heading and the first text within an element with a version, and look for its author.
+
+        signed: all versions that the same press signs. Those with equal words are one text, so one author is enough.
+        """
         title = next((one for tag in ("h1", "h2", "summary") for one in frame.select(tag)), None)
         renamed = [row for row in frame.select("li") if row.read()[:1] == ["Title:"] and "settled" not in row.classes]
         title = renamed[0].select(".said")[0] if renamed else title
@@ -215,8 +220,8 @@ class _PageReader:
         self._compare(where, version, title, None if is_change else frame.select(".doc")[:1])
         if is_change:
             self._compare_change(where, version, frame)
-        author = get_version(self._c, version).author
-        if author != self.me and not self._names_author(version, frame):
+        equal = [one for one in (version, *signed) if read_words(self._c, one) == read_words(self._c, version)]
+        if not any(get_version(self._c, one).author == self.me or self._names_author(one, frame) for one in equal):
             self.problems.append(f"{where} does not name the author of a version")
 
     def _compare(self, where: str, version: bytes, title: Element | None, texts: list[Element] | None) -> None:

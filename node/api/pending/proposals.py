@@ -252,7 +252,7 @@ def _build_item(
         requests += _ask_about_text(snapshot, statuses, item, proposal, asked)
     if is_text:
         requests += _ask_about_suggestions(snapshot, proposal)
-    requests += [_ask_about_copy(one) for one in offered if one.split]
+    requests += [request for one in offered if one.split for request in _ask_about_copy(one)]
     requests += [
         _ask_about_alternative(snapshot, statuses, proposal, one)._replace(page=_get_page(proposal, one.version))
         for one in statuses.list_open_alternatives(proposal)[:_MAX_ASKED]
@@ -315,10 +315,14 @@ def _ask_about_text(
         yield ActionRequest("changed", [who], time, by, comment, says=says)
 
 
-def _ask_about_copy(wording: Wording) -> ActionRequest:
+def _ask_about_copy(wording: Wording) -> Iterator[ActionRequest]:
     """Ask those who agreed to only some of several equal versions, since that can split a majority."""
-    copy = max((wording.version, *wording.copies), key=lambda version: version.depth)
-    return ActionRequest("proposal", wording.split, copy.time, copy.author, fresh=True, says=_PROPOSES_COPY)
+    versions = (wording.version, *wording.copies)
+    copy = max(versions, key=lambda version: version.depth)
+    other = next((one.author for one in versions if one.author != copy.author), copy.author)
+    for members, named in ((wording.split - {copy.author}, copy.author), (wording.split & {copy.author}, other)):
+        if members:
+            yield ActionRequest("proposal", members, copy.time, named, fresh=True, says=_PROPOSES_COPY)
 
 
 def _ask_about_alternative(
