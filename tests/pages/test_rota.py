@@ -25,6 +25,13 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     never.get_by_role("checkbox", name="Tuesday").check()
     never.get_by_role("button").click()
     expect(never.get_by_text("Saved for the next rota.")).to_be_visible()
+    # The open page follows answers from elsewhere, also after she has saved one here.
+    for quarters, days in ((2, [2]), (4, [1])):
+        hall.node.say(ADA, hall.world.council.id, "rota.part", {"quarters": quarters})
+        hall.node.say(ADA, hall.world.council.id, "rota.week", {"never": days})
+        expect(ada.get_by_label("Your share of all tasks")).to_have_value(str(quarters))
+        expect(never.get_by_role("checkbox", name="Tuesday")).to_be_checked(checked=days == [1])
+    expect(never.get_by_role("status")).to_have_text("Saved for the next rota.")
     ada.get_by_role("link", name="Who does what").click()
     assert find_barriers(ada) == []
     ada.get_by_role("link", name="Make the next rota").click()
