@@ -7,7 +7,7 @@ from litestar.params import FromPath, JSONBody
 
 from node.api.context import NodeContext, ReachInterface
 from node.api.messages.people import PeopleNames
-from node.api.queries.councils import build_council_line
+from node.api.queries.councils import build_council_line, list_unsynced_councils
 from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.queries.peers import build_peer_names, build_reach
 from node.api.queries.tellers.paused_teller import describe_resuming
@@ -74,6 +74,7 @@ def about(local: NodeDependency) -> NodeAnswer:
         reach=build_reach(local),
         commit=COMMIT,
         plugins=_list_plugins(),
+        unsynced=list_unsynced_councils(local),
     )
 
 

@@ -191,6 +191,9 @@ class NodeAnswer(Answer, frozen=True):
     """The commit from which the running program was built; null if it is not known."""
     plugins: list[PluginLine] = msgspec.field(default_factory=list)
     """The plug-ins that were installed when the node started."""
+    unsynced: list[str] = msgspec.field(default_factory=list)
+    """The ids of the councils that may be out of date, because their log, or that of a parent or a member council here,
+    has not been synced since the node started. A log that lists no other node needs no sync."""
 
 
 class AddPeer(Answer, frozen=True):

@@ -15,7 +15,7 @@ from node.cli.terminal.formatting import print_notes
 from node.client import Client
 
 MAY_OFFER_NODE: Final = "folkmoot.may-offer-node"
-"""The key in click's context for whether a person can be asked to start the node that the command needs."""
+"""The key in click's context for the command's `CommandContext`, if a person can be asked to start the node for it."""
 _READS: Final = re.compile(
     r"GET /v1/(councils|federation|joining|resolve|traces)(/.*)?"
     r"|POST /v1/(trace|councils/\w+/(book/bank|consequences|effect-words|replacements))"
@@ -27,7 +27,8 @@ def _note_node_needed() -> None:
     """Record that the stored log cannot answer the running command, which therefore has submitted nothing."""
     ctx = click.get_current_context()
     caller = ctx.ensure_object(CommandContext)
-    ctx.meta[MAY_OFFER_NODE] = is_at_terminal(caller, yes=caller.yes) and not is_dry_run() and not is_in_script()
+    may_ask = is_at_terminal(caller, yes=caller.yes) and not is_dry_run() and not is_in_script()
+    ctx.meta[MAY_OFFER_NODE] = caller if may_ask else None
 
 
 class StoredLogClient(Client):

@@ -2,10 +2,11 @@
 
 import click
 
+from node.cli.actions.first_sync import wait_for_first_sync
 from node.cli.actions.stored_log import MAY_OFFER_NODE
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_notes
-from node.client import start
+from node.client import Client, start
 
 
 def offer_node(root: click.Context) -> bool:
@@ -13,15 +14,17 @@ def offer_node(root: click.Context) -> bool:
 
     Only ask if the command used the stored log: if a node stops halfway, repeating the command could sign twice.
     """
-    if not root.meta.get(MAY_OFFER_NODE):
+    caller: CommandContext | None = root.meta.get(MAY_OFFER_NODE)
+    if caller is None:
         return False
     from node.maintenance.systemd import find_unit
 
-    config = root.ensure_object(CommandContext).config()
+    config = caller.config()
     if find_unit(config.home) is not None:
         return False  # A node that is started here would lock the service out of its data folder.
     if not click.confirm("This needs Folkmoot to run here. Start it?", err=True):
         return False
     start(config)
-    print_notes(["Folkmoot is running, and may need a moment to catch up. To stop it: moot node stop"])
+    print_notes(["Folkmoot is running. To stop it: moot node stop"])
+    wait_for_first_sync(Client(config), caller.council)
     return True
