@@ -104,7 +104,7 @@ def name_proxy(c: Commune, who: str, on: bytes, how: int) -> None:
     c.say(who, "proxy.give", {**body, **replaces}, on, *replaces.values())
 
 
-def open_item(c: Commune, who: str, on: bytes, how: int) -> bytes:
+def open_item(c: Commune, who: str, on: bytes, how: int, minutes: int = 2) -> bytes:
     """opens the vote on an item, for two minutes"""
     assembly, notice = _get_assembly(c, on), queries.build_notice(c.council, _get_assembly(c, on))
     items = [item for item in queries.list_items(c.shelf, c.council, assembly) if queries.can_open(item)]
@@ -122,7 +122,7 @@ def open_item(c: Commune, who: str, on: bytes, how: int) -> bytes:
         raise ImpossibleAction("everyone is elected")
     terms = queries.build_terms(c.council, item.item, people, seats, "None of them", version)
     again = {} if item.again is None else {"again": item.again}
-    end = max(c.world.clock + 2 * _MINUTE, assembly.body.begins + _MINUTE, item.after)
+    end = max(c.world.clock + minutes * _MINUTE, assembly.body.begins + _MINUTE, item.after)
     body = {"epoch": c.council.head.digest, "title": 0, "deadline": end, "call": on, "item": item.place}
     title = attachment_text(c.shelf, c.council, on, assembly.body.titles[item.place]) or ""
     needs = (on, *notice.ids, *again.values(), *queries.list_texts(terms))

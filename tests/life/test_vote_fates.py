@@ -1,0 +1,162 @@
+"""The fates that the law's stories do not reach: those that involve liars, limits, recalls and ballots without a count."""
+
+import pytest
+
+from node.api.messages.ballots.fate_lines import describe_fate
+from node.api.messages.reader_context import Reader
+from node.api.pending.registry import list_answer_notes
+from node.api.queries.ballots.ballots import build_ballot_answer
+from node.api.queries.progress import build_progress
+from protocol.council.teller_tasks.votes_in_time import VotesInTime
+from protocol.log.operation import MAX_DEPS
+from tests.life.assemblies import name_proxy
+from tests.life.ballots import stop_vote
+from tests.life.life_events import leave
+from tests.life.two_devices import TwoDevices
+from tests.support.councils.real_charters import EarlyWitness
+
+
+def play_steps(steps, play=None):
+    play = play or TwoDevices()
+    for step in steps.split("; "):
+        play.do("Ben", *step.split())
+    return play
+
+
+def read_line(play, name="Ben"):
+    c = play.c
+    answer = build_ballot_answer(c.shelf, c.council, play.ballot, voter=c.member(name))
+    return describe_fate(answer.votes[0].last, answer, Reader(c.world.clock)).words
+
+
+def read_notes(play):
+    return [one.words for one in list_answer_notes(play.c.shelf, play.c.council, play.c.member("Ben"))]
+
+
+def is_asked(play):
+    return any(one.kind in ("vote-again", "proxy-again") for one in play.c.now("Ben"))
+
+
+def follow(play, verb="vote"):
+    progress = build_progress(play.c.shelf, play.c.council, play.diary["Ben", verb][-1].operation)
+    return progress.state, progress.fate
+
+
+def build_on(play, operation):
+    """Let Dov write something that builds on little more than this operation."""
+    ask = play.questions["reply"]
+    body, deps = {"ask": ask, "says": [[0, "yes"]]}, tuple(sorted({ask, operation}))
+    return play.c.world.say(play.c.people["Dov"].person, "quick.say", body, deps=deps)
+
+
+@pytest.mark.parametrize(("pause", "asked"), [("", True), ("phone wait; ", False)])
+def test_a_lead_of_a_minute_turns_the_request_into_a_note(pause, asked):
+    play = play_steps(f"laptop off; laptop vote yes; {pause}phone vote no; laptop on")
+    assert (is_asked(play), bool(read_notes(play)), follow(play)) == (asked, not asked, ("done", "crossed"))
+
+
+@pytest.mark.parametrize("choice", ["yes", "no"])
+def test_secret_votes_cross_whatever_they_say(choice):
+    play = play_steps(f"laptop off; phone vote yes; laptop vote {choice}; laptop on", TwoDevices("secret"))
+    assert is_asked(play)
+    assert read_line(play) == "You also answered on another device. The answer that counts may not be your last."
+
+
+@pytest.mark.parametrize("verb", ["vote", "for", "give"])
+def test_one_answer_ends_the_asking_whatever_others_write(verb):
+    play = play_steps(f"laptop off; phone {verb} no; phone {verb} yes; laptop {verb} no", TwoDevices("assembly"))
+    play.c._merge(play.offline.pop(("Ben", "laptop")))
+    deep = play.questions["reply"]
+    for _ in range(30):
+        deep = build_on(play, deep)
+    for _ in range(MAX_DEPS):
+        build_on(play, deep)
+    assert is_asked(play)
+    play_steps(f"phone {verb} yes", play)
+    assert not is_asked(play)
+    assert read_notes(play) == []
+
+
+@pytest.mark.parametrize("verb", ["vote", "for", "give"])
+def test_a_removed_device_cannot_renew_the_request(verb):
+    play = play_steps("phone off", TwoDevices("assembly"))
+    stolen = play.offline["Ben", "phone"]
+    play_steps(f"phone lost; laptop {verb} yes", play)
+    play.offline["Ben", "phone"] = stolen
+    play._press("Ben", "phone", verb, "no")
+    play.c._merge(stolen)
+    build_on(play, play.diary["Ben", verb][-1].operation)
+    assert not is_asked(play)
+    assert read_notes(play) == []
+
+
+def test_without_a_revision_left_she_is_told_and_not_asked():
+    play = TwoDevices()
+    for _ in range(play.ballot.share):
+        play._press("Ben", "phone", "vote", "no")
+    play_steps("phone lost", play)
+    assert not is_asked(play)
+    assert read_notes(play)[0].endswith("removed. You cannot vote again: your answer was changed too often.")
+
+
+def test_a_device_that_is_removed_during_an_extension_keeps_its_timely_vote(monkeypatch):
+    play = play_steps("phone vote yes")
+    monkeypatch.setattr(EarlyWitness, "received", lambda _, id: play.c.council.time_of(id))
+    play.c.off = True
+    play.c.pass_by(play.ballot.current.deadline - play.c.world.clock + 3_600_000)
+    play.c.off = False
+    play.c.pass_by(600_000)
+    assert play.ballot.current.number == 1
+    assert follow(play_steps("phone lost", play)) == ("done", "confirmed")
+    assert play.count()["Ben", "vote"][0] == "yes"
+
+
+def test_a_confirmed_change_that_the_teller_leaves_out_is_omitted(monkeypatch):
+    play = play_steps("phone vote yes; phone vote no")
+    monkeypatch.setattr(VotesInTime, "casts", lambda *_: [play.diary["Ben", "vote"][0].operation])
+    play.count()
+    assert follow(play)[1] == "omitted"
+    assert read_line(play) == "Your “No” was received, but not counted. “Yes” counts instead."
+
+
+def test_a_vote_in_a_cancelled_ballot_has_lapsed():
+    play = play_steps("phone vote yes")
+    for name in ("Ada", "Cyd", "Dov"):
+        stop_vote(play.c, name, play.ballot.id, 0)
+    play.c.pass_by(600_000)
+    assert (follow(play), read_line(play)) == (("failed", "lapsed"), "This vote ended without a count.")
+
+
+def test_the_vote_of_someone_who_left_is_void():
+    play = play_steps("phone vote yes")
+    leave(play.c, "Ben", b"", 0)
+    play.c.epoch()
+    assert follow(play) == ("failed", "void")
+
+
+def test_the_vote_of_a_recalled_delegate_is_void():
+    play = play_steps("phone vote yes", TwoDevices("delegate"))
+    federation = play.c.federation
+    federation.below[0].decide({"kind": "recall", "parent": federation.id, "person": play.c.people["Ben"].person.key})
+    federation.hears(federation.below[0].world)
+    assert follow(play) == ("failed", "void")
+
+
+def test_an_owner_reads_that_her_proxys_vote_counted_in_place_of_her_late_one():
+    play = play_steps("phone for yes", TwoDevices("assembly"))
+    assert read_line(play, "Dov").startswith("Ben voted “Yes” for you.")
+    play.do("Dov", "phone", "off")
+    play.do("Dov", "phone", "vote", "no")
+    play.count()
+    play.do("Dov", "phone", "on")
+    assert read_line(play, "Dov").endswith("did not confirm it in time. Ben voted “Yes” for you. That counts instead.")
+    assert follow(play, "for") == ("done", "counted")
+
+
+def test_a_proxy_reads_why_her_vote_does_not_count():
+    play = play_steps("phone for yes", TwoDevices("assembly"))
+    name_proxy(play.c, "Dov", play.questions["give"], 3)
+    assert "you do not hold that proxy" in read_notes(play)[0]
+    play.do("Dov", "phone", "vote", "no")
+    assert "that member voted in person" in read_notes(play)[0]
+    assert not is_asked(play)
