@@ -45,6 +45,8 @@ WITHOUT_DOOR = "6ac6de82"
 """The commit of a program whose newest rules are `folkmoot/6`."""
 WITHOUT_OUTBOX = "5c5c4252"
 """The commit of a program whose pages queue an operation only after a request has failed."""
+WITHOUT_VOTE_RETRIES = "389b21de"
+"""The commit of a program whose pages send queued votes only when they load or reconnect."""
 
 
 def extract_release(commit: str, folder: Path, *more: str) -> Path:

@@ -64,7 +64,7 @@ def write_message(page: Page, address: str, text: str) -> None:
     page.locator("#composer").get_by_role("button", name="Send").click()
 
 
-def test_other_tabs_finish_the_upload_of_a_closed_one(phones: Phones, hall: RunningHall) -> None:
+def test_other_tabs_finish_overtake_and_cancel_an_upload(phones: Phones, hall: RunningHall) -> None:
     address, ben = hall.proposes(ADA, "Mend the porch", "In May."), phones.of(BEN, fresh=True)
     tabs, uploads = [ben.context.new_page() for _ in range(2)], hold(ben, "**/contents/*")
     for tab in tabs:
@@ -78,6 +78,20 @@ def test_other_tabs_finish_the_upload_of_a_closed_one(phones: Phones, hall: Runn
         check_plans(tab)
         expect(tab.locator(".unsent")).to_have_count(0)
         expect(tab.locator(".msg")).to_have_count(1)
+
+    # A file that hangs holds up no message, not even one that is tried again. Any tab can end its upload.
+    sender, other = tabs
+    uploads = hold(sender, "**/contents/*")
+    write_message(sender, address, "The wrong file.")
+    take(sender, uploads)
+    intercept_next(other, "**/draft", lambda route: route.abort())
+    send_message(other, "We meet at six.")
+    expect(other.locator("#talk")).to_contain_text("We meet at six.")
+    with sender.expect_event("requestfailed", lambda request: request.method == "PUT"):
+        other.locator(".unsent", has_text="The wrong file.").get_by_role("button", name="Do not send the rest").click()
+    nothing_waits(other)
+    expect(other.locator("#talk")).to_contain_text("not arrived")
+    assert uploads == []
 
 
 @pytest.mark.parametrize("first", ["proposal.open", "proposal.amend", "ballot.open"])
@@ -144,6 +158,13 @@ def test_refused_file_stays_until_it_is_sent_again(phones: Phones, hall: Running
     write_message(ben, hall.proposes(ADA, "A porch lamp", "Of brass."), "Like this.")
     expect(ben.locator(".unsent")).to_contain_text("Sending has failed. No space.")
     assert find_barriers(ben) == []
+    address = ben.url
+    ben.get_by_label("Your comment").fill("Or of tin")
+    ben.goto(f"{hall.path}/me")
+    ben.get_by_role("button", name="Sign out").click()
+    expect(ben.get_by_role("dialog").get_by_role("listitem")).to_have_text(["plan.txt", "Or of tin"])
+    ben.get_by_role("dialog").get_by_role("button", name="Back").click()
+    ben.goto(address)
     ben.locator(".unsent").get_by_role("button", name="Send", exact=True).click()
     check_plans(ben)
     expect(ben.locator(".msg")).to_have_count(1)

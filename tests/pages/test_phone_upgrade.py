@@ -6,17 +6,20 @@ import signal
 import pytest
 from playwright.sync_api import expect
 
-from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, extract_release
+from tests.network.earlier_releases import ROOT, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES, extract_release
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
 from tests.pages.test_offline import restart_node, wait_until_cached
+from tests.pages.test_outbox import count_operations
+from tests.pages.test_vote_queue import no_vote_waits
 from tests.pages.test_voting import cast_of
 from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
 
 
-def test_key_draft_and_queued_vote_and_comment_outlast_an_upgrade(browser, tmp_path):
-    program = extract_release(WITHOUT_OUTBOX, tmp_path / "program")
+@pytest.mark.parametrize("release", [WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES])
+def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, release):
+    program = extract_release(release, tmp_path / "program")
     with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:
         vote, proposal = hall.asks("Do we heat with wood?"), hall.proposes(CLEO, "A bell", "For the door.")
         ben = phones.new(service_workers="allow")
@@ -29,9 +32,11 @@ def test_key_draft_and_queued_vote_and_comment_outlast_an_upgrade(browser, tmp_p
         expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
 
         hall.node.end(signal.SIGTERM)
-        ben.get_by_text("Yes", exact=True).click()
-        ben.get_by_role("button", name="Vote", exact=True).click()
-        expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+        for answer in ("No", "Yes"):
+            ben.get_by_role("radio", name=answer, exact=True).check()
+            ben.get_by_role("button", name="Vote", exact=True).click()
+            expect(ben.locator("#keeps")).to_have_text(answer)
+            ben.locator("#rethink").click()
         ben.goto(proposal)
         ben.locator("#word").fill("Of brass.")
         ben.locator("#composer").get_by_role("button", name="Send").click()
@@ -47,6 +52,7 @@ def test_key_draft_and_queued_vote_and_comment_outlast_an_upgrade(browser, tmp_p
         expect(ben.locator(f'script[src^="{static}"]')).to_have_count(0)
         expect(ben.locator("#talk .msg", has_text="Of brass.")).to_have_count(1)
         expect(ben.locator("#word")).to_have_value("And not too loud")
-        ben.goto(vote)
-        expect(ben.get_by_role("heading", name="You have voted.")).to_be_visible()
-        assert cast_of(hall, vote, "Ben")["choice"] == "yes"
+        no_vote_waits(ben)
+        cast = cast_of(hall, vote, "Ben")
+        assert (cast["choice"], cast["revision"]) == ("yes", 1)
+        assert count_operations(hall, "ballot.cast").total() == 2

@@ -57,6 +57,10 @@ async function persist(key, text) {
 
 export const write = (owner, draft) => saveDraft(createKey(placeOf(owner, draft)), draft);
 
+// Return the first changed text of each of an author's drafts.
+export const listDraftTexts = async (owner) =>
+  ((await enqueue(() => listEntries(`${PREFIX}${hex(owner.publicKey)} `))) ?? []).map(([, draft]) => listChanged(draft).find(([, value]) => value.trim())?.[1]).filter(Boolean);
+
 // Delete the draft that is in a form.
 export function said(owner, form) {
   const place = fields(form).length && placeOf(owner, written(form)), key = openKeys.get(place);
