@@ -33,12 +33,13 @@ async function signPlan(signer, plan, effect, reason, address) {
   if (!plan.effect && !motions.length) throw new Refused("decided-before", "The council has already decided this in a vote.");
   if (plan.effect || plan.assent.length) await checkSay(signer, motions);
 
-  for (const id of plan.back) await signer.sign("motion.withdraw", { assent: id });
+  const needs = plan.after ?? [];
+  for (const id of plan.back) await signer.sign("motion.withdraw", { assent: id }, { needs });
   if (plan.effect) {
     if (address) await signer.sign("comment.write", { on: signer.council, text: address });
-    return signer.sign("motion.move", { effect, reason: text }, { needs: plan.needs });
+    return signer.sign("motion.move", { effect, reason: text }, { needs: [...plan.needs, ...needs] });
   }
-  for (const motion of plan.assent) await signer.sign("motion.assent", { motion });
+  for (const motion of plan.assent) await signer.sign("motion.assent", { motion }, { needs });
   const isNewReason = text && motions.every((motion) => motion.reason !== text);
   if (plan.assent.length && isNewReason) await signer.sign("comment.write", { on: plan.motions[0], text });
   const decided = motions.length > 1 && (await fetchMotions()).find(({ state }) => state === "effective" || state === "waiting");

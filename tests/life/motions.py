@@ -183,7 +183,12 @@ def rules(c: Commune, who: str, _: bytes, how: int) -> bytes:
 class MotionsFeature(Feature):
     """The simulated proposals, motions and requests to join: members write them, agree, object and withdraw."""
 
-    of = ("node.api.pending.proposals", "node.api.pending.motions", "node.api.pending.join_requests")
+    of = (
+        "node.api.pending.proposals",
+        "node.api.pending.motions",
+        "node.api.pending.join_requests",
+        "node.api.pending.unclear_assents",
+    )
     usual = (
         "Ada propose; Ben agree 1; Ada change 1; Ben agree 1; Cyd agree 1",
         "Ada invite; Ben agree 1; Cyd agree 1; Dov agree 1",

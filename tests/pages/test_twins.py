@@ -27,13 +27,27 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
     cook = {"kind": "office", "office": "Cook", "members": [world.council.id]}
     world.move(BO, cook)
     twin = world.say(CLEO, "motion.move", {"effect": cook, "reason": 0}, texts=("Her soup is good.",))
+    world.say(CLEO, "motion.withdraw", {"assent": twin}, (twin,))
+    text = world.proposal(BO)
+    adoption = world.move(BO, {"kind": "adopt", "proposal": text, "version": text}, (text,))
+    assent = world.assent(CLEO, adoption)
+    world.say(CLEO, "motion.withdraw", {"assent": assent}, (assent,))
+    world.clock -= 120_000
+    for motion in (twin, adoption):  # Older agreements arrive from a copy of her key that was offline.
+        world.assent(CLEO, motion, deps=(motion,))
+    world.clock += 120_000
     rekey = decide(world, PEOPLE[1:], build_rekey(world, ANA, 2))
     for name in ("Finn", "Gül"):
         request_to_join(world, Person(name, 1))
 
     with run_hall(tmp_path / "home", others=[world], warm=real_time_moot) as hall, Phones(browser, hall.url) as phones:
         cleo, place = phones.of(CLEO, council="Oak House"), hall.place(world)
-        cleo.goto(f"{place}/m/{format_operation_id(twin)}")
+        for page, id, answer in (("p", text, "Withdraw my agreement"), ("m", twin, "I still agree")):
+            cleo.goto(f"{place}/{page}/{format_operation_id(id)}")
+            expect(cleo.locator("#last-answer")).to_contain_text("For now, your agreement counts.")
+            assert find_barriers(cleo) == []
+            press_button(cleo, answer)
+            expect(cleo.locator("#last-answer")).to_have_count(0)
         expect(cleo.get_by_text("Bo and Cleo asked for the same thing, and are counted together.")).to_be_visible()
         assert find_barriers(cleo) == []
         press_button(cleo, "Withdraw my agreement")

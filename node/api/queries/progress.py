@@ -17,11 +17,13 @@ from node.api.queries.discussion.alternatives import Wording
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.federation.endorsements import get_endorsement
 from node.api.queries.ineffective_operations import reason_without_effect
+from node.api.queries.motions.assent_fate import find_item_fate
+from node.api.queries.motions.assent_lines import describe_assent_fate
 from node.api.queries.motions.decision_status import find_end_reason
 from node.api.queries.motions.motions import build_motion_answer
 from node.api.queries.motions.obsolete_motions import find_obsolete_reason, is_already_done
 from node.api.queries.motions.twins import group_twins
-from node.api.schemas.log import ProgressAnswer
+from node.api.schemas.log import LastAssent, ProgressAnswer
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -36,8 +38,21 @@ _UNRECORDED: Final = ProgressAnswer.pending("The tellers have not recorded this 
 _UNENDORSED: Final = ProgressAnswer.pending("This is decided, but the member councils have not endorsed it yet.")
 
 
-def build_progress(service: CouncilSource, council: Council, id: bytes) -> ProgressAnswer:
-    """Return whether the operation `id` has reached its goal, still can, or has failed."""
+def build_progress(service: CouncilSource, council: Council, id: bytes, member: bytes | None = None) -> ProgressAnswer:
+    """Return whether the operation `id` has reached its goal, still can, or has failed.
+
+    member: the membership whose assent gives the fate; by default the signer's.
+    """
+    progress, member = _follow_operation(service, council, id), member or council.membership_of(id)
+    if member is None or (found := find_item_fate(service, council, id, member)) is None:
+        return progress
+    words = describe_assent_fate(service, council, found, PeopleNames(service, council).language)
+    agrees = found.last[0].agrees and found.fate != "crossed"
+    answer = LastAssent(format_operation_id(found.last[0].motion), agrees, found.is_asked, words)
+    return replace(progress, fate=found.fate, answer=answer)
+
+
+def _follow_operation(service: CouncilSource, council: Council, id: bytes) -> ProgressAnswer:
     envelope = service.find_envelope(council.id, id)
     if envelope is None or id not in council.dag.rows:
         return ProgressAnswer.pending(f"This node has no operation {format_operation_id(id)} in this council's log.")
@@ -46,7 +61,7 @@ def build_progress(service: CouncilSource, council: Council, id: bytes) -> Progr
     if is_valid and kind in ("ballot.cast", "proxy.cast"):
         return build_vote_progress(service, council, council.box.ballots[body["ballot"]], id)
     if is_valid and kind == "motion.assent":
-        return build_progress(service, council, body["motion"])
+        return _follow_operation(service, council, body["motion"])
     if (reason := reason_without_effect(service, council, id)) is not None:
         return ProgressAnswer.failed("without-effect", f"This was recorded, but has no effect: {reason}")
     if id in council.box.ballots:

@@ -213,14 +213,20 @@ def one(local: NodeDependency, council: FromPath[str], operation: FromPath[str])
 
 
 @get("/v1/councils/{council:str}/operations/{operation:str}/progress", sync_to_thread=False)
-def progress(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> ProgressAnswer:
+def progress(
+    local: NodeDependency, council: FromPath[str], operation: FromPath[str], membership: FromQuery[str | None] = None
+) -> ProgressAnswer:
     """Say whether an operation has done what it was signed for, still can, or has failed.
 
     A vote or an instruction is done when enough tellers of the ballot have confirmed it, and a ballot when its result
     is final. A motion, a version of a text, a request to join or a departure is done when it is in force. An operation
     that is not on this node is pending. Ask again after each event of any council.
+
+    membership: the member whose `fate` to give for a motion, a version, a request to join or the id of a common
+        council's ballot. The default is the operation's signer.
     """
-    return build_progress(local.service, local.get_council(council), parse_operation_id(operation))
+    member = None if membership is None else parse_operation_id(membership)
+    return build_progress(local.service, local.get_council(council), parse_operation_id(operation), member)
 
 
 @get("/v1/councils/{council:str}/operations/{operation:str}/envelope", sync_to_thread=False, media_type=CBOR)

@@ -177,7 +177,10 @@ class AgreeingAnswer(Answer, frozen=True):
     motions: list[str]
     """All motions for the same change, the one with the most support first."""
     assent: list[str]
-    """The open motions to agree to: those to which the member has not agreed yet, or that need one more signature."""
+    """The open motions to agree to: those to which the member has not agreed yet, or that need one more signature.
+
+    A member whose answers have crossed agrees again.
+    """
     effect: dict[str, Any] | None
     """The change that the member proposes in a new motion if none is open, as in `MotionAnswer`."""
     needs: list[str]
@@ -193,6 +196,10 @@ class AgreeingAnswer(Answer, frozen=True):
     """The version of a proposal to which the member would agree; null if this is not about a proposal."""
     choices: list[str] = msgspec.field(default_factory=list)
     """For a new motion that upgrades a group's rules: the open choices of people to withdraw by `council.uninvite`."""
+    after: list[str] = msgspec.field(default_factory=list)
+    """The member's last answers. Each new operation names them in its `needs`, to show that it is later."""
+    crossed: list[str] = msgspec.field(default_factory=list)
+    """Agreements from the member's other devices to withdraw together with `given`, which may be empty."""
 
 
 class FileAnswer(Answer, frozen=True):

@@ -38,6 +38,9 @@ _READ_KINDS: Final = (
     "instruct",
     "endorse",
     "question",
+    "agree-again",
+    "endorse-again",
+    "instruct-again",
 )
 """The kinds of cards on which members first read a text or a question, and then answer it.
 

@@ -41,7 +41,8 @@ def list_requested_instructions(
     return sorted(answers, key=lambda answer: (not answer.decided, -answer.yes, answer.id))
 
 
-def _describe_effect(service: CouncilSource, effect: Instruct) -> str:
+def describe_instruct_effect(service: CouncilSource, effect: Instruct) -> str:
+    """Return the vote that an instruction prescribes, in English."""
     parent = service.councils.get(effect.parent)
     ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
@@ -64,7 +65,7 @@ def _list_from_motions(
                 yield WordAnswer(
                     sort="motion",
                     id=format_operation_id(fact.id),
-                    words=_describe_effect(service, effect),
+                    words=describe_instruct_effect(service, effect),
                     yes=len(supporters),
                     needed=needed,
                     decided=decided,
@@ -105,7 +106,7 @@ def _list_from_ballots(
         yield WordAnswer(
             sort="ballot",
             id=format_operation_id(own_ballot.id),
-            words=_describe_effect(service, effect),
+            words=describe_instruct_effect(service, effect),
             yes=int(answers.get("yes") or answers.get("agree") or 0),
             needed=own_ballot.charter.ballots.quorum.needed(len(own_ballot.roll)),
             decided=is_decision_in_force(council, own_ballot),

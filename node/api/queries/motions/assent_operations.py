@@ -19,6 +19,7 @@ from node.api.queries.discussion.proposal_status import (
     is_reserved,
 )
 from node.api.queries.federation.parent_membership import find_prior_join_motion
+from node.api.queries.motions.later_answers import follow_last_answers
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas import AgreeingAnswer
 from node.councils.visitor_view import CouncilSource
@@ -228,7 +229,7 @@ def _build_plan(
         id: [assent for assent in count.assents if council.membership_of(assent) == me] for id, count in counts.items()
     }
     ranked = sorted(motions, key=lambda motion: -len(counts[motion.id].yes) if motion.id in counts else 0)
-    return AgreeingAnswer(
+    plan = AgreeingAnswer(
         motions=[format_operation_id(motion.id) for motion in ranked],
         assent=[
             format_operation_id(id)
@@ -246,3 +247,4 @@ def _build_plan(
             for assent in assents
         ],
     )
+    return follow_last_answers(council, plan, me)

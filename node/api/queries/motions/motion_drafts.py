@@ -6,6 +6,8 @@ from node.api.messages.federation.referrals import list_referrals
 from node.api.messages.json_data import effect_data, get_spelling, is_same_effect
 from node.api.queries.federation.instructions import list_instruction_motions, own_instruction
 from node.api.queries.members.invitations import list_choices_to_withdraw
+from node.api.queries.motions.assent_history import group_instructions
+from node.api.queries.motions.later_answers import follow_last_answers
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
 from node.api.queries.motions.twins import group_twins, list_own_assents
 from node.api.schemas import AgreeingAnswer
@@ -28,6 +30,11 @@ def build_motion_plan(council: Council, effect: Effect, me: bytes, now: int = 0)
 
     now: the time in ms, to leave out motions that have expired.
     """
+    rivals = group_instructions(council).get((effect.parent, effect.ballot), []) if isinstance(effect, Instruct) else []
+    return follow_last_answers(council, _list_missing_steps(council, effect, me, now), me, rivals)
+
+
+def _list_missing_steps(council: Council, effect: Effect, me: bytes, now: int) -> AgreeingAnswer:
     wanted = effect_data(effect.data())
     rivals = list_instruction_motions(council, effect.ballot) if isinstance(effect, Instruct) else []
     own = [id for one in rivals if not _is_same(one.effect, effect) for id in list_own_assents(council, one, me)]
@@ -113,4 +120,4 @@ def build_instruction_plan(
     if (error := check_choice(ballot.body.question, choice)) is not None:
         raise Refused(error.rule, error.message)
     plan = build_motion_plan(council, Instruct(parent.id, ballot.id, [(1, 1, choice)], why=why), me)
-    return TellingAnswer(plan.assent, plan.effect, plan.back)
+    return TellingAnswer(plan.assent, plan.effect, plan.back, plan.after)

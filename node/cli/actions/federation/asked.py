@@ -8,6 +8,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
+from node.cli.actions.motions.last_answer import show_last_answer
 from node.cli.terminal.formatting import format_time, indent, one_line, print_wrapped, short_id
 from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
@@ -41,10 +42,11 @@ def fetch_voted_rules(client: Client, council: str, ballot: BallotAnswer) -> lis
     return [] if item is None else [indent(line) for line in item.changes]
 
 
-def show_asked(answer: AskedItem, council: str, client: Client | None = None) -> None:
+def show_asked(answer: AskedItem, council: str, client: Client | None = None, me: str | None = None) -> None:
     """Print an item from above for a member of the council with the id `council`.
 
     client: the node to ask for what only a terminal shows, such as the stages.
+    me: the reader's membership.
     """
     name, label = (
         one_line(answer.council_name, 80),
@@ -81,6 +83,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None) ->
         print_wrapped(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
     if client and answer.instruction:
         show_instruction_reason(client, council, answer.id)
+    if client and answer.asks:
+        show_last_answer(client, council, answer.id, me, is_assent=False)
     print_wrapped(["", f"To comment: moot comment {label} --text TEXT"])
     print_wrapped([f"Add --pass to tell {name} too."] if answer.can_pass else [])
     if answer.asks and answer.open and endorsement:

@@ -13,6 +13,7 @@ from node.api.queries.federation.requested_instructions import list_requested_in
 from node.api.schemas.ballots import BallotAnswer, VoterAnswer
 from node.api.schemas.mandates import WordAnswer
 from node.i18n.languages import Language
+from node.web.components.motions.last_answer import build_answer_line
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import parse_operation_id
@@ -47,12 +48,14 @@ def build_decision_path(
         (choice for choice in proposed if choice.own), None
     )
     adopted = next((choice for choice in proposed if choice.decided), None)
-    steps = [
-        PathStep(
-            _describe_own_instruction(own_choice, language),
-            None if own_choice is None else _get_item_path(visit, own_choice),
-        )
-    ]
+    line = build_answer_line(visit, parse_operation_id(ballot.ballot))
+    if line is not None and (line.is_shown or own_choice is None):
+        own_words = line.words
+    elif own_choice is None and any(_has_voted(visit, choice) for choice in proposed):
+        own_words = language.gettext("You took part in our vote on this.")
+    else:
+        own_words = _describe_own_instruction(own_choice, language)
+    steps = [PathStep(own_words, None if own_choice is None else _get_item_path(visit, own_choice))]
     if seat is not None and seat.seat is not None:
         address = f"{visit.path}/federation/{parent}/delegate" if adopted is None else _get_item_path(visit, adopted)
         steps.append(PathStep(words.describe_seat_vote(seat.seat, language), address))
@@ -68,6 +71,10 @@ def build_decision_path(
     ]
 
 
+def _has_voted(visit: Visit, item: WordAnswer) -> bool:
+    return item.sort == "ballot" and bool(visit.council.box.ballots[parse_operation_id(item.id)].own(visit.me))
+
+
 def _get_item_path(visit: Visit, item: WordAnswer) -> str:
     return f"{visit.path}/{'b' if item.sort == 'ballot' else 'm'}/{item.id}"
 
@@ -78,7 +85,7 @@ def _describe_own_instruction(own_choice: WordAnswer | None, language: Language)
     own_choice: the proposed choice that the reader answered; None if they answered none.
     """
     if own_choice is None:
-        return language.gettext("You did not answer.")
+        return language.gettext("You did not answer here.")
     choice_text = translate_choice(own_choice.words, language)
     if own_choice.own != "yes":
         return language.gettext("You did not want us to say: %(what)s.", what=choice_text)

@@ -4,7 +4,7 @@ import { operationText, parseOperation, unhex } from "../base/ids.js";
 import { findMotion, listOwnAgreements } from "./own_agreements.js";
 import { gettext } from "../base/phone_words.js";
 import { findRecord } from "../copy/signed_records.js";
-import { checkPlan, findSubject } from "./signing_plans.js";
+import { checkPlan, findSubject, placeAfter } from "./signing_plans.js";
 import { call, checkAll, sayAll } from "../sending/submit_operation.js";
 
 const ID_FIELDS = ["proposal", "replaces", "request", "version"];
@@ -18,7 +18,7 @@ const isWithdrawal = ([kind]) => kind === "motion.withdraw";
 // matter: the subject that the text's author chose for it, or that the page shows. Without one, the text must have none.
 async function planAgreement({ path, council }, { what, holds = null, voter = null, matter }) {
   matter ??= "";
-  const { assent, effect, needs, back } = await call(`${path}/agree/${what}`, { holds, voter, matter });
+  const { assent, effect, needs, back, after } = await call(`${path}/agree/${what}`, { holds, voter, matter });
   const steps = [
     ...back.map(toWithdrawal),
     ...assent.map((motion) => ["motion.assent", { motion: parseOperation(motion) }, { needs: [motion] }]),
@@ -27,7 +27,7 @@ async function planAgreement({ path, council }, { what, holds = null, voter = nu
   if (effect) steps.push(["motion.move", { effect: Object.fromEntries(moved) }, { needs }]);
   const subject = await findSubject(council, what), terms = { ...(holds !== null && { replaces: holds && parseOperation(holds) }), matter };
   await checkPlan(council, steps, subject.version && operationText(subject.version) === what ? { ...subject, ...terms } : subject);
-  return steps;
+  return placeAfter(steps, after);
 }
 
 // about.what: one id, or those of several equal texts, which are signed together: the first may decide the matter.
@@ -65,11 +65,12 @@ export async function gather(context, { requests }) {
 // Return the operations that withdraw the agreements which the hall lists, and those which this phone remembers.
 // what: one id or several, for example if the person also agreed with an earlier text.
 async function planWithdrawal({ path, council, device }, { what, holds = null }) {
-  const ids = what.split(" ").filter(Boolean), given = [], find = (id) => findRecord(council, id);
+  const ids = what.split(" ").filter(Boolean), given = [], after = new Map(), find = (id) => findRecord(council, id);
   for (const id of ids) {
-    const plan = await call(`${path}/agree/${id}`, { holds });
-    await checkPlan(council, plan.given.map(toWithdrawal), await findSubject(council, id));
-    given.push(...plan.given);
+    const plan = await call(`${path}/agree/${id}`, { holds }), listed = [...plan.given, ...(plan.crossed ?? [])];
+    await checkPlan(council, listed.map(toWithdrawal), await findSubject(council, id));
+    given.push(...listed);
+    for (const assent of listed) after.set(assent, plan.after);
   }
   async function listSubjects(agreement) {
     const { id, body: { effect } } = await findMotion(agreement, find);
@@ -80,7 +81,7 @@ async function planWithdrawal({ path, council, device }, { what, holds = null })
   // A restored hall may have lost a motion, which must not prevent the withdrawal from another.
   const subjects = await Promise.allSettled(own.map(listSubjects));
   const known = own.filter((_, index) => subjects[index].value?.some((id) => ids.includes(id))).map(({ id }) => operationText(unhex(id)));
-  return [...new Set([...given, ...known])].map(toWithdrawal);
+  return [...new Set([...given, ...known])].flatMap((id) => placeAfter([toWithdrawal(id)], after.get(id)));
 }
 
 export async function disagree(context, about) {

@@ -34,5 +34,8 @@ export async function checkPlan(council, steps, subject) {
   }
 }
 
+// Make each step build on the member's last answers, so that it cannot cross them.
+export const placeAfter = (steps, after = []) => steps.map(([kind, body, { needs = [] } = {}]) => [kind, body, { needs: [...new Set([...needs, ...after])] }]);
+
 // Throw unless a motion that the hall has named has the fields of `subject`.
 export const checkMotion = (council, motion, subject) => checkPlan(council, [["motion.assent", { motion: parseOperation(motion) }]], subject);

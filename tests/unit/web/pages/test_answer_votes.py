@@ -105,6 +105,20 @@ async def test_a_press_only_agrees_if_no_ballot_fits(tmp_path, obstacle):
         assert ("also starts a vote" in await read_cards(hall, asked.home.people[0])) == (obstacle == "abstain")
 
 
+async def test_one_press_settles_votes_that_crossed(tmp_path):
+    asked = AskedCommunes(6)
+    ballot, world, who = asked.open(), asked.home.world, asked.home.people[0]
+    asked.run_until(1)
+    for choice in ("no", "yes"):
+        world.clock += 1000
+        world.say(who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, deps=(ballot,))
+    world.move(who, asked.build_answer("yes"))
+    async with open_hall(tmp_path, asked.home, asked.valley) as hall:
+        assert "Your devices voted differently." in await read_cards(hall, who)
+        await press(hall, asked, [who])
+        assert "Your devices voted differently." not in await read_cards(hall, who)
+
+
 async def test_one_member_cannot_block_the_ballot_or_hide_another(tmp_path):
     asked = AskedCommunes(6)
     withdrawn = asked.open()

@@ -1,0 +1,21 @@
+"""Print what has become of a member's last answer to a motion, a text or a federation's question."""
+
+from node.api.schemas.log import ProgressAnswer
+from node.cli.terminal.formatting import clean_text, print_wrapped, short_id
+from node.client import Client
+
+
+def show_last_answer(client: Client, council: str, id: str, me: str | None, *, is_assent: bool = True) -> None:
+    """Print the line of the member `me` about an item, unless her assent simply counts or she gave no answer.
+
+    is_assent: False for a federation's question, whose line is always printed.
+    """
+    if me is None:
+        return
+    progress = client.get(f"/v1/councils/{council}/operations/{id}/progress", ProgressAnswer, membership=me)
+    if progress.answer is None or (is_assent and progress.fate in ("confirmed", "counted", "lapsed")):
+        return
+    print_wrapped(["", clean_text(progress.answer.words)], bold=True)
+    if is_assent and progress.answer.asked:
+        command = f"moot assent {short_id(progress.answer.motion)}"
+        print_wrapped([f"  To agree: {command}", f"  To withdraw: {command} --withdraw"])
