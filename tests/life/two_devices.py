@@ -54,6 +54,8 @@ class TwoDevices:
             c._merge(self.offline.pop(key))
         elif verb == "clock":
             self.clocks[key] = int(word) * 60_000
+        elif verb == "away":
+            c.say(name, "member.absent", {})
         elif verb == "asleep":
             c.asleep = int(word)
         elif verb == "lost" and name not in self.lost:

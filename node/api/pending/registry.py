@@ -57,6 +57,8 @@ class _CachedItems(NamedTuple):
     by_sort: dict[str, list[int]]
     by_id: dict[str, list[int]]
     told: dict[tuple[int, int], TurnAnswer]
+    notes: dict[Membership, tuple[int, list[AnswerNote]]]
+    """The notes that were read so far, each with the time until which they are valid."""
 
 
 class OpenRequests(NamedTuple):
@@ -172,14 +174,21 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
             elif requests:
                 asking.append(index)
         cached = by_key[key] = _CachedItems(
-            size, snapshot.now, snapshot.valid_until, items, sorted(fresh), asking, dict(by_kind), dict(by_id), {}
+            size, snapshot.now, snapshot.valid_until, items, sorted(fresh), asking, dict(by_kind), dict(by_id), {}, {}
         )
     return cached
 
 
-def list_answer_notes(service: CouncilSource, council: Council, me: Membership) -> list[AnswerNote]:
+def list_answer_notes(
+    service: CouncilSource, council: Council, me: Membership, zone: tzinfo | None = None
+) -> list[AnswerNote]:
     """List what a member should know about her own answers, although she is not asked to answer again."""
-    return list(_collect(CouncilSnapshot(service, council, me=me), "list_notes"))
+    cached = _load_items(service, council, zone).notes
+    if me not in cached or cached[me][0] <= service.clock():
+        snapshot = CouncilSnapshot(service, council, zone, me)
+        notes = _collect(snapshot, "list_notes")
+        cached[me] = snapshot.valid_until, notes
+    return cached[me][1]
 
 
 def list_responsibilities(

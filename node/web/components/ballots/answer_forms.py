@@ -14,7 +14,9 @@ from node.api.queries.ballots import ballots
 from node.api.queries.discussion.alternatives import Wording
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.federation.seats import is_common_council
+from node.api.schemas.ballots import BallotAnswer
 from node.hooks import AnswerForm
+from node.i18n.languages import Language
 from node.texts.invisible import reveal_controls
 from node.web.components.ballots.voted_texts import can_vote_yes, describe_voted_change
 from node.web.components.discussion.carried_change import build_carried_change, find_successor
@@ -99,9 +101,22 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
         "it": details,
         "voices": list_voices(visit, ballot.id),
         "said": None if own_cast is None else format_choice(details.question, own_cast.choice, reader.language),
-        "answers": [(answer, reader.language.gettext(ANSWER_LABELS[answer])) for answer in details.question.answers],
+        "answers": _list_answers(details, reader.language),
     }
     return AnswerForm("answer_ballot.html", context, details.title, details.deadline)
+
+
+def _list_answers(ballot: BallotAnswer, language: Language) -> list[tuple[str, str, str]]:
+    """Return `(choice, its words, label)` for each button. Crossed answers get the only two. ballot: for one voter."""
+    words = {answer: language.gettext(ANSWER_LABELS[answer]) for answer in ballot.question.answers}
+    last = ballot.votes[0].last if ballot.votes else None
+    if last is None or last.fate != "crossed":
+        return [(answer, text, text) for answer, text in words.items()]
+    kept, other = words[last.standing_choice], words[last.choice]
+    return [
+        (last.standing_choice, kept, language.gettext("Keep “%(answer)s”", answer=kept)),
+        (last.choice, other, language.gettext("Vote “%(answer)s”", answer=other)),
+    ]
 
 
 def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> AnswerForm | None:
