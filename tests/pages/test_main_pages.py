@@ -140,6 +140,8 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     has_stored_key = "async (half) => (await (await import(STATIC + '/browser_storage.js')).names()).some((name) => name.startsWith(half))"
     phone.wait_for_function(has_stored_key, arg="draft ")
     phone.get_by_role("button", name="Sign out").click()
+    expect(phone.get_by_role("dialog")).to_contain_text("Ring")
+    phone.get_by_role("button", name="Sign out anyway").click()
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
     phone.reload()
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
