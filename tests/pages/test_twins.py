@@ -42,7 +42,7 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
 
     with run_hall(tmp_path / "home", others=[world], warm=real_time_moot) as hall, Phones(browser, hall.url) as phones:
         cleo, place = phones.of(CLEO, council="Oak House"), hall.place(world)
-        for page, id, answer in (("p", text, "Withdraw my agreement"), ("m", twin, "I still agree")):
+        for page, id, answer in (("m", twin, "I still agree"), ("p", text, "Withdraw my agreement")):
             cleo.goto(f"{place}/{page}/{format_operation_id(id)}")
             expect(cleo.locator("#last-answer")).to_contain_text("For now, your agreement counts.")
             assert find_barriers(cleo) == []

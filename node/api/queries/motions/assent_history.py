@@ -133,12 +133,11 @@ def list_changed_answers(council: Council) -> list[tuple[bytes, bytes]]:
 
     Only members who withdrew, or signed for two instructions, are examined, so that the others cost next to nothing.
     """
-    decided, withdrawn = dict(_list_recent_decisions(council)), council.fold.withdrawals.keys()
-    twins = (twin for id in decided for twin in group_twins(council).list_group(id))
+    decided, withdrawn, groups = dict(_list_recent_decisions(council)), council.fold.withdrawals, group_twins(council)
     changed, first = dict[tuple[bytes, bytes | None], bytes](), dict[tuple[bytes, bytes | None], bytes]()
-    for motion in sorted({*council.pending().motions, *twins}, key=lambda id: (council.motions[id].epoch, id)):
+    for motion in (*(twin for id in reversed(decided) for twin in groups.list_group(id)), *council.pending().motions):
         assents = council.fold.list_assents(motion)
-        members = [council.membership_of(id) for id in withdrawn & assents]
+        members = [council.membership_of(id) for id in assents if id in withdrawn]
         if isinstance(effect := get_effect(council, motion), Instruct):
             signers = map(council.membership_of, assents)
             members += [who for who in signers if first.setdefault((effect.ballot, who), motion) != motion]
@@ -150,6 +149,8 @@ def list_changed_answers(council: Council) -> list[tuple[bytes, bytes]]:
         assert member is not None
         answers = list_answers(council, list_question_motions(council, motion), member)
         used = [*select_standing(council, answers), *(one for one in answers if one.id in counted)]
+        if len(answers) == 2 and not (used or answers[1].agrees):
+            continue  # The usual case: one assent, which she withdrew in time.
         if len({one.value for one in (*select_last(council, answers), *used)}) > 1:
             found.append((motion, member))
     return sorted(found)
