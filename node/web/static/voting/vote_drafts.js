@@ -52,8 +52,10 @@ export async function placeDraft(device, { council, ballot, vote, kind }, offere
 /** @type {(offered: { given?: string, replaces?: string, needs?: string[] }) => unknown[]} */
 const listNeeds = ({ given, replaces, needs = [] }) => [given, replaces, ...needs].filter(Boolean);
 
-// How long the hall has for a draft if the phone has an earlier one, and for anything else.
-const FALLBACK_SECONDS = 2, PLACE_SECONDS = 30;
+// How long the hall has for a draft if the phone has an earlier one, and for anything else. On a slow connection, the
+// time that this page took is added, since no draft would ever be in time.
+const [pageTiming] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+const FALLBACK_SECONDS = 2 + Math.min(5, Math.floor((pageTiming?.responseEnd ?? 0) / 1000)), PLACE_SECONDS = 30;
 
 // Fetch the data for a vote, since another device may have voted unnoticed. Fall back on earlier data if the hall is slow.
 // address, request: where and how to ask for the draft.
