@@ -115,6 +115,7 @@ def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
         script("waitFor", [instruction, mandate])
         assert python.get(f"/motions/{first}")["yes"] == 0
         delegate.refuses("overridden:", "waitFor", vote)
+        assert delegate("get", f"/operations/{vote}/progress")["fate"] == "instructed"
 
         draft = script("propose", "A ferry", "One boat.")
         script.refuses("unknown-endorsement:", "endorse", draft, "yes")

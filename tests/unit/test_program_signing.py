@@ -121,6 +121,7 @@ def test_a_program_opens_a_ballot_with_the_digest_that_the_api_gave_it_and_votes
     ballot = open_ballot(bot)
     first, second = bot.vote(ballot, "Green"), bot.vote(ballot, ["Green", "Red"], reason="Both are fine.")
     bot.wait_for(second, bot.vote(open_ballot(bot, hidden=True), ["Red"]))
+    assert bot.get(f"/operations/{second}/progress")["fate"] == "confirmed"
     fields = bot.get(f"/operations/{second}")["fields"]
     assert (fields["choice"], fields["reason"]) == ([0, 1], "Both are fine.")
     with pytest.raises(Refused, match="has replaced"):

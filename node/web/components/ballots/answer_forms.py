@@ -97,6 +97,8 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     ):
         return None
     own_cast = next((vote.cast for vote in details.votes if vote.voter.membership == reader.me), None)
+    if own_cast is not None and own_cast.fate == "crossed" and own_cast.reason:
+        return None  # Only the buttons on its own page keep the reason.
     context = {
         "it": details,
         "voices": list_voices(visit, ballot.id),
