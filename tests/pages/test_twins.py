@@ -22,8 +22,6 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
     world = World(ANA, build_owners_charter("Oak House"), clock=time.time_ns() // 1_000_000 - 3_600_000, named=True)
     for number, who in enumerate(PEOPLE[1:], 1):
         admit_member(world, who, PEOPLE[:number])
-    decide(world, PEOPLE, build_shares(world, (ANA, 600)))
-    world.epoch()
     cook = {"kind": "office", "office": "Cook", "members": [world.council.id]}
     world.move(BO, cook)
     twin = world.say(CLEO, "motion.move", {"effect": cook, "reason": 0}, texts=("Her soup is good.",))
@@ -32,6 +30,8 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
     adoption = world.move(BO, {"kind": "adopt", "proposal": text, "version": text}, (text,))
     assent = world.assent(CLEO, adoption)
     world.say(CLEO, "motion.withdraw", {"assent": assent}, (assent,))
+    decide(world, PEOPLE, build_shares(world, (ANA, 600)))
+    world.epoch()  # Within one epoch, the ids would decide which of her answers stands.
     world.clock -= 120_000
     for motion in (twin, adoption):  # Older agreements arrive from a copy of her key that was offline.
         world.assent(CLEO, motion, deps=(motion,))
@@ -42,7 +42,7 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
 
     with run_hall(tmp_path / "home", others=[world], warm=real_time_moot) as hall, Phones(browser, hall.url) as phones:
         cleo, place = phones.of(CLEO, council="Oak House"), hall.place(world)
-        for page, id, answer in (("m", twin, "I still agree"), ("p", text, "Withdraw my agreement")):
+        for page, id, answer in (("p", text, "Withdraw my agreement"), ("m", twin, "I still agree")):
             cleo.goto(f"{place}/{page}/{format_operation_id(id)}")
             expect(cleo.locator("#last-answer")).to_contain_text("For now, your agreement counts.")
             assert find_barriers(cleo) == []

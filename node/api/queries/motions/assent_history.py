@@ -119,7 +119,8 @@ def _list_recent_decisions(council: Council) -> Iterator[tuple[bytes, Sequence[b
     """Yield the motions that were decided shortly before the latest epoch or since, each with its counted assents."""
     links = council.branch.links
     since = council.time_of(links[-1].operation) - RECENT_MS
-    yield from ((entry["reason"], entry["assents"]) for entry in council.coming_effects() if "assents" in entry)
+    pending = council.pending().motions
+    yield from ((id, council.count(motion).assents) for id, motion in pending.items() if council.passed(id))
     for id, (epoch, entry) in reversed(council.settled.items()):
         if council.time_of(links[epoch].operation) < since:
             return
