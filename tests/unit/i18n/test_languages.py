@@ -124,7 +124,8 @@ def status_texts(language: Language) -> list[str]:
     sentences += [str(status.describe_proposal_status(answer, reader)) for _, answer, *_ in told.PROPOSALS]
     sentences += [str(status.describe_motion_status(answer, reader)) for _, answer, *_ in told.MOTIONS]
     sentences += [status.format_inbox_headline("Nina", number, language) for number in range(3)]
-    sentences += [status.describe_pending_item(answer, reader).words for answer, *_ in told.TURNS]
+    turns = [answer for answer, *_ in told.TURNS if answer.says != "%(words)s"]  # The others arrive translated.
+    sentences += [status.describe_pending_item(answer, reader).words for answer in turns]
     sentences += [status.describe_news(answer, reader) for answer, _ in told.NEWS]
     sentences += [status.describe_ballot_status(told.make_ballot(), reader, kept=True).words]
     return sentences + [status.button_label(deed, language) for deed in status.ACTION_LABELS]

@@ -168,7 +168,7 @@ async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: CouncilOnNode
     await hall.settle()
     fresh = Person("Ben", 1)
     await pass_motion(hall, rekey(hall.world, BEN, fresh), ADA, CLEO)
-    assert list_inbox_kinds(hall, fresh) == ["vote-again"]
+    assert list_inbox_kinds(hall, fresh) == ["orphaned-node", "vote-again"]
     hall.cast(fresh, ballot, "yes", revision=1, replaces=first)
     await hall.settle()
     await hall.end(ballot)
