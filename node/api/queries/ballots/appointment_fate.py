@@ -58,8 +58,9 @@ def describe_last_appointment(last: LastAppointment | None, names: PeopleNames) 
     else:
         problem = language.gettext("Your choice of who votes for you does not count: its device was removed.")
     if last.proxy is None:
-        return f"{problem} {language.gettext('No one votes for you.')}"
-    standing = language.gettext("%(name)s votes for you.", name=names.person(last.proxy).name)
+        standing = language.gettext("No one votes for you.")
+    else:
+        standing = language.gettext("%(name)s votes for you.", name=names.person(last.proxy).name)
     return f"{problem} {standing}"
 
 
