@@ -62,10 +62,7 @@ _PICTURES: Final = (
     ),
     _Picture("proposal", "/proposals", "**An amendment**, with its discussion below it.", steps=(_RULES,)),
     _Picture(
-        "vote",
-        "/proposals",
-        "**A vote by consent** on a changed text.",
-        steps=("text=Can we afford our stove?", "text=Change my vote"),
+        "vote", "/proposals", "**A vote by consent** on a changed text.", steps=("text=Can we afford our stove?",)
     ),
     _Picture("talk", "/proposals", "**A talk** with a picture, a reply and a mention.", steps=(_TALK,)),
     _Picture(

@@ -58,7 +58,7 @@ def call_assembly(ana: Page) -> int:
 def tick(phone: Page, name: str) -> None:
     """Tick one answer in an election, and send it."""
     phone.get_by_role("group", name="Your answer").get_by_label(name).check()
-    phone.locator("form[data-act=answerItem] button").click()
+    phone.locator("form[data-act=answerItems] .send button").click()
     wait_until_idle(phone)
 
 
@@ -99,7 +99,7 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         def send(result: str) -> None:
             assert find_barriers(ana) == []
             press_button(ana, "Vote")
-            expect(ana.get_by_text("5 of 5 have answered.").first).to_be_visible()
+            expect(ana.get_by_text("5 of 5 voted.")).to_be_visible()
             evening.end(evening.running())
             with warm_moot.clock.hurrying():
                 expect(ana.locator("#agenda")).to_contain_text(result)
@@ -122,12 +122,12 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         for who in (BEN, CLEO, DOV):
             phone = evening.of(who)
             tick(phone, "None of them" if who is DOV else "Dov")
-            expect(phone.get_by_text("The hall has your answer.")).to_be_visible()
+            expect(phone.get_by_text("Your answer was received.")).to_be_visible()
         phone.context.set_offline(True)
         tick(phone, "Dov")
-        expect(phone.get_by_text("Your vote has not reached the hall yet")).to_be_visible()
+        expect(phone.get_by_text("Your answer is not sent yet.")).to_be_visible()
         phone.context.set_offline(False)
-        expect(phone.get_by_text("The hall has your answer.")).to_be_visible()
+        expect(phone.get_by_text("Your answer was received.")).to_be_visible()
         own.get_by_role("checkbox", name="Abstention").check()
         evas.get_by_role("checkbox", name="None of them").check()
         send("Dov is elected. Dov: 3 yes, 1 no. 1 abstention")

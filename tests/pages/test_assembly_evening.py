@@ -232,7 +232,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         for group in ("Your answer", REPRESENTED[0].name, REPRESENTED[1].name):
             ben.get_by_role("group", name=group).get_by_role("radio", name="Yes").check()
         press_button(ben, "Vote")
-        expect(ben.get_by_text("3 of 40 have answered.").first).to_be_visible()
+        expect(ben.get_by_text("3 of 40 voted.")).to_be_visible()
         expect(wall.get_by_text("3 of 40 have answered.")).to_be_visible()
         assert [find_barriers(one) for one in (ben, wall, chair)] == [[], [], []]
         evening.answer(votes, rest, "yes")
@@ -244,7 +244,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
             votes = evening.open(chair, *items)
             # Ben ticks an answer and never sends it. The next vote appears all the same.
             ben.get_by_role("region", name=ITEMS[items[-1]]).get_by_role("radio", name="No").first.check()
-            expect(ben.get_by_text("The hall has your answer.")).to_have_count(0)
+            expect(ben.locator("[data-fate=sent], [data-fate=confirmed]")).to_have_count(0)
             evening.answer(votes, rest[:20], "yes")
             evening.answer(votes, rest[20:], "no")
             if items == (3,):

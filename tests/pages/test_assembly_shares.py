@@ -59,11 +59,11 @@ def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Pa
         ana.get_by_role("button", name="Open item 1").click()
         ana.get_by_role("radio", name="Yes").check()
         press_button(ana, "Vote")
-        expect(ana.get_by_text("1 of 2 have answered.").first).to_be_visible()
+        expect(ana.get_by_text("1 of 2 voted.")).to_be_visible()
         ben.goto(ana.url)
         ben.get_by_role("radio", name="No").check()
         press_button(ben, "Vote")
-        expect(ben.get_by_text("2 of 2 have answered.").first).to_be_visible()
+        expect(ben.get_by_text("2 of 2 voted.")).to_be_visible()
         warm_moot.clock.pass_by(130)
         ben.goto(f"{ana.url}/minutes")
         with warm_moot.clock.hurrying():

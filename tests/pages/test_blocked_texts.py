@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall
+from tests.pages.votes import expect_sent
 from tests.vectors.council_histories import decide
 
 pytestmark = pytest.mark.long
@@ -36,7 +37,7 @@ def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(brows
         cleo.get_by_label("I can’t live with it").check()
         cleo.locator("[name=reason]").fill("The bread would be late.")
         cleo.get_by_role("button", name="Vote", exact=True).click()
-        expect(cleo.get_by_text("You have voted.").first).to_be_visible()
+        expect_sent(cleo)
 
         # Proposing the same words would agree to Ada's amendment, and so decide it.
         ben.goto(f"{hall.path}/p/{rule}/change")

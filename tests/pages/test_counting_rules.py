@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, Page, expect
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_adas_node, set_page_hidden
 from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
+from tests.pages.votes import expect_queued, expect_sent
 
 pytestmark = pytest.mark.long
 
@@ -84,7 +85,7 @@ def test_vote_under_each_rule_is_stored_as_entered(
     assert find_barriers(phone) == []
     assert phone.evaluate("document.documentElement.scrollWidth") == 320
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_text(f"You said: {words}.")).to_be_visible()
+    expect_sent(phone, words)
     assert cast_of(hall, address, "Ben")["choice"] == choice
 
 
@@ -109,16 +110,15 @@ def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Runn
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     phone.context.set_offline(True)
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
-    expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
+    expect_queued(phone)
     assert find_barriers(phone) == []
     phone.get_by_role("button", name="Change my vote").click()
     phone.get_by_role("radio", name="No", exact=True).check()
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+    expect_queued(phone)
     assert cast_of(hall, address, "Cleo") is None
     phone.context.set_offline(False)
-    expect(phone.get_by_text("You said: No.")).to_be_visible()
+    expect_sent(phone, "No")
     cast = cast_of(hall, address, "Cleo")
     assert (cast["choice"], cast["revision"]) == ("no", 1)
     phone.get_by_role("link", name="Change my vote").click()
@@ -126,9 +126,9 @@ def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: Runn
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     phone.context.set_offline(True)
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
+    expect_queued(phone)
     phone.context.set_offline(False)
-    expect(phone.get_by_text("You said: Yes.")).to_be_visible()
+    expect_sent(phone, "Yes")
 
 
 def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: RunningHall) -> None:
@@ -140,11 +140,11 @@ def test_open_page_sends_the_vote_once_the_hall_is_back(phones: Phones, hall: Ru
     # The phone is online all the time: only the hall does not answer.
     phone.route("**/*", lambda route: route.abort())
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
+    expect_queued(phone)
     phone.unroute_all()
     set_page_hidden(phone, away=True)
     set_page_hidden(phone, away=False)
-    expect(phone.get_by_text("You said: Yes.")).to_be_visible()
+    expect_sent(phone, "Yes")
 
 
 def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: RunningHall) -> None:
@@ -155,13 +155,13 @@ def test_waiting_vote_is_sent_from_any_page(phones: Phones, hall: RunningHall) -
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     phone.context.set_offline(True)
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
+    expect_queued(phone)
     later = phone.context.new_page()
     phone.close()
     later.context.set_offline(False)
     later.goto(hall.path)
     later.goto(address)
-    expect(later.get_by_text("You said: Yes.")).to_be_visible()
+    expect_sent(later, "Yes")
 
 
 def test_rejected_vote_is_dropped_and_requested_again(phones: Phones, hall: RunningHall) -> None:
@@ -205,7 +205,7 @@ def test_options_can_be_ranked_by_keyboard(phones: Phones, hall: RunningHall) ->
     press("Move Ali up")
     expect(phone.locator("#told")).to_have_text("Ali is number 1 of 2.")
     press("Vote")
-    expect(phone.get_by_text("You said: Ali, then Tom, then Mei.")).to_be_visible()
+    expect_sent(phone, "Ali, then Tom, then Mei")
 
 
 def test_options_can_be_ranked_by_dragging(phones: Phones, hall: RunningHall) -> None:
@@ -238,7 +238,7 @@ def test_votes_on_two_nodes_appear_on_both_without_a_reload(
             phone.get_by_role("radio", name="Yes").check()
             send_vote(phone, "Yes")
         for phone in (ada, ben):
-            expect(phone.locator(".turnout")).to_have_text("2 of 3 have voted.")
+            expect(phone.locator(".turnout")).to_have_text("2 of 3 voted. That is enough.")
 
 
 def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:

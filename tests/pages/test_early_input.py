@@ -10,6 +10,7 @@ from tests.pages.halls import ADA, BEN, Phones, expect, intercept_next, run_hall
 from tests.pages.test_apps import CAKES, propose_app
 from tests.pages.test_outbox import take
 from tests.pages.test_voting import cast_of
+from tests.pages.votes import expect_queued
 from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
@@ -100,7 +101,7 @@ def test_ballot_takes_answers_while_a_queued_vote_hangs(lane, ben):
     ben.route("**/operations", lambda route: route.abort())
     ben.get_by_label("Yes", exact=True).check()
     ben.get_by_role("button", name="Vote", exact=True).click()
-    expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+    expect_queued(ben)
     ben.goto("about:blank")
     ben.unroute("**/operations")
     ben.route("**/operations", lambda route: None)

@@ -18,6 +18,7 @@ from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FINN
 from tests.pages.raw_requests import open_connection, post_json
+from tests.pages.votes import expect_sent
 from tests.support.nodes.node_processes import NodeProcess
 
 pytestmark = [pytest.mark.long]
@@ -102,7 +103,7 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
         restart_node(hall.node)
         move_node(hall.node, tmp_path / "hall2")
         ben.reload()
-        expect(ben.get_by_text("You said: Yes.")).to_be_visible()
+        expect_sent(ben, "Yes")
 
         change_address(phones, ben, gate, hall)
         shut_down_gateway(gate, hall)
@@ -179,7 +180,7 @@ def vote_yes(ben: Page, ballot: str) -> None:
     ben.goto(ballot)
     ben.get_by_role("radio", name="Yes").check()
     ben.get_by_role("button", name="Vote", exact=True).click()
-    expect(ben.get_by_role("heading", name="Thank you")).to_be_visible()
+    expect_sent(ben)
 
 
 def shut_down_gateway(gate: NodeProcess, hall: RunningHall) -> None:

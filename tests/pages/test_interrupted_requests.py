@@ -10,6 +10,7 @@ from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import BEN, CLEO, KEEP, Phones, RunningHall, intercept_next, run_hall
 from tests.pages.test_outbox import take
+from tests.pages.votes import expect_queued, expect_sent
 
 pytestmark = pytest.mark.long
 
@@ -48,14 +49,14 @@ def test_ballot_works_if_the_connection_breaks_after_a_queued_vote_was_sent(phon
     ben.goto(first)
     ben.route("**/operations", lambda route: route.abort())
     vote(ben, "Yes")
-    expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+    expect_queued(ben)
     phones.aside(ben)
     ben.unroute("**/operations")
     break_updates(ben)
     with ben.expect_event("requestfailed", is_update):
         ben.goto(second)
     vote(ben, "No")
-    expect(ben.get_by_role("heading", name="You have voted.")).to_be_visible()
+    expect_sent(ben)
 
 
 def test_helpers_home_page_starts_although_the_paper_votes_did_not_load(browser: Browser, tmp_path: Path) -> None:

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import Keyboard, Page
 
 from tests.pages.halls import ADA, CLEO, Phones, RunningHall, expect
+from tests.pages.votes import expect_sent
 
 _IS_FOCUS_VISIBLE = """async () => {
   const at = document.activeElement;
@@ -44,8 +45,10 @@ def test_whole_visit_works_by_keyboard(phones: Phones, hall: RunningHall) -> Non
     phone.goto(vote)
     tab_to(phone, "Yes").press("Space")
     tab_to(phone, "Vote").press("Enter")
-    expect(phone.get_by_role("heading", name="You have voted.")).to_be_visible()
+    expect_sent(phone)
 
+    tab_to(phone, "Back").press("Enter")
+    phone.wait_for_url(hall.path)
     tab_to(phone, "Topics").press("Enter")
     expect(phone.get_by_role("heading", name="Topics")).to_be_visible()
     tab_to(phone, "New").press("Enter")

@@ -16,6 +16,7 @@ from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item
 from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
 from tests.pages.messages import open_more
+from tests.pages.votes import expect_queued, expect_sent
 from tests.support.harness.clocks import use_clock
 from tests.warm_moot import start_preloaded_moot
 
@@ -277,12 +278,12 @@ def open_two_votes(street: MonthScenario, people: MemberPhones) -> tuple[str, st
     expect_text(hans, "Dora is strongly affected")
     hans.get_by_role("checkbox", name="Sunday").check()
     press_button(hans, "Vote")
-    expect_text(hans, "You have voted.")
+    expect_sent(hans)
     check_accessibility(hans)
     open_page(ben, supper)
     ben.get_by_role("checkbox", name="Friday").check()
     press_button(ben, "Vote")
-    expect_text(ben, "You have voted.")
+    expect_sent(ben)
     street.alike()
     open_page(people.noor, hens)
     expect(people.noor.get_by_role("button", name=arabic("Vote"), exact=True)).to_be_enabled()
@@ -294,7 +295,7 @@ def vote_offline(people: MemberPhones) -> None:
     noor = people.noor
     noor.get_by_role("radio", name=arabic("Yes")).check()
     press_button(noor, arabic("Vote"))
-    expect_text(noor, arabic("You have voted on this phone."))
+    expect_queued(noor)
     check_accessibility(noor)
 
 
@@ -350,7 +351,7 @@ def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
     follow_link(new, "Vote")
     new.get_by_role("checkbox", name="Friday").check()
     press_button(new, "Vote")
-    expect_text(new, "You have voted.")
+    expect_sent(new)
     return new
 
 
@@ -359,13 +360,13 @@ def check_mill_caught_up(people: MemberPhones, supper: str, hens: str) -> None:
 
     supper, hens: the paths of the pages of the two votes.
     """
-    expect_text(people.noor, arabic("You have voted."))
+    expect_sent(people.noor)
     open_page(people.noor, supper)
     expect_text(people.noor, "Wednesday")
     expect_text(people.noor, arabic("More details"))
     open_page(people.hans, supper)
     expect_text(people.hans, "Chosen: Wednesday.")
-    expect_text(people.hans, "Your vote was counted")
+    expect_text(people.hans, "was counted.")
     expect_text(people.hans, "On paper, with Cleo: Grace")
 
 

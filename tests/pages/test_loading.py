@@ -16,6 +16,7 @@ from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hal
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close
 from tests.pages.test_offline import wait_until_cached
+from tests.pages.votes import expect_sent
 from tests.unit.web.test_static_files import PAGES
 
 pytestmark = pytest.mark.long
@@ -73,7 +74,7 @@ def test_vote_needs_one_request_and_three_after_the_session_has_ended(lane, line
     ben.context.clear_cookies()
     assert count_requests(ben, line, f"{address}/again") == {"page": 2, "session": 1}
     vote(ben, "No")
-    expect(ben.locator("#head")).to_contain_text("You said: No")
+    expect_sent(ben, "No")
 
 
 def test_other_ballots_need_only_their_page_and_the_scripts_that_it_links(lane, line, phones):

@@ -12,6 +12,7 @@ from node.parsing.dates import day_start
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.test_pledge_rounds import PEOPLE, QUICK, ROY, SUE, TED, wait_for_count
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
+from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
@@ -43,7 +44,7 @@ def pledge_hours(phone: Page, *hours: int) -> None:
         phone.locator(".amounts input").nth(index).fill(str(amount))
     assert find_barriers(phone) == []
     press_button(phone, "Vote")
-    expect(phone.get_by_text("You have voted.")).to_be_visible()
+    expect_sent(phone)
 
 
 def test_pledged_hours_become_a_rota_and_the_work_is_recorded(

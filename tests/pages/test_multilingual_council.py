@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, Page, expect
 from tests.pages.halls import Phones, find_barriers
 from tests.pages.test_first_council import submit_founding_form
 from tests.pages.test_offline import wait_until_cached
+from tests.pages.votes import expect_sent
 from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.support.pages.local_browser import run_empty_node
 
@@ -90,7 +91,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         vote = ana.url
         for phone in (ana, clara, diego, omar, finn):
             vote_yes(phone, vote)
-            expect(phone.locator("[data-stage='open voted']")).to_be_visible()
+            expect_sent(phone)
         gul.goto(vote)
         expect(gul.locator("form[data-act=vote] .send button")).to_be_enabled()
         wait_until_cached(gul, vote)
@@ -103,7 +104,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         expect(gul.locator("#kept")).to_be_visible()
         restart_node(node)
         gul.goto(vote)
-        expect(gul.locator("[data-stage='open voted']")).to_be_visible()
+        expect_sent(gul)
         ana.goto(vote)
         expect(ana.get_by_text("All of us have voted.")).to_be_visible()
 

@@ -23,6 +23,7 @@ from tests.pages.halls import (
     open_pending_item,
     run_hall,
 )
+from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 
@@ -153,10 +154,10 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         ben.goto(vote)
         ben.get_by_text("Yes", exact=True).click()
         ben.get_by_role("button", name="Vote", exact=True).click()
-        expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+        expect_queued(ben)
         ben.reload()
-        expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
-        expect(ben.locator("#keeps")).to_have_text("Yes")
+        expect_queued(ben)
+        expect(ben.locator("#kept")).to_contain_text("Your “Yes” is not sent yet.")
         ben.goto(own.path)
         expect(ben.locator("#main").get_by_text("Your “Yes” is not sent yet.")).to_be_visible()
         ben.get_by_role("link", name="Decided", exact=True).click()
@@ -202,7 +203,7 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     ben.goto(vote)
     ben.get_by_text("Yes", exact=True).click()
     ben.get_by_role("button", name="Vote", exact=True).click()
-    expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+    expect_queued(ben)
     ben.context.set_offline(False)
     expect(ben.locator("#main")).to_contain_text("1 of 3 have voted")
     ben.goto(asked)
@@ -325,7 +326,7 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHal
     ben.goto(vote)
     ben.get_by_text("Yes", exact=True).click()
     ben.get_by_role("button", name="Vote", exact=True).click()
-    expect(ben.get_by_text("You have voted.")).to_be_visible()
+    expect_sent(ben)
     # While the hall cannot be reached, the vote waits as long as the page is open, and the page says so.
     ben.get_by_role("link", name="Change my vote").click()
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
@@ -334,7 +335,7 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHal
     ben.get_by_role("button", name="Vote", exact=True).click()
     expect(ben.get_by_text("Leave this page open until the hall can be reached.")).to_be_visible()
     ben.context.set_offline(False)
-    expect(ben.get_by_text("You said: No.")).to_be_visible()
+    expect_sent(ben, "No")
 
 
 def nothing_waits(phone: Page) -> None:
@@ -435,7 +436,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     ben.goto(vote)
     ben.get_by_text("Yes", exact=True).click()
     ben.get_by_role("button", name="Vote", exact=True).click()
-    expect(ben.get_by_role("heading", name="You have voted on this phone.")).to_be_visible()
+    expect_queued(ben)
     ben.goto(f"{hall.path}/letters")
     ben.get_by_role("button", name="Sign out").click()
     expect(ben.get_by_role("dialog")).to_contain_text("signs in here in time:Do we heat with wood?")
@@ -452,7 +453,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     ben.evaluate(SIGN_IN, list(CLEO.device_seed()))
     ben.goto(vote)
     expect(ben.locator("#main")).to_contain_text("1 of 3 have voted")
-    expect(ben.get_by_role("heading", name="You have voted")).to_have_count(0)
+    expect(ben.locator(".fate:visible")).to_have_count(0)
 
 
 def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall: RunningHall, question: Ask) -> None:

@@ -60,15 +60,7 @@ def test_next_item_follows_right_after_an_answer(hall: RunningHall) -> None:
     ballot = vote.rpartition("/")[2]
     cast = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
     hall.node.say(BEN, hall.world.council.id, "ballot.cast", cast, needs=[ballot])
-    assert_in_order(
-        fetch_html(hall, BEN, vote),
-        "You have voted.",
-        "You said: Yes.",
-        "Next:",
-        "Change my vote",
-        "have voted.</b>",
-        'id="way"',
-    )
+    assert_in_order(fetch_html(hall, BEN, vote), "voted.</b>", 'value="yes" required checked', "Your “Yes”", "Next:")
     assert_in_order(
         fetch_html(hall, BEN, text),
         "You agree. Now it is up to the others.",
@@ -83,13 +75,13 @@ def test_next_item_follows_right_after_an_answer(hall: RunningHall) -> None:
     assert "Next:" not in fetch_html(hall, CLEO, vote) + fetch_html(hall, CLEO, text)
 
 
-def test_missing_voters_are_listed_below_the_number_of_votes(hall: RunningHall) -> None:
+def test_missing_voters_are_listed_in_the_menu(hall: RunningHall) -> None:
     vote = hall.asks("Do we air the cellar?")
     ballot = vote.rpartition("/")[2]
     cast = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
     hall.node.say(BEN, hall.world.council.id, "ballot.cast", cast, needs=[ballot])
-    names = re.compile(r'<details class="missing"><summary>([^<]*)</summary><p dir="auto">([^<]*)</p>')
-    summary, missing = names.findall(fetch_html(hall, BEN, vote))[0]
+    names = re.compile(r'<h2>([^<]*)</h2><p dir="auto">([^<]*)</p>')
+    summary, missing = names.findall(fetch_html(hall, BEN, vote, start='id="bar"'))[0]
     assert summary == "Who has not voted?"
     assert "Cleo" in missing
     assert "Ben" not in missing

@@ -7,6 +7,7 @@ from node.home.recovery_words import seed_to_words
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, RunningHall, drop_response, find_barriers, intercept_next
 from tests.pages.test_voting import cast_of
+from tests.pages.votes import expect_sent
 
 
 @pytest.mark.long
@@ -77,7 +78,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     cleo.goto(address)
     cleo.get_by_role("checkbox", name="Lentil").check()
     cleo.get_by_role("button", name="Vote", exact=True).click()
-    expect(cleo.get_by_role("heading", name="You have voted")).to_be_visible()
+    expect_sent(cleo)
     assert cast_of(hall, address, "Cleo")["paper"] is None
     cleo.goto(f"{hall.path}/paper")
     cleo.get_by_role("link", name="Ben", exact=True).click()

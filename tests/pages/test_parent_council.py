@@ -13,6 +13,7 @@ from protocol.log.operation import MAX_ENVELOPE
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
+from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.federations.federations import VALLEY, make_delegate
 from tests.support.pages.local_browser import sign_founding as founding_of
@@ -163,7 +164,7 @@ def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones
     expect(gus.get_by_text("It costs each commune 40 a month.")).to_be_visible()
     gus.get_by_role("radio", name="No", exact=True).check()
     gus.get_by_role("button", name="Vote").click()
-    expect(gus.get_by_role("heading", name="You have voted.")).to_be_visible()
+    expect_sent(gus)
     gus.get_by_role("link", name="Go to Mill Row").click()
     expect(gus.get_by_role("navigation", name="Mill Row")).to_be_visible()
     expect(gus.locator("#turns")).not_to_contain_text("Shall a night bus run?")

@@ -12,6 +12,7 @@ from tests.pages.test_secret_votes import (
     tab_and_press,
     use_smallest_screen,
 )
+from tests.pages.votes import expect_sent
 from tests.unit.parsing.test_pledges import UNCLEAR
 
 
@@ -61,7 +62,7 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) ->
     third.fill("100")
     assert_accessible_and_fits(vic)
     tab_and_press(vic, "Vote")
-    expect(vic.get_by_text("You have voted.")).to_be_visible()
+    expect_sent(vic)
     expect(vote).to_have_count(0)
     assert vic.evaluate(KEPT) == "[[],{},{}]"
     assert_accessible_and_fits(vic)

@@ -11,6 +11,7 @@ from node.api.schemas.votes import SecrecyAnswer
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, store_keys
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
+from tests.pages.votes import expect_sent
 from tests.support.councils.secret_ballots import RULES
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
@@ -33,7 +34,7 @@ def submit_pledge(phone: Page, *amounts: int) -> None:
         phone.locator(".amounts input").nth(index).fill(str(amount))
     assert find_barriers(phone) == []
     press_button(phone, "Vote")
-    expect(phone.get_by_text("You have voted.")).to_be_visible()
+    expect_sent(phone)
 
 
 def pledge_at_terminal(farm: Commune, moot: PreloadedMoot, who: Person, answer: str) -> None:

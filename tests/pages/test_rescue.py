@@ -34,6 +34,7 @@ from tests.pages.halls import (
 )
 from tests.pages.other_councils import found_council_of_three
 from tests.pages.test_restored_backup import download_backup, restore_backup
+from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.pages.webkit import Page as WebKitPage
 from tests.support.councils.small_councils import Person, World, seed, small_charter, wire
@@ -86,7 +87,7 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
                 phone.goto(vote)
                 phone.get_by_role("radio", name="Yes", exact=True).check()
                 phone.get_by_role("button", name="Vote", exact=True).click()
-                expect(phone.get_by_text("You have voted.").first).to_be_visible()
+                expect_sent(phone)
             phone.goto(f"{hall.path}/us")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)

@@ -27,6 +27,7 @@ from tests.pages.test_counting_rules import (
     tick_options,
 )
 from tests.pages.test_voting import MONEY, NAMES, TASKS, send_vote
+from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Person, World
 
 KEPT = """async () => {
@@ -138,23 +139,24 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
 
     mia = use_smallest_screen(phones.of(MIA, council="Fern Way"))
     mia.goto(leo.url)
-    expect(mia.locator("#terms > p")).to_have_text(
+    expect(mia.locator("#terms > p").first).to_contain_text(
         "Only the administrator of the counting computer could see how you voted."
     )
-    mia.get_by_text("More", exact=True).click()
+    mia.get_by_label("More about this vote").click()
     expect(mia.get_by_text("If everyone votes the same way, everyone knows how each person voted.")).to_be_visible()
     expect(
         mia.get_by_text("Its administrator could change the page, see your vote, or send a different one.")
     ).to_be_visible()
     expect(mia.get_by_text("run by three people, no one could find out alone")).to_be_visible()
     assert_accessible_and_fits(mia)
+    mia.get_by_label("More about this vote").click()
     mia.get_by_text("Does this strongly affect you?").click()
     # On the page of a secret vote, the phone must not store drafts either.
     mia.get_by_label("How, and what would help?").fill("I would say yes.")
     tab_and_press(mia, "Yes", "Space")
     tab_and_press(mia, "Vote")
     expect(mia.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
-    expect(mia.locator("#head")).to_contain_text("Until ")
+    expect(mia.locator("#bar")).to_contain_text("Until ")
     assert_accessible_and_fits(mia)
     mia.get_by_role("link", name="Change my vote").click()
     wait_until_idle(mia)
@@ -162,7 +164,6 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     mia.get_by_role("radio", name="No", exact=True).check()
     send_vote(mia, "No")
     assert mia.evaluate(KEPT) == "[[],{},{}]"
-    mia.go_back()
     expect(mia.locator("#says")).to_have_text("none yet")
     cast = sealed_by(hall, world, MIA, leo.url.rpartition("/")[2])
     assert (cast["choice"], cast["revision"]) == (None, 1)
@@ -175,7 +176,7 @@ def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: Run
     phone = use_smallest_screen(phones.of(VIC, council="Birch Close"))
     phone.goto(f"{hall.place(world)}/b/{format_operation_id(ballot)}")
     expect(phone.get_by_role("heading", level=1)).to_have_text("Chosen: Oak.")
-    expect(phone.get_by_role("heading", name="Your vote was counted")).to_be_visible()
+    expect(phone.locator("[data-fate=counted]")).to_be_visible()
     phone.get_by_text("More details").click()
     phone.get_by_text("All votes, without names", exact=True).click()
     expect(phone.get_by_role("listitem").filter(has_text="Oak, then Elm, then Ash")).to_have_text(
@@ -254,11 +255,11 @@ def test_offline_secret_vote_is_forgotten_by_the_page_and_sent_automatically(pho
     expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     phone.context.set_offline(True)
     phone.get_by_role("button", name="Vote", exact=True).click()
-    expect(phone.get_by_text("Your vote is saved on this phone.")).to_be_visible()
-    expect(phone.get_by_text("Not even this phone remembers how you voted.")).to_be_visible()
+    expect_queued(phone)
+    expect(phone.get_by_text("Your answer is not sent yet.")).to_be_visible()
     phone.get_by_role("button", name="Change my vote").click()
     expect(phone.locator(".order > li")).to_have_count(0)
     expect(phone.locator("#says")).to_have_text("none yet")
     phone.context.set_offline(False)
-    expect(phone.get_by_role("heading", name="Thank you")).to_be_visible()
+    expect_sent(phone)
     sealed_by(hall, world, UMA, address.rpartition("/")[2])

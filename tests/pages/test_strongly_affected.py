@@ -11,6 +11,7 @@ from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
+from tests.pages.votes import expect_sent
 
 QUESTION, HOW = "Does this strongly affect you?", "How, and what would help?"
 
@@ -51,7 +52,7 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     ben.goto(address)
     ben.get_by_role("radio", name="Yes").check()
     ben.get_by_role("button", name="Vote").click()
-    expect(ben.get_by_role("heading", name="Thank you.")).to_be_visible()
+    expect_sent(ben)
     cleo.goto(address)
     mark_strongly_affected(cleo, "They wake me at six.")
     again = ben.get_by_role("heading", name="Since you voted, Cleo has said that this strongly affects them.")
@@ -74,7 +75,7 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     ben.goto(address)
     ben.get_by_role("button", name="Keep my vote").click()
     expect(again).to_have_count(0)
-    expect(ben.get_by_text("You said: yes.")).to_be_visible()
+    expect_sent(ben, "Yes")
 
 
 def test_elections_do_not_ask_who_is_affected(hall: RunningHall) -> None:

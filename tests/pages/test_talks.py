@@ -10,6 +10,7 @@ from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, admit_member, find_barriers, run_hall
 from tests.pages.test_main_pages import open_tab
+from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import World, small_charter
 from tests.unit.web.pages.test_decided import adopt_text
 
@@ -62,7 +63,7 @@ def test_election_is_opened_and_answered_with_ticks(phones: Phones, hall: Runnin
     expect(ada.get_by_role("checkbox", name="Abstention")).not_to_be_checked()
     ada.get_by_role("button", name="Vote", exact=True).click()
     expect(ada.get_by_role("link", name="Change my vote")).to_be_visible()
-    expect(ada.locator("main")).to_contain_text("You said: Cleo.")
+    expect_sent(ada, "Cleo")
 
 
 @pytest.mark.long

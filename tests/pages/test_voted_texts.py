@@ -13,6 +13,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
 from tests.pages.test_meeting import call_meeting, join_meeting
+from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, charter_change, decide, run_tellers
 
@@ -105,7 +106,7 @@ def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: B
         ada.get_by_label("Why?").fill("Our lease forbids subletting.")
         ada.context.set_offline(True)
         ada.get_by_role("button", name="Vote", exact=True).click()
-        expect(ada.get_by_text("You have voted on this phone.")).to_be_visible()
+        expect_queued(ada)
         ada.context.set_offline(False)
 
         ben = phones.of(BEN)
@@ -119,4 +120,4 @@ def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: B
         assert find_barriers(ben) == []
         for control in presses:
             control.click()
-        expect(ben.get_by_text("You said: I agree.")).to_be_visible()
+        expect_sent(ben, "I agree")

@@ -41,8 +41,8 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
 
     ada = phones.of(ADA)
     ada.goto(hall.asks("Do we paint the goor?"))
-    ada.get_by_text("Did you ask this by mistake?").click()
-    ada.get_by_role("button", name="Withdraw").click()
+    ada.get_by_label("More about this vote").click()
+    ada.get_by_role("button", name="Cancel this vote for everyone").click()
     expect(ada.get_by_text("This vote was withdrawn, so it has no result.")).to_be_visible()
 
     decision = format_operation_id(next(iter(hall.world.council.box.ballots)))
@@ -76,8 +76,9 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
 def test_a_member_asks_to_cancel_a_lot(phones: Phones, hall: RunningHall) -> None:
     ben = phones.of(BEN)
     ben.goto(hall.asks("Which tree do we fell?", "sortition/1", ["Oak", "Elm"]))
-    ben.get_by_text("Should this be cancelled?").click()
+    ben.get_by_label("More about this vote").click()
     assert find_barriers(ben) == []
     ben.get_by_role("button", name="Ask to cancel it").click()
-    expect(ben.get_by_text("Requests to cancel this: 1 of the")).to_be_visible()
+    expect(ben.get_by_text("Ben asks to cancel this vote")).to_be_visible()
+    expect(ben.locator("#signed")).to_contain_text("Asked to cancel “Which tree do we fell?”")
     expect(ben.get_by_role("button", name="Ask to cancel it")).to_have_count(0)

@@ -1,15 +1,12 @@
 // Assemblies: the invitation, the votes on its items, and who votes for whom.
 import { whole } from "./amounts.js";
-import { cast, ready, store } from "./cast_vote.js";
+import { appoint, appointByLetter } from "./cast_vote.js";
 import { decode } from "./codec.js";
-import { chooseOffice, ELECTION_RULE, excludeOthers, findOffice, isSameOffice, readTicks } from "./elections.js";
+import { chooseOffice, ELECTION_RULE, findOffice, isSameOffice } from "./elections.js";
 import { helped, keysFor } from "./helped_voters.js";
-import { hex, parseOperation, unhex } from "./ids.js";
+import { parseOperation, unhex } from "./ids.js";
 import { findLetter, keyOfCode, unlockCode } from "./letter_keys.js";
-import { begun } from "./page_update.js";
-import { buildCast, findSealing } from "./signed_ballots.js";
-import { Away, call, handIn, prepared } from "./submit_operation.js";
-import { confirmPlace, noteFailed, noteLatest, placeNext } from "./vote_order.js";
+import { call } from "./submit_operation.js";
 
 const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 
@@ -180,72 +177,13 @@ function fitElection({ target }) {
   }
 }
 
-// --- answering ---
-
-const choiceOf = (fieldset) => {
-  const ticked = [...fieldset.querySelectorAll(":checked")].map(({ value }) => value);
-  if (fieldset.dataset.shape === "answer") return ticked[0] ?? null;
-  if (fieldset.dataset.shape === "candidates") return ticked.length ? readTicks(fieldset) : null;
-  return ticked.length ? ticked.map(Number).sort((a, b) => a - b) : null;
-};
-const isChanged = (fieldset) => [...fieldset.querySelectorAll("input")].some((input) => input.checked !== input.defaultChecked);
-
-// Publish the next operation of a sequence of revisions, and return its id. `sequence` and `named` are as for
-// `placeNext`. build: returns `{body, parts}` for `{revision, replaces}`.
-async function revise(device, council, sequence, named, build) {
-  const next = await placeNext(device, council, sequence, named), at = confirmPlace(sequence.name, next), { body, parts } = await build(next);
-  const operation = await prepared(device, council, sequence.kind, body, at, { parts });
-  await noteLatest(sequence.name, device, operation);
-  return handIn(council, operation).catch(async (error) => {
-    if (!(error instanceof Away)) await noteFailed(sequence.name, operation.id);
-    throw error;
-  });
-}
-
-// Vote as the proxy of another member.
-async function castFor({ device, council, path }, ballot, owner, choice) {
-  const offered = await call(`${path}/b/${ballot}/proxy/${owner}`, {}), sealing = await findSealing(device, council, ballot, owner, offered);
-  const sequence = { name: `proxy ${ballot} ${hex(device.publicKey)} ${owner}`, kind: "proxy.cast", subject: ballot, needs: [offered.given] };
-  await revise(device, council, sequence, offered.replaces, async (next) => {
-    const built = await buildCast(ballot, { ...next, ...sealing }, choice);
-    built.body.for = parseOperation(owner);
-    return built;
-  });
-}
-
-function appoint(device, council, assembly, to, named) {
-  const sequence = { name: `proxy ${assembly} ${hex(device.publicKey)}`, kind: "proxy.give", subject: assembly };
-  const body = { call: parseOperation(assembly), to: to ? parseOperation(to) : null };
-  return revise(device, council, sequence, named, ({ revision, replaces }) => ({ body: { ...body, revision, ...(replaces && { replaces: parseOperation(replaces) }) } }));
-}
-
-// Vote on an item with one press, for the member and for everyone whose proxy they hold. If the connection breaks, the
-// next press only sends what is missing.
-const sent = new Map();
-export async function answerItem(context, { ballots, kept }, _, form) {
-  const chosen = [...form.querySelectorAll("fieldset")].map((fieldset) => [fieldset.dataset.for, choiceOf(fieldset), isChanged(fieldset)]).filter(([, choice]) => choice !== null);
-  const changed = chosen.filter(([, , isNew]) => isNew);
-  if (!chosen.length) throw new Error("none");
-  let isQueued = false;
-  for (const ballot of ballots.split(" ")) {
-    for (const [who, choice] of changed) {
-      const [name, value] = [`${ballot} ${who}`, JSON.stringify(choice)];
-      if (sent.get(name) === value) continue;
-      if (who === "own") {
-        const { came } = await cast(context.device, await ready(context.device, context.council, ballot), choice);
-        if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
-        isQueued ||= came.state === "waiting";
-      } else await castFor(context, ballot, who, choice);
-      sent.set(name, value);
-    }
-  }
-  sent.clear();
-  return isQueued ? { told: kept } : {};
-}
+// --- proxies ---
 
 // Appoint a proxy for the current member, or withdraw the appointment.
-export async function giveProxy(context, { assembly, replaces }, formData) {
-  await appoint(context.device, context.council, assembly, formData.get("to"), replaces);
+export async function giveProxy(context, { assembly, replaces, needs }, formData) {
+  const { came } = await appoint(context.device, context.council, assembly, formData.get("to"), { replaces, needs: needs ? needs.split(" ") : [] });
+  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+  if (came.state === "waiting") return { stay: true };  // the page lists it as not sent
   return { go: `${context.path}/assembly/${assembly}` };
 }
 
@@ -264,32 +202,11 @@ function countDown() {
   }
 }
 
-// A page is not updated while it has an unsent choice. That must not hide the next vote from a member who was too late
-// for the last one, or from the second chair.
-function showOpenVotes() {
-  const open = document.getElementById("head")?.dataset.open?.split(" ").filter(Boolean);
-  if (!open || document.querySelector("form[aria-busy=true]")) return;
-  for (const part of document.querySelectorAll("[data-vote]")) if (!open.includes(part.dataset.vote)) part.remove();
-  const shown = [...document.querySelectorAll("[data-vote]")];
-  if (shown.length < open.length && !shown.some(begun)) location.reload();
-}
-
-// Fetch what the open votes need, so that an answer can be signed while the connection is down.
-async function prepareAnswers({ device, council }) {
-  for (const own of device.until ? [] : document.querySelectorAll("[data-for=own]")) {  // a shared computer stores nothing
-    for (const ballot of own.form.dataset.ballots.split(" ")) await store(device, council, ballot);
-  }
-}
-
-export function followEvening(context) {
-  const prepare = () => prepareAnswers(context).catch(() => {});  // a phone may refuse to store anything
-  document.addEventListener("renewed", showOpenVotes);
-  document.addEventListener("renewed", prepare);
+export function followEvening() {
   document.addEventListener("renewed", ({ detail }) => (offset = Math.max(offset, offsetOf(detail))));
-  prepare();
+  document.addEventListener("renewed", countDown);
   countDown();
   setInterval(countDown, 1000);
-  document.addEventListener("input", (event) => event.target.closest("[data-shape=candidates]") && excludeOthers(event));
   document.addEventListener("input", (event) => {
     if (event.target.form?.dataset.act !== "openItems") return;
     // An item that had a secret vote stays secret, unless the chair says otherwise.
@@ -339,7 +256,7 @@ export async function enterSlip(context, { assembly, given: proxies, helped: com
   if (owner === to) throw new Error("same");
   if (digits.length !== 16) throw new Error("digits");
   const letter = await keyOfCode(digits, parseOperation(owner)), [, replaces] = JSON.parse(proxies)[owner] ?? [];
-  const signed = await appoint(letter, context.council, assembly, to, replaces).catch((error) => {
+  const signed = await appointByLetter(letter, context.council, assembly, to, { replaces }).catch((error) => {
     throw error.rule === "author" || error.status === 403 ? new Error("stranger") : error;
   });
   await context.say("comment.write", { on: parseOperation(signed), text: 0 }, { needs: [signed], texts: [comment] });

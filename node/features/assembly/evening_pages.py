@@ -9,11 +9,20 @@ from msgspec import Struct
 
 from node import hooks
 from node.api.messages.ballots.ballot_status import describe_extension
+from node.api.messages.ballots.door_needs import count_effective_turnout, describe_effective_turnout
+from node.api.messages.ballots.fate_lines import FateSetting
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.queries.ballots import proxies
 from node.api.queries.ballots.ballot_texts import build_pinned_text
 from node.api.queries.ballots.ballots import build_ballot_line, build_vote_draft
 from node.api.queries.ballots.turnout import count_share_turnout
+from node.api.queries.ballots.vote_fate import (
+    BallotFacts,
+    build_last_answer,
+    build_proxy_answer,
+    list_proxy_votes,
+    list_settling_needs,
+)
 from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.ballots import PinnedText
 from node.api.schemas.people import PersonAnswer
@@ -21,21 +30,20 @@ from node.api.schemas.votes import SealingAnswer
 from node.errors import Refused
 from node.features.assembly import queries
 from node.features.assembly.agenda_messages import describe_round
-from node.features.assembly.messages import count_needed_votes
 from node.features.assembly.queries import ItemStatus
 from node.features.assembly.share_messages import describe_needed_shares, is_quorate
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
 from node.web.components.ballots.ballot_notes import list_ballot_notes
+from node.web.components.ballots.cancellations import Cancellation, build_cancellation
+from node.web.components.ballots.own_line import OwnLine, build_own_line, get_ticked_choice
 from node.web.rendering import get_reader
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.charter_rules import AssemblyRules
-from protocol.council.assembly.item_ballot import ItemBallot, ProxyVote
+from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id, parse_operation_id
-from protocol.tellers.ballot_close import choose_casts
-from protocol.tellers.secret_votes import MIN_VOTES
 
 VOTE_MINUTES: Final = (1, 2, 3, 5, 10)
 """The lengths of a vote that the chair can choose, in minutes."""
@@ -58,12 +66,12 @@ class RepresentedVoter(NamedTuple):
 
     who: None for the reader.
     form: the ballot form, with the choice made so far.
-    has_answered: whether the reader has sent an answer for this person.
+    line: what has become of the last answer for this person, if there is one.
     """
 
     who: PersonAnswer | None
     form: BallotForm
-    has_answered: bool
+    line: OwnLine | None
 
 
 class OpenVote(NamedTuple):
@@ -79,7 +87,8 @@ class OpenVote(NamedTuple):
     text: the version that the vote adopts, if any.
     extension: why the vote was extended, or empty.
     notes: from `list_ballot_notes`.
-    voted_by: the name of the reader's proxy, if their answer counts for the reader so far.
+    effective_turnout: `needed` as a sentence.
+    replaced: the names of those for whom the reader has voted and cannot vote now, each with her line.
     """
 
     status: ItemStatus
@@ -90,7 +99,6 @@ class OpenVote(NamedTuple):
     needed: int
     shares: str
     is_quorate: bool
-    has_answered: bool
     answerers: list[RepresentedVoter]
     is_simple: bool
     is_secret: bool
@@ -98,12 +106,14 @@ class OpenVote(NamedTuple):
     text: PinnedText | None
     extension: str
     notes: list[str]
-    voted_by: str | None
+    effective_turnout: str
+    replaced: list[tuple[str, OwnLine]]
+    cancel: Cancellation | None
 
     @property
     def key(self) -> str:
-        """The suffix for the ids of its parts of the page, so that an update never swaps in another version's form."""
-        return f"{self.status.place}{'' if self.text is None else '-' + self.text.version}"
+        """The suffix for the ids of its parts of the page, so that an update never swaps in another vote's form."""
+        return self.ballots[0][-12:]
 
 
 def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus]) -> list[OpenVote]:
@@ -120,44 +130,54 @@ def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus
 def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballots: list[ItemBallot]) -> OpenVote:
     council, ballot = visit.council, ballots[0]
     answered = queries.list_answered(council, ballot)
+    line = build_ballot_line(visit.service, council, visit.names, ballot)
+    ends, language = ballot.get_end(ballot.current, visit.service.earliest_clock()), visit.names.language
     question = build_shown_question(visit.names, ballot)
-    own_votes = choose_casts(proxies.list_own_votes(council, ballot, visit.me))
-    is_barred = ballot.is_barred(visit.me)
-    own_form = build_ballot_form(question, visit.me, ballot.id, own_votes[0].choice if own_votes else None)
-    answerers = [RepresentedVoter(None, own_form._replace(is_barred=is_barred), bool(own_votes))]
-    for owner in proxies.list_owners(council, assembly, visit.me):
-        if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner):
-            vote = proxies.find_proxy_vote(council, ballot, owner, visit.me)
-            form = build_ballot_form(question, owner, ballot.id, None if vote is None else vote.choice)
-            answerers.append(
-                RepresentedVoter(
-                    visit.names.person(owner),
-                    form._replace(is_barred=is_barred or ballot.is_barred(owner)),
-                    vote is not None,
-                )
-            )
-    shares, fewest = count_share_turnout(ballot, answered), MIN_VOTES if ballot.secret else 0
-    counting = proxies.list_current_votes(council, ballot).get(visit.me)
+    setting = FateSetting(question, ends, line.counting, is_at_assembly=True, is_extended=line.missed is not None)
+    facts = BallotFacts(visit.service, council, ballot)
+
+    def represent(member: Membership) -> RepresentedVoter:
+        is_own = member == visit.me
+        last = (
+            build_last_answer(facts, member, ballot.own(member))
+            if is_own
+            else build_proxy_answer(facts, member, visit.me)
+        )
+        form = build_ballot_form(question, member, ballot.id, get_ticked_choice(last))
+        form = form._replace(is_barred=ballot.is_barred(visit.me) or ballot.is_barred(member))
+        return RepresentedVoter(
+            None if is_own else visit.names.person(member), form, build_own_line(visit, last, setting, form)
+        )
+
+    owners = [
+        owner
+        for owner in proxies.list_owners(council, assembly, visit.me)
+        if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner)
+    ]
+    answerers = [represent(member) for member in (visit.me, *owners)]
+    voted_for = {ballot.now(vote.owner) for vote in ballot.proxy_votes.values() if vote.voter == visit.me}
+    former = map(represent, sorted(voted_for - set(owners)))
+    shares, needed = count_share_turnout(ballot, answered), count_effective_turnout(council, ballot)
+    turnout = describe_effective_turnout(needed, language)
     return OpenVote(
-        status,
-        [format_operation_id(other.id) for other in reversed(ballots)],
-        ballot.get_end(ballot.current, visit.service.earliest_clock()),
-        len(answered),
-        len(ballot.roll),
-        count_needed_votes(ballot, max(fewest, ballot.quorum.needed(len(ballot.roll)))),
-        "" if shares is None else describe_needed_shares(shares, get_reader(visit).language),
-        is_quorate(ballot, answered) and len(answered) >= fewest,
-        visit.me in answered,
-        answerers if visit.me in ballot.roll else answerers[1:],
-        answerers[0].form.shape in _SIMPLE_SHAPES,
-        ballot.secret,
-        _list_non_voters(visit, ballot),
-        None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
-        describe_extension(build_ballot_line(visit.service, council, visit.names, ballot), get_reader(visit))
-        if ballot.current.number
-        else "",
-        list_ballot_notes(visit, ballot),
-        visit.names.person(counting.voter).name if isinstance(counting, ProxyVote) else None,
+        status=status,
+        ballots=[format_operation_id(other.id) for other in reversed(ballots)],
+        ends=ends,
+        answered=len(answered),
+        people=len(ballot.roll),
+        needed=needed,
+        shares="" if shares is None else describe_needed_shares(shares, language),
+        is_quorate=is_quorate(ballot, answered),
+        answerers=answerers if visit.me in ballot.roll else answerers[1:],
+        is_simple=answerers[0].form.shape in _SIMPLE_SHAPES,
+        is_secret=ballot.secret,
+        missing=_list_non_voters(visit, ballot),
+        text=None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
+        extension=describe_extension(line, get_reader(visit)) if ballot.current.number else "",
+        notes=[note for note in list_ballot_notes(visit, ballot) if note != turnout],
+        effective_turnout=turnout,
+        replaced=[(one.who.name, one.line) for one in former if one.who and one.line],
+        cancel=build_cancellation(visit, ballot),
     )
 
 
@@ -188,12 +208,14 @@ class ProxyDraft(Struct, frozen=True):
     replaces: the id of that earlier vote, or None.
     given: the id of the operation in which the member appointed the proxy.
     secret: the data for encrypting the choice in a secret ballot, otherwise None.
+    needs: what the vote has to follow, so that the proxy is not asked again.
     """
 
     revision: int
     replaces: str | None
     given: str
     secret: SealingAnswer | None
+    needs: list[str]
 
 
 @post("/c/{council:str}/b/{ballot:str}/proxy/{owner:str}", status_code=200, sync_to_thread=False)
@@ -212,11 +234,13 @@ def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromP
     if appointment is None or proxies.find_proxy(visit.council, assembly, member) != visit.me:
         raise Refused("cast-proxy", "That member did not ask the reader to vote.")
     replaced = proxies.find_replaced_proxy_vote(item_ballot, member, visit.me)
+    needs = list_settling_needs(visit.council, item_ballot, list_proxy_votes(item_ballot, member, visit.me))
     return ProxyDraft(
         0 if replaced is None else replaced.revision + 1,
         None if replaced is None else format_operation_id(replaced.id),
         format_operation_id(appointment.id),
         draft.secret,
+        [format_operation_id(id) for id in needs],
     )
 
 

@@ -91,7 +91,7 @@ async def test_secret_vote_needs_three_answers_and_names_whom_a_proxy_cannot_vot
     us.cast_secretly(us.open(call, 1, secret=us.list_ballot_keys()), DOV, "yes")
     async with open_pages(tmp_path, us.world) as hall:
         page = await read(hall, CYD, build_assembly_path(call))
-        assert "1 of 4 have answered. Needed: 3" in page
+        assert "1 of 4 voted. 3 are needed." in page
         assert "On this item, you cannot vote on behalf of Ben." in page
         us.wait(3 * MINUTE)
         assert "1 of 4 members took part. Needed: 3." in await read(hall, ADA, build_assembly_path(call))

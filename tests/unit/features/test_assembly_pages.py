@@ -77,8 +77,8 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         roof = us.open(call, 0)
         await hall.hears()
         page = plain_page_text(await hall.page(CYD, address))
-        assert "Item 1 of 3" in page
-        assert "0 of 4 have answered." in page
+        assert "1 item is open" in page
+        assert "0 of 4 voted." in page
         assert f'href="/c/{format_operation_id(us.world.council.id)}{address}"' in await hall.page(CYD), (
             "asked under Now"
         )
@@ -132,7 +132,7 @@ async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: 
         us.world.say(BEN, "proxy.cast", body, (roof, appointment))
         cast_in_ballot(us.world, roof, ADA, "yes")
         await hall.hears()
-        assert "2 of 4 have answered." in plain_page_text(await hall.page(ADA, build_assembly_path(call)))
+        assert "2 of 4 voted." in plain_page_text(await hall.page(ADA, build_assembly_path(call)))
         us.wait(3 * MINUTE)
         await hall.hears()
         minutes = f"{build_assembly_path(call)}/minutes"
@@ -334,7 +334,7 @@ async def test_proxy_and_vote_from_a_revoked_phone_can_be_signed_again(tmp_path:
         page = await hall.page(DOV, f"{build_assembly_path(call)}/proxy")
         assert f'data-replaces="{format_operation_id(appointment)}"' in page
         page = await hall.page(DOV, build_assembly_path(call))
-        assert "0 of 4 have answered." in plain_page_text(page)
+        assert "0 of 4 voted." in plain_page_text(page)
         assert 'value="yes" checked' not in page, "an answer that is already ticked would not be sent"
 
 
@@ -350,7 +350,7 @@ async def test_votes_beyond_the_limit_for_proxies_are_not_shown_as_answers(tmp_p
         )
     async with open_pages(tmp_path, us.world) as hall:
         page = plain_page_text(await hall.page(BEN, build_assembly_path(call)))
-        assert "1 of 4 have answered." in page
+        assert "1 of 4 voted." in page
         assert "Your rules let you vote for only one other person." in page
         slips = await hall.page(ADA, f"{build_assembly_path(call)}/slips")
         assert f'<option value="{format_operation_id(us.member(BEN))}" disabled>' in slips

@@ -137,5 +137,5 @@ async def test_invitation_phones_and_wall_show_how_an_item_changes_the_text_in_f
         us.reach(call)
         us.open(call, 0)
         await hall.hears()
-        pages += [(await hall.page(DOV, address)).split("answerItem")[0], await hall.page(DOV, f"{address}/wall")]
+        pages += [(await hall.page(DOV, address)).split("<fieldset")[0], await hall.page(DOV, f"{address}/wall")]
         assert [re.findall(r"<(?:del|ins)>(\d+)", page) for page in pages] == [["50", "60"]] * 3

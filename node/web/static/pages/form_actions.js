@@ -44,14 +44,21 @@ export async function refuse(context, { on, holds, earlier }, formData) {
   await writeComment(context, on, `✗ ${formData.get("text").trim()}`.trim());
 }
 
-export async function vote(context, { ballot }, formData, form) {
-  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choiceOf(form), words(form), formData.get("reason"));
+export const vote = (context, _, formData, form) => sendVote(context, form, choiceOf(form), words(form), formData.get("reason"));
+
+// Send one of two crossed answers again.
+export const voteAgain = (context, { choice, words: description, reason }) =>
+  sendVote(context, document.querySelector("form[data-act=vote]"), JSON.parse(choice), description, reason);
+
+async function sendVote(context, form, choice, description, reason) {
+  const { ballot } = form.dataset;
+  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choice, description, reason);
   if (came.state === "refused" || came.without_effect) {
     await prepare(context.device, context.council, ballot);  // the next vote follows the one that counts, and not this one
     throw new Error(came.message ?? came.without_effect);
   }
-  await voted(form, next);
-  if (came.state === "waiting") return wait(form, words(form), full);
+  await voted(form, next, choice, description);
+  if (came.state === "waiting") return wait(form, description, full);
   leave(form);
   return { go: `${context.path}/b/${ballot}` };
 }

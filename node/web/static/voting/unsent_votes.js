@@ -35,6 +35,9 @@ function createBox(unsent) {
 export async function createVoteBoxes(owner, device) {
   /** @param {UnsentVote} unsent */
   function isShownHere({ vote, message }) {
+    const [item, signer, member = "own"] = vote.replace("proxy ", "").split(" ");
+    const atAssembly = document.querySelector(`[data-ballots~="${item}"] ~ * [data-for="${member}"]`);
+    if (atAssembly) return signer === hex(device.publicKey) && message === undefined;
     const [ballot, key] = vote.split(" "), form = `form[data-act=vote][data-ballot="${ballot}"]`;
     return key === hex(device.publicKey) && document.querySelector(message === undefined ? `${form}, [data-voted="${ballot}"]` : form);
   }

@@ -165,4 +165,4 @@ async def test_an_assembly_is_shown_that_its_vote_drops_the_subject(tmp_path):
     us.open(call, 0)
     async with open_pages(tmp_path, us.world) as hall:
         page = await hall.page(BEN, f"/assembly/{name(call)}")
-        assert "<del>Pets</del>" in page[: page.index("answerItem")]
+        assert "<del>Pets</del>" in page[: page.index("<fieldset")]
