@@ -165,6 +165,7 @@ async def test_commune_is_quiet_after_three_missed_questions_until_it_is_heard(t
             if number == 3:
                 valley.vote(2, ballot, "no")
             valley.count(ballot)
+            valley.world.clock += 12 * 86_400_000  # Being quiet also takes a month.
             await hall.hears()
             quiet = re.findall("No word from ([^<]+)", await hall.page(VALLEY[0], get_path(valley)))
             assert quiet == (["Elm"] if number == 2 else [])
