@@ -53,7 +53,7 @@ def _group_instructions(council: Council) -> dict[tuple[bytes, bytes], list[byte
 
 
 group_instructions = cache_value(
-    _group_instructions, lambda council: (len(council.motions), next(reversed(council.motions.values()), None))
+    _group_instructions, lambda council: (len(council.motions), next(reversed(council.fold.motions.values()), None))
 )
 """Map `(parent, ballot)` to all motions on how a council votes there."""
 
