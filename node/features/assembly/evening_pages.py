@@ -15,7 +15,7 @@ from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.queries.ballots import proxies
 from node.api.queries.ballots.ballot_texts import build_pinned_text
 from node.api.queries.ballots.ballots import build_ballot_line, build_vote_draft
-from node.api.queries.ballots.turnout import count_share_turnout
+from node.api.queries.ballots.turnout import count_needed_voters, count_share_turnout
 from node.api.queries.ballots.vote_fate import (
     BallotFacts,
     build_last_answer,
@@ -157,7 +157,8 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     answerers = [represent(member) for member in (visit.me, *owners)]
     voted_for = {ballot.now(vote.owner) for vote in ballot.proxy_votes.values() if vote.voter == visit.me}
     former = map(represent, sorted(voted_for - set(owners)))
-    shares, needed = count_share_turnout(ballot, answered), count_effective_turnout(council, ballot)
+    shares = count_share_turnout(ballot, answered)
+    needed = count_effective_turnout(council, ballot, count_needed_voters(ballot, len(ballot.roll)))
     turnout = describe_effective_turnout(needed, language)
     return OpenVote(
         status=status,

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from node.api.queries.ballots.turnout import count_needed_voters
 from node.i18n.languages import Language
 from node.parsing.ballot_question import get_rule
 from node.parsing.opened_ballots import opens_election
@@ -63,10 +62,9 @@ def list_lot_warnings(state: EpochState, office: str, pool: frozenset[Membership
     return [reason + " " + language.gettext("Those who are drawn here only get the role if we agree to it afterwards.")]
 
 
-def count_effective_turnout(council: Council, ballot: Ballot) -> int:
-    """Return how many have to vote for a ballot to have a result, and for that result to take effect."""
+def count_effective_turnout(council: Council, ballot: Ballot, needed: int) -> int:
+    """Return how many have to vote for a ballot's result to take effect. needed: how many for any result."""
     state, effect = council.coming(), read_effect(ballot.body.effect)
-    needed = count_needed_voters(ballot, len(ballot.roll))
     if not _meets_door(state, ballot, effect) or (effect is None and ballot.assembly is None):
         return needed
     return _raise_turnout(state, _build_consent(ballot), needed)
