@@ -79,7 +79,7 @@ def test_updates_go_on_after_the_browser_has_stopped_one(phones: Phones, hall: R
         expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     stop_next_request(ben, address, lambda: hall.proposes(CLEO, "A new handle", "For the pump."))
     vote(cleo, "Yes")
-    expect(ben.locator("#main")).to_contain_text("1 of 3 have voted")
+    expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
 
 
 def test_update_that_was_asked_for_during_a_failing_one_is_made(phones: Phones, hall: RunningHall) -> None:

@@ -184,7 +184,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         open_pending_item(ada, "Pizza or soup?")
         expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
         ada.goto(vote)
-        expect(ada.locator("#main")).to_contain_text("1 of 3 have voted")
+        expect(ada.locator("#main")).to_contain_text("1 of 3 voted")
 
 
 def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
@@ -205,7 +205,7 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     ben.get_by_role("button", name="Vote", exact=True).click()
     expect_queued(ben)
     ben.context.set_offline(False)
-    expect(ben.locator("#main")).to_contain_text("1 of 3 have voted")
+    expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
     ben.goto(asked)
     expect(ben.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
     ben.context.set_offline(True)
@@ -452,7 +452,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     phones.aside(ben)
     ben.evaluate(SIGN_IN, list(CLEO.device_seed()))
     ben.goto(vote)
-    expect(ben.locator("#main")).to_contain_text("1 of 3 have voted")
+    expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
     expect(ben.locator(".fate:visible")).to_have_count(0)
 
 

@@ -79,8 +79,8 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         expect(card.locator("ins")).to_have_text("60")
         expect(card.get_by_role("link", name="Read the text")).to_have_attribute("href", re.compile(f"text={dear}$"))
         card.get_by_label("Yes").check()
-        card.get_by_role("button", name="Vote", exact=True).click()
-        expect(card).to_contain_text("1 of 3 have answered.")
+        card.page.get_by_role("button", name="Vote", exact=True).click()
+        expect(card).to_contain_text("1 of 3 voted.")
         assert find_barriers(voter) == []
 
 

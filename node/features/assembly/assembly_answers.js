@@ -47,7 +47,9 @@ function showLine(part) {
 
 // Update the lines and the bar, which names the items that the button would send, or else those without an answer.
 function showTicks() {
-  const parts = listParts(), ticked = parts.filter(hasNewTick), bar = document.querySelector("#votes .send"), names = bar.querySelector("b");
+  const parts = listParts(), ticked = parts.filter(hasNewTick), bar = document.querySelector("#votes .send");
+  if (!bar) return;  // the assembly is over, and the page now shows its minutes
+  const names = bar.querySelector("b");
   parts.forEach(showLine);
   const open = ticked.length ? ticked : parts.filter((part) => !queued.get(part.id) && part.querySelector("[data-fate='']"));
   const numbers = [...new Set(open.map((part) => itemOf(part).dataset.number))];
