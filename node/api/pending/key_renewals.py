@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
-from node.api.queries.members.own_nodes import list_own_nodes
+from node.api.queries.members.own_nodes import list_members_with_orphans, list_own_nodes
 from node.i18n.languages import gettext_noop
 from protocol.council.operations.kinds import Rekey
-from protocol.ids import format_operation_id
+from protocol.ids import digest, format_operation_id
 
 _OWN_NEW_PHONE: Final = gettext_noop("There is a new phone in your name. Is it yours?")
 _NEW_PHONE: Final = gettext_noop("%(name)s has a new phone.")
@@ -17,11 +17,13 @@ _REMINDER_MS: Final = 30 * 86_400_000
 
 
 def _list_orphaned_nodes(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    for id in snapshot.council.head.members:
+    for id in list_members_with_orphans(snapshot.council):
         nodes = list_own_nodes(snapshot.council, id, snapshot.service.node)
         time = max((node.orphaned for node in nodes if node.orphaned is not None), default=None)
         if time is not None and not snapshot.has_passed(time + _REMINDER_MS):
-            yield PendingItem(format_operation_id(id), (ActionRequest("orphaned-node", {id}, time),), is_optional=True)
+            # The membership's own id stands for her request to join, and the founder's for the council.
+            item = format_operation_id(digest(b"orphaned-node" + id))
+            yield PendingItem(item, (ActionRequest("orphaned-node", {id}, time),), is_optional=True)
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:

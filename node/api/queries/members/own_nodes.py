@@ -4,7 +4,7 @@ The rules keep the two rights apart: a node stays listed when its device is revo
 the owner can sign `node.revoke`.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import Final, NamedTuple
 
 from node.api.queries.cache import cached_by_epochs
@@ -40,7 +40,7 @@ def list_own_nodes(council: Council, me: bytes, here: bytes) -> list[OwnNodeAnsw
         ends = [one.until for key in keys if (one := council.standings.at(key, listing.epoch)) and one.until]
         if not ends and not keys <= member.devices:
             ends = [listing.epoch]
-        is_shared = any(node in other.nodes for other in head.members.values() if other is not member)
+        is_shared = _count_owners(council)[node] > 1
         answers.append(
             OwnNodeAnswer(
                 peer=format_node_key(node),
@@ -54,6 +54,19 @@ def list_own_nodes(council: Council, me: bytes, here: bytes) -> list[OwnNodeAnsw
             )
         )
     return answers
+
+
+@cached_by_epochs
+def list_members_with_orphans(council: Council) -> list[Membership]:
+    """List the members who have a node whose device was removed."""
+    return [
+        id for id in council.head.members if any(one.orphaned is not None for one in list_own_nodes(council, id, b""))
+    ]
+
+
+@cached_by_epochs
+def _count_owners(council: Council) -> Counter[bytes]:
+    return Counter(node for member in council.head.members.values() for node in member.nodes)
 
 
 def map_node_removals(council: Council, me: bytes) -> dict[str, str]:
