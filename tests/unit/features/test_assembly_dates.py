@@ -37,6 +37,6 @@ def test_summer_time_does_not_make_an_invitation_late():
 )
 def test_the_form_counts_calendar_days(now, first, preselected):
     rules = AssemblyCouncil().world.council.charter.assembly
-    form = call_pages._list_times(rules, Reader(parse_time(now), language=Language(zone=BERLIN)))
+    form = call_pages._list_times(rules, Reader(parse_time(now), language=Language(zone=BERLIN)), 0)
     assert form["days"][0][0] == parse_time(f"{first} 12:00")
     assert form["days"][form["usual_day"]][0] == parse_time(f"{preselected} 12:00")

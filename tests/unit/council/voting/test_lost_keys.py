@@ -3,6 +3,7 @@
 import pytest
 
 from protocol.council.voting.lost_keys import LOST_KEY_RULE, lacks_keys, list_awaited_key_holders, list_keyless_tellers
+from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.secret_ballots import DAY, SecretCouncil
 
 PLAIN = {"rule": "majority-simple/1"}
@@ -38,7 +39,9 @@ def test_a_restored_sole_teller_reports_once():
 
 
 @pytest.mark.parametrize(("restored", "is_confirmed"), [((0,), True), ((0, 1), False)])
-def test_votes_are_confirmed_only_while_they_can_be_opened(restored, is_confirmed):
+def test_votes_are_confirmed_only_while_they_can_be_opened(restored, is_confirmed, monkeypatch):
+    # Tellers confirm only votes whose arrival has a time.
+    monkeypatch.setattr("tests.support.councils.secret_ballots.PunctualWitness", EarlyWitness)
     lane = SecretCouncil("Ben", "Cyd")
     ballot = lane.open(PLAIN)
     lane.restore(*restored)
