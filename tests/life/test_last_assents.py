@@ -33,7 +33,7 @@ def read_line(story: TwoDevices) -> tuple[str, str]:
 
 @pytest.mark.slow
 def test_law_holds_in_random_stories() -> None:
-    assert sum(map(play, (*range(13), 27, 62)), Counter()).keys() >= {"clear", "asked", "noted"}
+    assert sum(map(play, (*range(13), 27, 62, 920442)), Counter()).keys() >= {"clear", "asked", "noted"}
 
 
 @pytest.mark.trio

@@ -8,7 +8,7 @@ from node.api.queries.cache import cache_value, cached_by_motions
 from node.api.queries.last_answers import list_last_answers
 from node.api.queries.motions.twins import group_twins
 from protocol.council.council import Council
-from protocol.council.operations.kinds import Effect, Move
+from protocol.council.operations.kinds import Admit, Effect, Move
 from protocol.council.operations.seats import Instruct
 
 RECENT_MS: Final = 14 * 86_400_000
@@ -64,9 +64,9 @@ def list_question_motions(council: Council, motion: bytes) -> Sequence[bytes]:
         return group_instructions(council)[effect.parent, effect.ballot]
     groups = group_twins(council)
     found = [twin for lead in groups.list_alike(motion) for twin in groups.list_group(lead)]
-    if council.charter.behaviour.twins_count_together:
+    if council.charter.behaviour.twins_count_together and not isinstance(effect, Admit):
         return found
-    # Older rules count equal motions separately, and keep no link between them once one is decided.
+    # Equal admissions, and under older rules all equal motions, can lack a link once one of them is decided.
     equal = (id for id in council.motions if get_effect(council, id) == effect)
     return sorted({*found, *(id for id in equal if _were_open_together(council, id, motion))})
 
