@@ -33,7 +33,8 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path):
             return home.sign("--as", name, "endorse", asked.id, *words, "-c", "Cedar")
 
         answer("ana", "yes", "--vote", "--dry-run")
-        assert not answer("ana", "yes").err
+        (warning,) = answer("ana", "yes").err.splitlines()
+        assert warning.startswith("Warning: this computer is offline.")
         assert not ballots
         assert answer("ana", "yes", "--vote", "--json").json["yes"] == 1
         (ballot,) = ballots.values()
