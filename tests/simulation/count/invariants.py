@@ -84,11 +84,15 @@ def _find_ineffective_operations(node: Node) -> set[bytes]:
 
 
 def _check_log_growth(simulation: Simulation, findings: Findings) -> None:
-    """Check that tellers stop writing operations if too many of the others never return."""
+    """Check that tellers stop writing operations if too many of the others never return.
+
+    A teller gives a missing proposal four days. That can happen in the others' last round, and once more after it.
+    """
     if simulation.plan.scene != "stall":
         return
-    quiet = simulation.setting.begins + simulation.plan.calm + 2 * HOUR
-    late = Counter(name for when, name, _ in simulation.written if when > quiet)
+    starts = [simulation.setting.begins + days * 24 * HOUR for days in (0, 4, 8)]
+    busy = simulation.plan.calm + 2 * HOUR
+    late = Counter(name for when, name, _ in simulation.written if not any(0 <= when - at <= busy for at in starts))
     if late:
         findings.faults.append(f"tellers went on writing without a quorum: {dict(late)}")
 
