@@ -9,8 +9,8 @@ from tests.attacks.councils import found_with_members
 from tests.support.councils.council_replicas import Computer, Computers
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE
-from tests.support.federations.endorsing_federations import found_commune, found_federation
-from tests.support.federations.federations import build_mandate, epochs_from, pack_epochs
+from tests.support.federations.endorsing_federations import TieredWorld, found_federation
+from tests.support.federations.federations import build_mandate, epochs_from, found_test_commune, pack_epochs
 
 HOUR, DAY = 3600, 86_400
 TELLERS = ("t0", "t1", "t2", "t3")
@@ -126,11 +126,18 @@ class ValleyVote(Vote):
     """Four communes vote. Like real nodes, the tellers report their standpoints.
 
     endorsing: whether an endorsement is open from the start. Otherwise call `ask_delegates`.
+    commune_tellers: the number of tellers of each commune.
+    charter: further terms of the federation.
     """
 
-    def __init__(self, tellers=4, *, endorsing=False, **more):
-        communes = [found_commune(f"Commune {n}", 1) for n in range(4)]
-        self.valley = valley = found_federation(*communes, halls=tellers, durations={"notice": 3 * DAY})
+    def __init__(self, tellers=4, *, endorsing=False, commune_tellers=(1, 1, 1, 1), charter=None, **more):
+        communes = [
+            TieredWorld(*found_test_commune(f"Commune {n}", f"Commune {n} 0", halls=halls))
+            for n, halls in enumerate(commune_tellers)
+        ]
+        self.valley = valley = found_federation(
+            *communes, halls=tellers, durations={"notice": 3 * DAY}, **(charter or {})
+        )
         self.delegates = [commune.people[0] for commune in communes]
         for place, commune in enumerate(communes):
             commune.decide(build_mandate(commune.world, valley.world, commune.people[0]))
