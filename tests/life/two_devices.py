@@ -7,8 +7,9 @@ from node.api.queries.ballots.appointment_fate import list_appointment_needs
 from node.api.queries.ballots.ballots import build_vote_draft
 from node.api.queries.ballots.vote_fate import list_proxy_votes, list_settling_needs
 from protocol.council.voting.decision_record import read_decision
-from protocol.ids import parse_operation_id
+from protocol.ids import parse_did_key, parse_operation_id
 from protocol.log.operation import Content
+from protocol.tellers.votes_hidden_until_close import SALT_SIZE, compute_commitment, seal_boxes
 from tests.life.commune import Actor
 from tests.life.life_events import revoke_device
 from tests.life.quick_questions import reply
@@ -38,6 +39,7 @@ class TwoDevices:
     def __init__(self, setting="plain"):
         self.c, self.questions = begin_voting(setting)
         self.ballot = self.c.council.box.ballots[self.questions["vote"]]
+        self.is_sealed = self.ballot.secret or self.ballot.body.hidden
         self.offline, self.clocks, self.lost, self.diary = {}, {}, {}, {}
         self.confirmed, self.instruction = set(), None
 
@@ -128,6 +130,10 @@ def _draft_vote(c, me, id, answer):
     body |= {"replaces": parse_operation_id(draft.replaces)} if draft.replaces else {}
     body |= {"choice": None, "sealed": 0} if ballot.secret else {}
     parts = (Content(b"", encrypt_vote(ballot, me, answer)),) if ballot.secret else ()
+    if ballot.body.hidden:
+        salt = c.world.clock.to_bytes(SALT_SIZE, "big")
+        body |= {"choice": None, "commitment": compute_commitment(salt, answer), "boxes": 0}
+        parts = (Content(b"", seal_boxes(tuple(map(parse_did_key, draft.tellers)), salt, answer)),)
     return "ballot.cast", body, map(parse_operation_id, draft.needs), parts
 
 

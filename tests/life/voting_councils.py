@@ -17,7 +17,7 @@ from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.secret_ballots import MemoryKeys
 from tests.support.councils.small_councils import Teller
 
-SETTINGS = ("plain", "four", "secret", "delegate", "assembly")
+SETTINGS = ("plain", "four", "secret", "delegate", "assembly", "hidden")
 DELEGATE_DEVICE = 5
 
 
@@ -59,7 +59,7 @@ def _pickle_council(setting: str) -> bytes:
         questions = _open_assembly(c)
     else:
         keys = c.council.box.keys.to_name([one.key for one in c.computers]) if c.keys else []
-        more = {"secret": keys} if keys else {}
+        more = {"secret": keys} if keys else {"hidden": True} if setting == "hidden" else {}
         questions = {"vote": open_vote(c, "Ada", {"rule": "majority-simple/1"}, "A pump?", *keys, **more)}
     if not c.federation:
         questions["reply"] = wonder(c, "Ada", b"", 0)
@@ -74,7 +74,7 @@ def _found_council(setting: str) -> VotingCouncil:
         world = below.valley.world
         people = {"Ada": Actor(world.founder), "Ben": Actor(below.people["Ben"].person, DELEGATE_DEVICE)}
         return VotingCouncil(world, people, computers=[world.teller], federation=below.valley)
-    if setting in ("plain", "assembly"):
+    if setting in ("plain", "assembly", "hidden"):
         return VotingCouncil(**vars(Commune.of(4)))
     tellers = tuple(Teller(f"hall {number}") for number in range(4 if setting == "four" else 1))
     keys = {one.name: MemoryKeys() for one in tellers if setting == "secret"}
