@@ -153,6 +153,15 @@ def test_an_owner_reads_that_her_proxys_vote_counted_in_place_of_her_late_one():
     assert follow(play, "for") == ("done", "counted")
 
 
+@pytest.mark.parametrize(("steps", "fate"), [("phone give yes", "counted"), ("phone off; phone give yes", "late")])
+def test_an_appointment_is_followed_to_the_count(steps, fate):
+    play = play_steps(steps, TwoDevices("assembly"))
+    play.count()
+    assert follow(play_steps("phone on", play), "give")[1] == ("sent" if fate == "late" else fate)
+    play.c.world.clock = play.c.council.assemblies[play.questions["give"]].ends + 3_600_000
+    assert follow(play, "give")[1] == fate
+
+
 def test_a_proxy_reads_why_her_vote_does_not_count():
     play = play_steps("phone for yes", TwoDevices("assembly"))
     name_proxy(play.c, "Dov", play.questions["give"], 3)

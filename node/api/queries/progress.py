@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.referrals import find_entry_referral
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.appointment_fate import find_last_appointment
+from node.api.queries.ballots.appointment_fate import find_appointment_fate
 from node.api.queries.ballots.vote_progress import (
     build_ballot_progress,
     build_instruction_progress,
@@ -78,8 +78,8 @@ def _follow_operation(service: CouncilSource, council: Council, id: bytes) -> Pr
     if kind != "proxy.give":
         return stored
     assembly = council.assemblies[body["call"]]
-    last = find_last_appointment(council, assembly, Membership(assembly.proxies.all[id].voter))
-    return replace(stored, fate=None if last is None else last.fate)
+    member = Membership(assembly.proxies.all[id].voter)
+    return replace(stored, fate=find_appointment_fate(council, assembly, member, service.earliest_clock()))
 
 
 def _follow_request(council: Council, id: bytes) -> ProgressAnswer:

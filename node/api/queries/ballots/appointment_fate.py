@@ -42,6 +42,23 @@ def find_last_appointment(council: Council, assembly: Assembly, member: Membersh
     return LastAppointment(fate, proxy, not is_clear)
 
 
+def find_appointment_fate(council: Council, assembly: Assembly, member: Membership, now: int) -> Fate | None:
+    """Return the fate of a member's last `proxy.give` for programs, which follow it beyond `sent` to the counts."""
+    if (last := find_last_appointment(council, assembly, member)) is None:
+        return None
+    if last.fate != "sent":
+        return last.fate
+    if (standing := find_given_proxy(council, assembly, member)) is None:
+        return "void"
+    ballots = [one for one in assembly.votes.values() if not (one.withdrawn() or one.declined())]
+    counts = [listed for one in ballots if (listed := one.listed()) is not None]
+    if any(standing.id in listed for listed in counts):
+        return "counted"
+    if now < assembly.ends or any(one.accepted() and one.final is None for one in ballots):
+        return "sent"
+    return "late" if counts else "lapsed"
+
+
 def list_appointment_needs(council: Council, assembly: Assembly, member: Membership) -> list[bytes]:
     """Return the appointments on which a member's next one has to build, so that she is not asked again."""
     valid = [one for one in _list_given(assembly, member) if one.device in council.head.members[member].devices]
