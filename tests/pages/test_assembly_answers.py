@@ -55,7 +55,7 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         press_button(ana, "Vote")
         expect(items[0]).to_contain_text("Your “Yes” was received.")
         tick(1, "No")
-        tick(2, "Abstention")
+        tick(2, "Abstain")
         evening.answer(votes, [BEN], "yes")
         expect(items[2]).to_contain_text("1 of 5 voted.")
         expect(bar).to_contain_text("Items 2 and 3 Press Vote to send", use_inner_text=True)

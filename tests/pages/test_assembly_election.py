@@ -128,7 +128,7 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         expect(phone.get_by_text("Your answer is not sent yet.")).to_be_visible()
         phone.context.set_offline(False)
         expect(phone.get_by_text("Your answer was received.")).to_be_visible()
-        own.get_by_role("checkbox", name="Abstention").check()
+        own.get_by_role("checkbox", name="Abstain").check()
         evas.get_by_role("checkbox", name="None of them").check()
         send("Dov is elected. Dov: 3 yes, 1 no. 1 abstention")
 

@@ -47,7 +47,7 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
                 phone.get_by_role("button", name="Yes, it’s me").click()
                 card = phone.locator("#turns .turn[open]")
                 expect(card).to_contain_text("A ferry for the valley")
-                expect(card.get_by_role("button", name="Either is fine")).to_be_in_viewport()
+                expect(card.get_by_role("button", name="Abstain")).to_be_in_viewport()
                 phone.locator("#turns summary", has_text="House rules").click()
                 expect(card.locator("ins")).to_have_text("23:00")
                 expect(card).to_contain_text("In summer we are still eating in the yard at ten.")

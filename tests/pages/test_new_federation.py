@@ -89,7 +89,7 @@ def answer_once(commune: Commune, answer: str) -> None:
     """Let a majority of a commune answer their one question, with one press each."""
     for who in PEOPLE[commune.name][:2]:
         phone = commune.of(who)
-        expect(phone.locator(QUESTIONS).get_by_role("button", name="Either is fine")).to_be_visible()
+        expect(phone.locator(QUESTIONS).get_by_role("button", name="Abstain")).to_be_visible()
         expect(phone.locator(QUESTIONS)).to_have_count(1)
         expect(phone.locator(QUESTIONS)).to_contain_text(TEXT)
         press_button(phone, answer)
@@ -123,7 +123,7 @@ def test_four_communes_start_in_one_step_and_are_asked_once(
         start_valley(communes)
         put_to_communes(hill, dock, elder)
         for commune in communes:
-            answer_once(commune, "Either is fine" if commune is fern else "Yes")
+            answer_once(commune, "Abstain" if commune is fern else "Yes")
         wait_until_counted(communes, warm_moot.clock)
         sam = fern.of(SAM)
         expect(sam.locator(QUESTIONS)).to_have_count(0)

@@ -63,8 +63,8 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
         neighbour.goto(place)
         card = neighbour.locator(f"#i{format_operation_id(other)[-16:]}")
         card.evaluate("(card) => { card.open = true; }")
-        card.get_by_role("button", name="Either is fine").click()
-        expect(card).to_contain_text("You said that either is fine")
+        card.get_by_role("button", name="Abstain").click()
+        expect(card).to_contain_text("You abstained")
         expect(page.locator("#wishes li")).to_have_count(1)
         assert bytes(page.evaluate(FETCH, f"{place}/foreign/{format_operation_id(private)}")) == encode({})
 
@@ -104,7 +104,7 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
             ]
 
         lies = [("Yes", {"ballots": [format_operation_id(id)]}) for id in others]
-        for label, lie in (*lies, ("Either is fine", {"ballots": [], "opening": True})):
+        for label, lie in (*lies, ("Abstain", {"ballots": [], "opening": True})):
             press(label, lie)
             expect(form).to_contain_text("This phone did not sign")
         assert list_votes() == []
@@ -112,6 +112,6 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
         expect(form).to_contain_text("You said yes")
         assert ["Sell the house?" in one for one in dialogs] == [True]
         assert list_votes() == [("Valley asks us", asked.deadline, "yes")]
-        press("Either is fine")
-        expect(form).to_contain_text("You said that either is fine")
+        press("Abstain")
+        expect(form).to_contain_text("You abstained")
         assert list_votes() == [("Valley asks us", asked.deadline, "abstain")]

@@ -58,9 +58,9 @@ def test_election_is_opened_and_answered_with_ticks(phones: Phones, hall: Runnin
     assert find_barriers(ada) == []
     ada.get_by_role("button", name="Ask everyone").click()
     expect(ada.get_by_role("heading", name="Election: Beekeeper")).to_be_visible()
-    for name in ("Abstention", "Cleo"):
+    for name in ("Abstain", "Cleo"):
         ada.get_by_role("checkbox", name=name).check()
-    expect(ada.get_by_role("checkbox", name="Abstention")).not_to_be_checked()
+    expect(ada.get_by_role("checkbox", name="Abstain")).not_to_be_checked()
     ada.get_by_role("button", name="Vote", exact=True).click()
     expect(ada.get_by_role("link", name="Change my vote")).to_be_visible()
     expect_sent(ada, "Cleo")

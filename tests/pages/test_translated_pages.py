@@ -24,7 +24,7 @@ RULES = [name for name in COUNTING_RULES if name != "sortition/1"]  # no one ans
 LABELS = {
     "yes": "Yes",
     "no": "No",
-    "abstain": "Either is fine",
+    "abstain": "Abstain",
     "agree": "I agree",
     "disagree": "I disagree",
     "block": "I can’t live with it",

@@ -133,7 +133,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     line = build_ballot_line(visit.service, council, visit.names, ballot)
     ends, language = ballot.get_end(ballot.current, visit.service.earliest_clock()), visit.names.language
     question = build_shown_question(visit.names, ballot)
-    setting = FateSetting(question, ends, line.counting, is_at_assembly=True, is_extended=line.missed is not None)
+    setting = FateSetting(question, ends, line.counting, is_extended=line.missed is not None)
     facts = BallotFacts(visit.service, council, ballot)
 
     def represent(member: Membership) -> RepresentedVoter:

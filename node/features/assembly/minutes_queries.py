@@ -32,6 +32,7 @@ from node.features.assembly.round_queries import get_vote_state, list_office_cha
 from node.features.assembly.share_messages import add_shares, count_answers, describe_share_changes, format_counts
 from node.i18n.languages import Language
 from node.parsing.dates import today
+from node.parsing.elections import is_election
 from node.parsing.opened_ballots import opens_election
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.assembly.charter_rules import AssemblyRules
@@ -323,7 +324,7 @@ def _list_votes(source: MinutesSource, ballot: ItemBallot) -> list[CountedVote]:
     for id, cast in (find_counted_votes(ballot) or {}).items():
         signer = ballot.now(Membership(ballot.cast(id).voter))
         proxy = "" if signer == cast.voter else source.names.person(signer).name
-        label = VOTE_LABELS.get(str(cast.choice))
+        label = VOTE_LABELS.get("abstain" if is_election(question) and not cast.choice else str(cast.choice))
         choice_text = ""
         if not ballot.secret:
             choice_text = (

@@ -6,6 +6,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node import hooks
+from node.api.messages.ballots.vote_counts import ANSWER_LABELS
 from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.reader_context import Reader
 from node.api.queries.ballots import proxies
@@ -137,7 +138,7 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         voted={item.place: find_voted_text(visit, item) for item in items},
         minutes=list_vote_minutes(rules),
         usual=USUAL_MINUTES,
-        labels=VOTE_LABELS,
+        labels={answer: ANSWER_LABELS[answer] for answer in VOTE_LABELS},
         members=visit.people,
         secret=visit.council.charter.secret,
     )

@@ -10,6 +10,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.ballots.vote_counts import ANSWER_LABELS
 from node.api.messages.discussion.attachments import list_ballot_files
 from node.api.messages.motions.motion_details import describe_open_motion
 from node.api.pending.ballots import build_vote_requests
@@ -23,7 +24,7 @@ from node.api.schemas import FileAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.pending import TurnAnswer
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
-from node.web.components.ballots.ballot_notes import find_assembly_path, get_answer_labels, list_ballot_notes
+from node.web.components.ballots.ballot_notes import find_assembly_path, list_ballot_notes
 from node.web.components.ballots.voted_texts import (
     add_subject,
     can_vote_yes,
@@ -49,7 +50,7 @@ class _PaperBallot(NamedTuple):
     asked: the form with the ballot's options for this member.
     voted: whether the member has voted.
     notes: from `list_ballot_notes`.
-    answers: from `get_answer_labels`.
+    answers: the untranslated label of each answer.
     assembly_path: from `find_assembly_path`.
     """
 
@@ -146,7 +147,7 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
         form._replace(is_barred=is_barred(ballot, member), can_agree=can_vote_yes(visit, ballot, texts)),
         _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
         list_ballot_notes(visit, ballot),
-        get_answer_labels(ballot),
+        ANSWER_LABELS,
         find_assembly_path(visit, ballot),
         texts,
         describe_voted_change(visit, texts),

@@ -131,10 +131,10 @@ async def test_barred_members_can_only_abstain_also_for_others(tmp_path: Path) -
         ):
             page = await hall.page(who, path)
             assert re.findall(r'type="radio" name="\w+" value="(yes|no|abstain)"', page) == answers
-        assert "You may not vote on this. Choose “Abstention” to count as present." in page
-        assert 'value="abstain" required> <span>Abstention' in " ".join(page.split())
+        assert "You may not vote on this. Choose “Abstain” to count as present." in page
+        assert 'value="abstain" required> <span>Abstain' in " ".join(page.split())
         paper = await read(hall, DOV, f"/paper/{format_operation_id(us.member(BEN))}")
-        assert "to count as present. Abstention" in paper
+        assert "to count as present. Abstain" in paper
         assert "Ada and Ben may not vote on this" in await read(hall, DOV, f"{build_assembly_path(call)}/sheet")
 
 
@@ -144,9 +144,9 @@ async def test_secret_election_counts_ticks_and_a_barred_member_gets_no_secret_p
     keys = us.list_ballot_keys()
     vote, discharge = us.open(call, 0, candidates=[BEN, CYD, DOV], secret=keys), us.open(call, 1, secret=keys)
     async with open_pages(tmp_path, us.world) as hall:
-        assert "you cannot choose “Abstention” either" in await read(hall, BEN, f"/b/{format_operation_id(discharge)}")
+        assert "you cannot choose “Abstain” either" in await read(hall, BEN, f"/b/{format_operation_id(discharge)}")
         paper = await read(hall, ADA, f"/paper/{format_operation_id(us.member(BEN))}")
-        assert ("None of them Abstention" in paper, "Discharge" in paper) == (True, False)
+        assert ("None of them Abstain" in paper, "Discharge" in paper) == (True, False)
         for who, choice in zip(EVERYONE, ([[1, 2], [3], [0]], [[1, 2], [3], [0]], [], [[3], [0, 1, 2]]), strict=True):
             us.cast_secretly(vote, who, choice)
         us.wait(3 * MINUTE)

@@ -40,10 +40,12 @@ def describe_affected(declarations: Sequence[TouchAnswer], reader: Reader) -> st
     return " ".join(sentences)
 
 
-def describe_affected_votes(ballot: BallotAnswer, reader: Reader) -> str:
+def describe_affected_votes(ballot: BallotAnswer, reader: Reader, *, is_page: bool = False) -> str:
     """Describe how strongly affected members voted, once the vote is over. Empty if there are none.
 
     The tellers do not certify who was strongly affected. Each of these members signed that themselves.
+
+    is_page: whether to use the words of the pages' buttons. Commands keep theirs, which scripts may read.
     """
     language = reader.language
     if not ballot.touched or ballot.result is None:
@@ -59,9 +61,10 @@ def describe_affected_votes(ballot: BallotAnswer, reader: Reader) -> str:
             names = join_names([item.member.name for item in ballot.touched], language)
             return language.gettext("This strongly affected %(people)s.", people=names)
         answers.setdefault(answer, []).append(declaration.member.name)
+    texts = {**_VOTE_TEXTS, "abstain": gettext_noop("%(people)s abstained")} if is_page else _VOTE_TEXTS
     phrases = [
         language.gettext(template, people=join_names(answers[key], language))
-        for key, template in _VOTE_TEXTS.items()
+        for key, template in texts.items()
         if key in answers
     ]
     return language.gettext("Of those strongly affected, %(what)s.", what="; ".join(phrases))

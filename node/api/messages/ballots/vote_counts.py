@@ -15,7 +15,7 @@ from protocol.tellers.question_fields import BallotQuestion
 ANSWER_LABELS: Final = {
     "yes": gettext_noop("Yes"),
     "no": gettext_noop("No"),
-    "abstain": gettext_noop("Either is fine"),
+    "abstain": gettext_noop("Abstain"),
     "agree": gettext_noop("I agree"),
     "disagree": gettext_noop("I disagree"),
     "block": gettext_noop("I can’t live with it"),
@@ -34,7 +34,7 @@ def format_choice(question: QuestionAnswer | BallotQuestion, choice: Any, langua
     if rule.takes is QuestionElection:
         return language.gettext(ANSWER_LABELS[choice]) if choice in ANSWER_LABELS else str(choice)
     if is_election(question) and not choice:
-        return language.gettext("Abstention")
+        return language.gettext("Abstain")
     if is_election(question) and (ticked := read_ticks(choice, len(options))) is not None:
         text = language.format_list([options[index] for index in ticked])
     elif rule.takes is RankedElection:
@@ -171,4 +171,4 @@ def _describe_answers(answers: dict[str, Any], language: Language) -> str:
     text = language.gettext("%(yes)s for, %(no)s against.", yes=answers["yes"], no=answers["no"])
     if not Fraction(answers["abstain"]):
         return text
-    return " ".join((text, language.gettext("%(number)s said that either is fine.", number=answers["abstain"])))
+    return " ".join((text, language.gettext("%(number)s abstained.", number=answers["abstain"])))

@@ -13,7 +13,7 @@ _REASONS: Final = {
 _EARLIER_ANSWERS: Final = {
     "yes": gettext_noop("Last time, we said yes. That does not count this time."),
     "no": gettext_noop("Last time, we said no. That does not count this time."),
-    "abstain": gettext_noop("Last time, we said that either is fine. That does not count this time."),
+    "abstain": gettext_noop("Last time, we abstained. That does not count this time."),
 }
 
 

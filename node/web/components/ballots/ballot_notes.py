@@ -1,17 +1,15 @@
 """What voters have to know about a ballot whatever its title says, such as the office that an election fills."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from node import hooks
 from node.api.messages.ballots.door_needs import list_ballot_needs
 from node.api.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
-from node.api.messages.ballots.vote_counts import ANSWER_LABELS
 from node.api.messages.motions.committees import format_committee_name
 from node.api.messages.motions.motion_details import list_motion_consequences
 from node.api.messages.phrases import format_task
 from node.api.queries.ballots.ballot_warnings import list_ballot_warnings
 from node.api.queries.ballots.proxies import find_present_member
-from node.i18n.languages import gettext_noop
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
@@ -72,11 +70,6 @@ def _describe_voters(visit: Visit, ballot: Ballot) -> Iterator[str]:
             committee=format_committee_name(ballot.body.committee, visit.names.language),
         )
     yield from describe_people_choices(visit.names, ballot)
-
-
-def get_answer_labels(ballot: Ballot) -> Mapping[str, str]:
-    """Return the untranslated labels of the answers to a question. At an assembly, people abstain in the formal word."""
-    return {**ANSWER_LABELS, "abstain": gettext_noop("Abstention")} if isinstance(ballot, ItemBallot) else ANSWER_LABELS
 
 
 def find_assembly_path(visit: Visit, ballot: Ballot) -> str | None:

@@ -44,7 +44,7 @@ async function findTitle(id, find) {
 const formatSignedAnswer = ({ split, allowed }) => formatField(allowed?.length ? { field: "allowed", after: allowed } : { field: "split", after: split ?? [] });
 
 export const labelAnswer = (choice) => new Map([
-  ["yes", gettext("Yes")], ["no", gettext("No")], ["abstain", gettext("Either is fine")],
+  ["yes", gettext("Yes")], ["no", gettext("No")], ["abstain", gettext("Abstain")],
   ["agree", gettext("I agree")], ["disagree", gettext("I disagree")], ["block", gettext("I can’t live with it")],
 ]).get(choice);
 

@@ -39,9 +39,9 @@ export async function findTitle(copy, id) {
 }
 
 // Return a member's choice in words, such as "Yes" or "Oak, then Larch".
-export function formatChoice({ kind, body }, choice) {
+export function formatChoice({ body }, choice) {
   const { rule, options } = body.question, list = (chosen) => formatList(chosen.map((option) => options[option])) || gettext("None of them");
-  if ((choice === "abstain" && kind === "assembly.open") || (isTickedElection(body) && !choice.length)) return gettext("Abstention");
+  if (isTickedElection(body) && !choice.length) return gettext("Abstain");
   if (!Array.isArray(choice)) return labelAnswer(choice);
   if (!choice.length || (!Array.isArray(choice[0]) && !/^(score|majority-judgement)/.test(rule))) return list(choice);
   if (isTickedElection(body) && isTicks(choice, options.length - 1)) return list(choice[0]);

@@ -67,7 +67,7 @@ def test_count_reduced_to_a_digest_has_no_chart() -> None:
 @for_each_row(
     ("rule", "chosen", "words"),
     [
-        ("majority-simple/1", "abstain", "Either is fine"),
+        ("majority-simple/1", "abstain", "Abstain"),
         ("approval/1", [0, 1], "Ali and Mei"),
         ("approval/1", [], "None of them"),
         ("score/1", [5, None, 0], "Ali 5, Tom 0"),

@@ -89,7 +89,7 @@ async def test_winner_gets_the_role_and_is_listed_with_figures(
         assert ("Ben Treasurer" in plain_page_text(await hall.page(ADA, "/decided"))) is is_elected
         result = plain_page_text(await hall.page(ADA, path))
         assert "Cyd 1 of 3" in result
-        assert "Cyd None of them Dov Abstention" in result
+        assert "Cyd None of them Dov Abstain" in result
 
 
 @pytest.mark.slow

@@ -63,7 +63,7 @@ async def test_one_page_follows_a_text_and_names_the_delegate_who_agreed(tmp_pat
         valley.recall(0)
         await hear(hall, birch, valley)
         (text,) = {read_part(await hall.page(member, address(id))) for id in (proposal, motion, ballot)}
-        assert re.search(f"Quay {answer}.*{name} agreed to ask us.*2 of us must.*Yes No Either is fine", text)
+        assert re.search(f"Quay {answer}.*{name} agreed to ask us.*2 of us must.*Yes No Abstain", text)
         assert text.count("Our <b>orchard</b>.") == 1
         for old in ("asked", "below", "delegates"):
             assert (await hall.asks(member, f"/{old}/{format_operation_id(ballot)}"))[0] == 302
@@ -106,7 +106,7 @@ async def test_card_has_buttons_only_if_it_shows_the_whole_text(tmp_path, is_lon
     async with open_hall(tmp_path, valley.below[0], valley) as hall:
         card = read_part(await hall.page(valley.below[0].people[1]), "turns")
     assert re.search("A toll The valley asks us.*Needs 1 commune.*2 of us must", card)
-    assert ["Carts pay" in card, "Either is fine" in card, "Read and answer" not in card] == [not is_long] * 3
+    assert ["Carts pay" in card, "Abstain" in card, "Read and answer" not in card] == [not is_long] * 3
 
 
 async def test_shared_host_shows_no_more_of_other_communes_than_a_separate_computer(tmp_path):

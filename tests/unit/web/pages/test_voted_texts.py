@@ -202,7 +202,7 @@ async def test_text_that_cannot_be_read_in_full_gets_a_no_but_no_yes(paint: Pain
         assert list_answers(await hall.page(CYD, f"/b/{format_operation_id(ballot)}")) == ["no", "abstain"]
         papers = parse_page(await hall.page(BEN, f"/paper/{format_operation_id(membership(world, CYD))}"))
         boxes = [box.closest("li").read()[0].strip() for box in papers.select(".poster")[0].select(".box")]
-        assert boxes == ["No", "Either is fine"]
+        assert boxes == ["No", "Abstain"]
 
 
 async def test_now_shows_a_message_before_the_buttons_of_a_plain_question(paint: Paint, tmp_path: Path) -> None:
