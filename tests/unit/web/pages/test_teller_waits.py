@@ -98,6 +98,20 @@ async def test_now_names_the_awaited_computers_at_each_step_of_a_vote(tmp_path, 
         assert "was off" in describe_ballot_operation(service, council, PeopleNames(service, council), *signed)
 
 
+async def test_tellers_that_wait_for_a_quorum_are_not_named(tmp_path, monkeypatch):
+    world, (ada,) = found_with_members(halls=HALLS, durations={"notice": 0})
+    body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
+    world.say(ada, "ballot.open", {**body, "deadline": world.clock + HOUR}, texts=("A bell?",))
+    run_tellers(world, start_tellers(world), 1)
+    world.clock += 2 * HOUR
+    async with open_pages(tmp_path, world) as pages:
+        nodes = {one.node for one in world.tellers[:2]}
+        monkeypatch.setattr(pages.hall.local.network, "list_connected_peers", lambda: nodes)
+        assert (await read_wait(pages))[1] == [2, 3]
+        nodes.add(world.tellers[2].node)
+        assert (await read_wait(pages))[1] == [0, 1, 2, 3]
+
+
 async def test_tellers_are_not_blamed_for_ballots_beyond_a_members_quota(tmp_path):
     world, (ada,) = found_with_members(durations={"notice": 0})
     body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
