@@ -45,6 +45,8 @@ def test_member_signs_in_votes_and_comments(phones: Phones, hall: RunningHall) -
 
     title = f"Firewood {address[-6:]}"  # Each engine has its own, at the top of the shared list.
     hall.proposes(ADA, title, "Ash or oak.")
+    cleo.wait_for_load_state()
+    cleo.goto(hall.path)  # On a phone, a vote's page has no tabs.
     for phone in (ada, cleo):
         phone.get_by_role("link", name="Topics").click()
         phone.get_by_role("link", name=title).click()

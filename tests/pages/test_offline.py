@@ -208,6 +208,7 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
     ben.goto(asked)
     expect(ben.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
+    nothing_waits(ben)  # The hall shows an answer before the phone knows that it has arrived.
     ben.context.set_offline(True)
     ben.goto(f"{hall.path}/letters")
     ben.get_by_role("button", name="Sign out").click()
@@ -342,7 +343,7 @@ def nothing_waits(phone: Page) -> None:
     """Wait until the phone has sent, or given up, everything that it had stored to send later."""
     wait_until(
         phone,
-        "() => import(`${STATIC}/browser_storage.js`).then(({ names }) => names()).then((all) => !all.some((one) => one.startsWith('later ')))",
+        "() => import(`${STATIC}/browser_storage.js`).then(({ names }) => names()).then((all) => !all.some((one) => /^(later|vote) /.test(one)))",
     )
 
 

@@ -1,6 +1,8 @@
 """Wait for the line on a vote's page that says what has become of the reader's answer."""
 
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
+
+from tests.pages.webkit import expect
 
 
 def expect_sent(phone: Page, words: str = "") -> None:
