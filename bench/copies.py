@@ -29,7 +29,7 @@ ONLY_BY_NAME: Final = True
 """Whether this benchmark only runs if it is named. It does, since creating ten years takes long."""
 _YEARS: Final = 10
 _SETUP: Final = """async (council) => {
-  const { openCopy, postForBytes } = await import("/copy_requests.js");
+  const { openCopy } = await import("/copy_requests.js"), { postForBytes } = await import("/byte_requests.js");
   self.copy = openCopy(council);
   self.update = (wantsAll) => copy.update("", (request) => postForBytes("/copy", request), wantsAll);
   const [{ readSavedCopy }, { describeSavedCopy }] = [await import("/saved_copy.js"), await import("/saved_report.js")];

@@ -8,7 +8,7 @@ from tests.pages.halls import Phones
 pytestmark = pytest.mark.long
 
 MODULES = """Object.assign({}, ...await Promise.all(
-  ["browser_storage", "key", "letter_keys", "operation", "person_key", "pin_lock", "repeated_operations"]
+  ["browser_storage", "key", "letter_keys", "operation", "person_key", "pin_lock", "recent_operations", "repeated_operations"]
     .map((name) => import(`${STATIC}/${name}.js`))))"""
 SIGN_COMMENTS = """const author = await m.settle([m.newKey]), council = new Uint8Array(32);
 const sign = (text) => m.envelope({ council, author, depth: 1, deps: [council], time: 1, kind: "comment.write", body: {}, texts: [text] });

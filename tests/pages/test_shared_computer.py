@@ -52,6 +52,7 @@ def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall
 
 
 def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> None:
+    hall.asks("Do we buy a new keyboard?")  # The home page looks up its reader's vote, which needs her key.
     computer = phones.new()
     computer.clock.install()
     for who, pin in ((BEN, "2718"), (CLEO, "٣١٤١")):

@@ -11,9 +11,9 @@ from node.web.static_files import add_script_parts, find_static_file, get_script
 
 @pytest.mark.slow
 @pytest.mark.parametrize("code", list_languages())
-def test_page_script_has_at_most_82_kb(code):
+def test_page_script_has_at_most_75_kb(code):
     """If this fails, import less from page.js and form_actions.js, so that more is left to the parts."""
-    assert len(find_static_file(get_script_name("page", load_language(code))).gzipped) <= 82_000
+    assert len(find_static_file(get_script_name("page", load_language(code))).gzipped) <= 75_000
 
 
 def test_shrinking_drops_comments_and_indentation():

@@ -13,54 +13,19 @@
 // `damaged`, `large` or `newer`, or an error `full`. They leave the copy as it was after the last good reply.
 import { decode, encode } from "../base/codec.js";
 import { CopyChange } from "./copy_change.js";
+import { CopyReader, FREE_BYTES, isComplete } from "./copy_reader.js";
 import { countMembers, parseEnvelope } from "../proofs/copy_epochs.js";
 import { hex, parseOperation } from "../base/ids.js";
 import { Invalid, insist } from "../proofs/proof_signatures.js";
 
-const FREE_BYTES = 5e6;  // of older operations, which are fetched without asking
 const MAX_WANTED = 100, MAX_INLINE_BYTES = 65536, PARSED_AT_ONCE = 500;
-const EMPTY = {
-  revision: 0, device: null, epoch: null, roll: null, operations: 0, bytes: 0, updated: 0, lacks: 0,
-  heads: [], missing: [], announced: [], held: [], watched: [], after: null, erasures: null, allowance: FREE_BYTES,
-};
-const isComplete = ({ updated, missing }) => Boolean(updated) && !missing.length;
 
 // A missing field, or one of the wrong type, throws a built-in error. Errors of the storage stay as they are.
 function blameData(cause) {
   throw cause instanceof Invalid || ["full", "storage", "private"].includes(cause.message) || cause instanceof DOMException ? cause : new Invalid("damaged", { cause });
 }
 
-export class CouncilCopy {
-  // store: a `CopyStore`.
-  constructor(store) {
-    this.store = store;
-  }
-
-  // Return the state of the copy:
-  //   epoch        the latest verified one, or null if there is no copy: {number, digest, operation, profile, tellers,
-  //                isByMembers}, with ids in hexadecimal, and the tellers as in the effect that named them
-  //   roll         the roll of that epoch (docs/protocol.md, chapter 7)
-  //   isComplete   whether the copy has everything from the founding on
-  //   heads        the server's newest operations, in hexadecimal, when the copy was last up to date
-  //   updated      when that was, by this phone's clock (ms), or 0
-  //   lacks        how many of the copy's decisions the server lacks. If there are any, nothing is added.
-  //   device       the key for which it is kept, in hexadecimal
-  //   operations, bytes
-  async getState() {
-    const [state = EMPTY] = await this.store.get(["state"]);
-    return { ...state, isComplete: isComplete(state) };
-  }
-
-  // Return a verified epoch by its number, or undefined.
-  async findEpoch(number) {
-    return (await this.store.get([`epoch ${number}`]))[0];
-  }
-
-  // Return the operations with these ids, as `parseEnvelope` does, and undefined for those that the copy lacks.
-  async findOperations(ids) {
-    return Promise.all((await this.store.get(ids.map((id) => `operation ${id}`))).map((bytes) => bytes && parseEnvelope(bytes)));
-  }
-
+export class CouncilCopy extends CopyReader {
   // Return all operations in the order of the log, as {id, depth, deps, kind, bytes, later}.
   // bytes: an envelope that nodes accept. later: [index, [salt, data]] for each attachment that does not fit into it.
   async readAll() {

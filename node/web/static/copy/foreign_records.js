@@ -1,7 +1,7 @@
 // Fetch what a decision about another council refers to (node/web/pages/foreign_records.py). Each record is asked for
 // by its hash, so the server can withhold it, but cannot change it.
 import { decode, join } from "../base/codec.js";
-import { readBytes } from "./copy_requests.js";
+import { readBytes } from "./byte_requests.js";
 import { hex, operationText } from "../base/ids.js";
 import { hash } from "../base/operation.js";
 import { digestOf, insist, isSame } from "../proofs/proof_signatures.js";

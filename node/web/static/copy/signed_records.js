@@ -1,6 +1,7 @@
 // Find signed operations by their ids. An id is a hash, so the server can withhold an operation, but cannot change it.
 import { readEnvelope } from "../proofs/copy_epochs.js";
-import { openCopy, readBytes } from "./copy_requests.js";
+import { openReader } from "./copy_reader.js";
+import { readBytes } from "./byte_requests.js";
 import { withinSeconds } from "../base/browser_storage.js";
 import { findEnclosed } from "../base/enclosure.js";
 import { hex, operationText, parseOperation } from "../base/ids.js";
@@ -18,7 +19,7 @@ async function fetchRecord(council, id) {
 }
 
 async function loadRecord(council, id) {
-  const reading = openCopy(council).findOperations([hex(id)]).then(([record]) => record, () => null);  // the storage may fail
+  const reading = openReader(council).findOperations([hex(id)]).then(([record]) => record, () => null);  // the storage may fail
   const copied = await withinSeconds(COPY_SECONDS, reading).catch(() => null);
   if (copied && hasTexts(copied)) return copied;
   try {

@@ -1,11 +1,11 @@
 // What this phone knows of its owner's agreements. Without storage it knows nothing.
 import { kept } from "../base/browser_storage.js";
 import { parseEnvelope } from "../proofs/copy_epochs.js";
-import { openCopy } from "../copy/copy_requests.js";
+import { openReader } from "../copy/copy_reader.js";
 import { hex } from "../base/ids.js";
 
 const recall = (name) => kept(name).catch(() => null);
-const recallFromCopy = (council, names) => openCopy(council).store.get(names).catch(() => []);
+const recallFromCopy = (council, names) => openReader(council).store.get(names).catch(() => []);
 
 // Return the motion to which an operation agrees. Whoever moves one agrees to it.
 export const findMotion = async (agreement, find) => (agreement.kind === "motion.assent" ? find(agreement.body.motion) : agreement);

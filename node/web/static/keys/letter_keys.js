@@ -15,7 +15,8 @@ import { forget, keep } from "../base/browser_storage.js";
 import { helped, keyFor } from "./helped_voters.js";
 import { keyOf } from "../base/key.js";
 import { hex, operationText } from "../base/ids.js";
-import { listed, open, seal, unseal } from "./pin_lock.js";
+import { open, seal, unseal } from "./pin_lock.js";
+import { listed } from "./shared_computer.js";
 import { ending, proofs } from "./proofs.js";
 import { call, say, sayAll } from "../sending/submit_operation.js";
 

@@ -2,7 +2,8 @@
 // Pages load this last, and never wait for it.
 import { forget, forgetCopies, keep, kept } from "../base/browser_storage.js";
 import { describeCopy, showComparison, showFinding, showLacking, showProblem, showReceipt, showResult } from "../copy/copy_notices.js";
-import { deleteRemovedCopies, openCopy, postForBytes, readBytes } from "../copy/copy_requests.js";
+import { deleteRemovedCopies, openCopy } from "../copy/copy_requests.js";
+import { postForBytes, readBytes } from "../copy/byte_requests.js";
 import { hex, operationText, parseOperation, unhex } from "../base/ids.js";
 import { formatEpochCode } from "../proofs/proof_seal.js";
 import { findTitle } from "../words/operation_words.js";

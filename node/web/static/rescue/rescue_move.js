@@ -2,7 +2,8 @@
 import { change, clear, kept, listEntries } from "../base/browser_storage.js";
 import { decode, encode } from "../base/codec.js";
 import { countMembers } from "../proofs/copy_epochs.js";
-import { openCopy, postForBytes, readBytes } from "../copy/copy_requests.js";
+import { openCopy } from "../copy/copy_requests.js";
+import { postForBytes, readBytes } from "../copy/byte_requests.js";
 import { listCopiedCouncils } from "../copy/copy_store.js";
 import { hex, operationText, parseOperation, personText } from "../base/ids.js";
 import { insist } from "../proofs/proof_signatures.js";

@@ -1,7 +1,8 @@
 // The requests and the storage with which a browser takes part in a rescue (rescue_client.js).
 import { keep, kept } from "../base/browser_storage.js";
 import { parseEnvelope } from "../proofs/copy_epochs.js";
-import { openCopy, readBytes } from "../copy/copy_requests.js";
+import { openCopy } from "../copy/copy_requests.js";
+import { readBytes } from "../copy/byte_requests.js";
 import { listCopiedCouncils } from "../copy/copy_store.js";
 import { hex } from "../base/ids.js";
 import { repeat } from "../sending/repeated_operations.js";

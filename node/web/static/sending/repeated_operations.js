@@ -1,33 +1,15 @@
-// The operations that this phone has signed in the last two weeks. A hall that was restored from a backup lacks
-// everything after the backup, and gets it back from here (node/web/repeated_operations.py).
+// A hall that was restored from a backup lacks everything after the backup. It gets back from here what this phone has
+// signed recently (node/web/repeated_operations.py).
 import { decode, encode } from "../base/codec.js";
 import { change, kept } from "../base/browser_storage.js";
 import { hex, operationText, parseOperation } from "../base/ids.js";
 import * as rules from "./offline_rules.js";
 import { envelope, hash } from "../base/operation.js";
-import { OWN_KIND } from "../base/own_kinds.js";
 import { meansSame } from "./repeated_decisions.js";
-import { noteSent } from "./sent_operations.js";
+import { readHeader, storageKey } from "./recent_operations.js";
 
-const TWO_WEEKS = 14 * 86400000, HOUR = 3600000;
-const MAX_OPERATIONS = 200, MAX_OPERATION_BYTES = 100000, MAX_BATCH_BYTES = 900000;  // operations, and bytes
-// Votes are left out: a restored hall has to ask for them again. Departures and revocations are in revoked_access.js.
-const REPEATED = /^(app|book|comment|list|meet|motion|order|proposal|quick|rota|talk|topic)\./;
+const HOUR = 3600000, MAX_BATCH_BYTES = 900000;
 const COMPARED = /^(motion|proposal)\./;
-const readHeader = (bytes) => decode(decode(bytes)[0]);
-const storageKey = (council) => `signed ${council}`;
-
-// Store operations that the hall has accepted, unless several people use this browser.
-export async function note(council, signed) {
-  await noteSent(signed);
-  const device = await kept("device");
-  if (!device || device.until) return;
-  const decoded = signed.filter(({ length }) => length < MAX_OPERATION_BYTES).map((bytes) => ({ bytes, header: readHeader(bytes) }));
-  const fresh = decoded.filter(({ header }) => REPEATED.test(header[6]) || OWN_KIND.test(header[6])).map(({ bytes, header }) => ({ bytes, at: header[5] }));
-  if (!fresh.length) return;
-  const isRecent = ({ at }) => fresh.at(-1).at - at < TWO_WEEKS;
-  await change(storageKey(council), (stored) => [...stored, ...fresh].filter(isRecent).slice(-MAX_OPERATIONS), []);
-}
 
 // Resend the operations that a restored hall may lack, and return whether it has gained any.
 // backupTime: when the backup was made, or when the rescue began.

@@ -6,7 +6,7 @@ import { sign } from "../base/key.js";
 import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope, hash } from "../base/operation.js";
 import { fetchUnlessStalled } from "./uploads.js";
-import { note } from "./repeated_operations.js";
+import { note } from "./recent_operations.js";
 
 // Sign the hall's challenge, which proves that this browser has the key. The origin is signed too, so that no other
 // hall can use the signature.

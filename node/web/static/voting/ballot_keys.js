@@ -1,7 +1,8 @@
 // The keys to which hidden and secret votes are sealed, from signed records (docs/protocol.md, 10.1 and 17.4).
 import { compare, decode, join } from "../base/codec.js";
 import { followEpoch, readEnvelope, readFounding } from "../proofs/copy_epochs.js";
-import { openCopy, postForBytes } from "../copy/copy_requests.js";
+import { openReader } from "../copy/copy_reader.js";
+import { postForBytes } from "../copy/byte_requests.js";
 import { findEnclosed } from "../base/enclosure.js";
 import { hex, parseOperation, personText } from "../base/ids.js";
 import { digestOf, getProfile } from "../proofs/proof_signatures.js";
@@ -16,7 +17,7 @@ async function fetchEpochs(council, first) {
 
 // Return the epoch with this digest. Those that the copy lacks are fetched and verified, but not stored.
 async function findEpoch(council, digest) {
-  const copy = openCopy(council), id = parseOperation(council);
+  const copy = openReader(council), id = parseOperation(council);
   let { epoch } = await copy.getState().catch(() => ({}));  // without storage, begin at the founding
   for (let earlier = epoch; earlier; earlier = await copy.findEpoch(earlier.number - 1)) if (earlier.digest === digest) return earlier;
   for (let foundingRoll; ; ) {

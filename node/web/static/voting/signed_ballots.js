@@ -1,6 +1,6 @@
 // What a ballot asks and how its votes are sealed, according to signed records.
 import { loadSealing } from "./ballot_keys.js";
-import { openCopy } from "../copy/copy_requests.js";
+import { openReader } from "../copy/copy_reader.js";
 import { describeEffect } from "../words/effect_words.js";
 import { findForeign, findValue } from "../copy/foreign_records.js";
 import { hex, parseOperation } from "../base/ids.js";
@@ -14,7 +14,7 @@ import { Away } from "../sending/submit_operation.js";
 import { castOf } from "./votes.js";
 import "../words/federation_words.js";
 
-const readCopy = (council, name) => openCopy(council).store.get([name]).then(([value]) => value, () => undefined);  // the storage may fail
+const readCopy = (council, name) => openReader(council).store.get([name]).then(([value]) => value, () => undefined);  // the storage may fail
 
 // Return the `records` of effect_words.js. `findMembership` only knows the people in the copy.
 export const recordsOf = (council) => ({

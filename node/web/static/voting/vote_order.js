@@ -2,7 +2,7 @@
 // time (docs/protocol.md, 10.2), so a server that chose them could make an earlier vote count.
 import { keep, kept, withinSeconds } from "../base/browser_storage.js";
 import { decode } from "../base/codec.js";
-import { openCopy } from "../copy/copy_requests.js";
+import { openReader } from "../copy/copy_reader.js";
 import { hex, operationText, parseOperation, unhex } from "../base/ids.js";
 import { gettext } from "../base/phone_words.js";
 import { insistMatches } from "../base/mismatch.js";
@@ -34,7 +34,7 @@ const summarise = ({ id, depth, time, body: { revision } }) => ({ id, depth, tim
 
 // Return what the copy knows: the `casts` from all present devices of this key's owner, and the keys of the `others`.
 async function readCopy(council, ballot, key) {
-  const copy = openCopy(council), [state, index = []] = await copy.store.get(["state", `ballot ${ballot}`]);
+  const copy = openReader(council), [state, index = []] = await copy.store.get(["state", `ballot ${ballot}`]);
   const rows = state?.roll?.map(([, , , devices]) => devices.map(hex)) ?? [], own = rows.find((devices) => devices.includes(key));
   const casts = await copy.findOperations(index.filter(([, author]) => (own ?? [key]).includes(author)).map(([id]) => id));
   return { casts: casts.map(summarise), others: own ? rows.filter((row) => row !== own).flat() : [] };
