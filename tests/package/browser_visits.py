@@ -11,6 +11,7 @@ from playwright.sync_api import expect, sync_playwright
 
 from tests.pages.editor import propose_text
 from tests.pages.halls import PATIENCE, Phones, find_barriers, launch_chromium, open_pending_item
+from tests.pages.tabs import open_tab
 
 URL = "http://localhost:4749"
 
@@ -38,11 +39,11 @@ def decide(phones: Phones) -> None:
         other.get_by_label("Your name").fill(name)
         other.get_by_role("button", name="Ask to join").click()
         expect(other.locator("#words li")).to_have_count(24)
-    ana.get_by_role("link", name="Us").click()
+    open_tab(ana, "Us")
     ana.get_by_role("button", name="Let them all in").click()
     expect(ana.locator(".people li")).to_have_count(3)
     ana.goto(URL)
-    ana.get_by_role("link", name="New", exact=True).click()
+    open_tab(ana, "New")
     ana.get_by_role("link", name="Propose a text").last.click()
     propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import Route, expect
 
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, RunningHall, find_barriers, intercept_next, set_page_hidden
+from tests.pages.tabs import open_tab
 from tests.pages.test_sign_in import create_invitation
 from tests.support.councils.small_councils import Person
 
@@ -131,7 +132,7 @@ def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: Runn
         expect(tab.get_by_role("navigation", name="Mill Lane")).to_be_visible()
         set_page_hidden(tab, away=True)
     set_page_hidden(tabs[0], away=False)
-    tabs[0].get_by_role("link", name="Us", exact=True).click()
+    open_tab(tabs[0], "Us")
     expect(tabs[0].get_by_role("heading", name="How we decide")).to_be_visible()
 
 

@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_adas_node, set_page_hidden
+from tests.pages.tabs import open_tab
 from tests.pages.test_voting import MONEY, NAMES, TASKS, cast_of, send_vote
 from tests.pages.votes import expect_queued, expect_sent
 
@@ -230,7 +231,7 @@ def test_votes_on_two_nodes_appear_on_both_without_a_reload(
 ) -> None:
     with run_adas_node(tmp_path / "ada", hall) as own, Phones(browser, own.url) as others:
         ada, ben = others.of(ADA), phones.of(BEN)
-        ada.get_by_role("link", name="Topics").click()  # the first page shows the most urgent votes
+        open_tab(ada, "Topics")  # the first page shows the most urgent votes
         address = hall.asks("Do we share the boat?")
         expect(ada.get_by_role("link", name="Do we share the boat?")).to_be_visible()
         for phone, place in ((ada, address.replace(hall.url, own.url)), (ben, address)):

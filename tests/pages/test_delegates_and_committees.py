@@ -9,6 +9,7 @@ from node.home.recovery_words import seed_to_words
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
+from tests.pages.tabs import open_tab
 from tests.pages.test_reviews import MINE, agree_at_terminal
 
 
@@ -18,7 +19,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     mandates = f"/v1/councils/{format_operation_id(hall.others['Reed Lane'].council.id)}/mandates"
     Client(load_config(hall.node.home)).wait(None, lambda: hall.node.ask("GET", mandates)[0]["heard"] or None, 60)
     quin = phones.of(QUIN, council="Reed Lane")
-    quin.get_by_role("link", name="Us", exact=True).click()
+    open_tab(quin, "Us")
     quin.get_by_role("link", name="See The Glen").click()
     quin.get_by_role("link", name="You are our delegate").click()
     expect(quin.locator("#mine").get_by_role("link", name="Go to The Glen")).to_be_visible()
@@ -32,7 +33,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     words.fill(seed_to_words(QUIN.seed))
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_role("navigation", name="The Glen")).to_be_visible()
-    quin.get_by_role("link", name="Decided", exact=True).click()
+    open_tab(quin, "Decided")
     quin.get_by_role("link", name="All decisions by date").click()
     quin.get_by_role("link", name="A ferry").click()
     quin.get_by_label("Your comment").fill("From Reed Lane: gladly.")

@@ -6,6 +6,7 @@ from playwright.sync_api import Locator, Page, expect
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import LEA, MAX, NOA
+from tests.pages.tabs import open_tab
 from tests.pages.test_main_pages import propose
 
 
@@ -97,7 +98,7 @@ def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: RunningH
 @pytest.mark.long
 def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phones, hall: RunningHall) -> None:
     lea = phones.of(LEA, council="Fir Lane")
-    lea.get_by_role("link", name="Us", exact=True).click()
+    open_tab(lea, "Us")
     lea.get_by_role("link", name="Noa").click()
     assert find_barriers(lea) == []
     lea.get_by_text("Is something wrong?").click()

@@ -11,6 +11,7 @@ from playwright.sync_api import Browser, Page, Route, expect
 from node.home.recovery_words import words_to_seed
 from tests.pages.editor import propose_text
 from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next, open_pending_item
+from tests.pages.tabs import open_tab
 from tests.support.councils.small_councils import Person
 from tests.support.files.recovery_words import reveals_key
 from tests.support.pages.local_browser import Browser as Here
@@ -146,12 +147,12 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     late.goto(f"{evening.url}/open#{digits}")
     expect(late.get_by_text("As many people have asked to join with this invitation as it allows.")).to_be_visible()
 
-    ana.get_by_role("link", name="Us").click()
+    open_tab(ana, "Us")
     ana.get_by_role("button", name="Let them all in").click()
     expect(ana.locator(".people li")).to_have_count(3)
 
     ana.goto(f"{evening.url}/")
-    ana.get_by_role("link", name="New", exact=True).click()
+    open_tab(ana, "New")
     ana.get_by_role("link", name="Propose a text").last.click()
     propose_text(ana, "A bench for the street", "Of larch, in front of the mill.")
     expect(ana.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
@@ -191,6 +192,6 @@ def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Brow
         expect(ben.get_by_text("The members have been asked.")).to_be_visible()
         expect(ben.get_by_role("button", name="Start", exact=True)).to_have_count(0)
         assert find_barriers(ben) == []
-        ana.get_by_role("link", name="Us").click()
+        open_tab(ana, "Us")
         ana.locator("#guests").get_by_role("button", name="Yes").click()
         expect(ben.get_by_role("navigation", name="Mill Street")).to_be_visible()

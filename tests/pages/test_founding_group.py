@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import DORA
+from tests.pages.tabs import open_tab
 
 
 @pytest.mark.long
@@ -15,7 +16,7 @@ def test_a_founding_group_is_admitted_with_one_press(phones: Phones, hall: Runni
     expect(dora.get_by_role("heading", name="Gil, Hana and Ivo want to join.")).to_be_visible()
     expect(dora.get_by_role("button", name="Let them in")).to_be_enabled()
     assert find_barriers(dora) == []
-    dora.get_by_role("link", name="Us").click()
+    open_tab(dora, "Us")
     expect(dora.get_by_text("3 people have asked.")).to_be_visible()
     assert find_barriers(dora) == []
     dora.get_by_role("button", name="Let them all in").click()

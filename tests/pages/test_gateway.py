@@ -18,6 +18,7 @@ from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FINN
 from tests.pages.raw_requests import open_connection, post_json
+from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_sent
 from tests.support.nodes.node_processes import NodeProcess
 
@@ -162,7 +163,7 @@ def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHa
 def use_invitation(phones: Phones) -> str:
     """Create an invitation on one phone, and use its code on another; return the code."""
     finn = phones.of(FINN, council="Kiln Lane")
-    finn.get_by_role("link", name="Us", exact=True).click()
+    open_tab(finn, "Us")
     finn.get_by_role("link", name="Invite someone").click()
     finn.get_by_role("button", name="Create an invitation").click()
     digits = finn.locator("#digits").inner_text()

@@ -7,6 +7,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
+from tests.pages.tabs import open_tab
 from tests.pages.test_device_changes import add_phone_with_words, open_confirmation
 from tests.support.councils.small_councils import Person, World
 
@@ -19,7 +20,7 @@ def admit_dov(world: World) -> None:
 
 def start_group(phone: Page, name: str, *people: str) -> str:
     """Start a group with these people on a phone that shows a page of Mill Lane. Return the address of its pages."""
-    phone.get_by_role("link", name="Us", exact=True).click()
+    open_tab(phone, "Us")
     phone.get_by_role("link", name="Start a group with some of us").click()
     phone.get_by_label("The group’s name").fill(name)
     for one in people:
@@ -47,7 +48,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         expect(ben.get_by_role("navigation", name="Garden")).to_be_visible()
 
         # They decide while Cleo has not answered. Each sees the group's questions on the first page of Mill Lane, too.
-        ben.get_by_role("link", name="New", exact=True).click()
+        open_tab(ben, "New")
         ben.get_by_role("link", name="Propose a text").last.click()
         propose_text(ben, "Water the beans", "Every evening.")
         ben.wait_for_url("**/p/*")

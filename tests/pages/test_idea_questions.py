@@ -9,6 +9,7 @@ from playwright.sync_api import Locator, Page, expect
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.tabs import open_tab
 from tests.pages.test_offline import phone_with_worker
 from tests.pages.test_quick_questions import open_item, press_button
 
@@ -25,7 +26,7 @@ def mark_idea(place: Page | Locator, idea: str, mark: str) -> None:
 @pytest.mark.long
 def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall: RunningHall) -> None:
     ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
-    ada.get_by_role("link", name="New", exact=True).click()
+    open_tab(ada, "New")
     form = ada.locator(".begins form")
     form.get_by_label("Ask a quick question").fill("What do we do about the noise?")
     expect(form.get_by_role("radio", name="Everyone’s ideas")).to_be_checked()

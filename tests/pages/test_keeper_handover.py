@@ -7,6 +7,7 @@ from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, find_barriers, wait_until_done
+from tests.pages.tabs import open_tab
 from tests.pages.test_restored_backup import ask_to_join, create_invitation, leave_council
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
@@ -21,7 +22,7 @@ def test_another_member_becomes_the_administrator(browser: Browser, tmp_path: Pa
         ana = phones.of(ANA, council="Mill Street")
         digits = create_invitation(ana, phones.url, 2)
         (ben, _), _ = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo"))
-        ana.get_by_role("link", name="Us", exact=True).click()
+        open_tab(ana, "Us")
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(3)
 

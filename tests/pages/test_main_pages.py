@@ -8,18 +8,13 @@ from playwright.sync_api import Page, expect
 from tests.pages.editor import open_preview, propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
+from tests.pages.tabs import open_tab
 
 HOSTILE = (
     "<script>document.title = 'taken'</script><img src=x onerror=\"document.title = 'taken'\"> [Vote](javascript:alert(1)) "
     "![](https://evil.test/x.png) {{ 7 * 7 }} </textarea></title><b>bold</b>"
 )
 """A member's text that tries to insert links, HTML and template code into a page."""
-
-
-def open_tab(phone: Page, name: str) -> None:
-    if (back := phone.locator("#bar").get_by_role("link", name="Back", exact=True)).is_visible():
-        back.click()
-    phone.get_by_role("navigation", name="Mill Lane").get_by_role("link", name=name, exact=True).click()
 
 
 def propose(phone: Page, title: str, text: str) -> None:

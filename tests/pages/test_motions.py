@@ -8,6 +8,7 @@ from playwright.sync_api import Page, expect
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, find_barriers, go_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
+from tests.pages.tabs import open_tab
 
 ADMISSION_STATUS = """async () => {
   const [{ kept }, { wait }] = await Promise.all(["browser_storage", "admission_pending"].map((name) => import(`${STATIC}/${name}.js`)));
@@ -142,7 +143,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(jon.get_by_role("navigation", name="Oak Yard")).to_be_visible()
     expect(other.get_by_role("heading", name="You cannot open this page.")).to_be_visible()
     assert len([url for url in refused if url.endswith("/events")]) <= 1, refused
-    ida.get_by_role("link", name="Now", exact=True).click()
+    open_tab(ida, "Now")
     expect(ida.locator("#news")).to_contain_text("Jon left.")
     expect(ida.locator("#news")).to_contain_text("I move to Hamburg.")
     # This comes last, since opening the page marks that news as read.

@@ -8,6 +8,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.halls import Phones, find_barriers
+from tests.pages.tabs import open_tab
 from tests.pages.test_first_council import submit_founding_form
 from tests.pages.test_offline import wait_until_cached
 from tests.pages.votes import expect_sent
@@ -58,7 +59,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
         others = {name: ask_to_join(phones, digits, name) for name in PEOPLE}
         clara, diego, omar, finn, gul = others.values()
-        ana.get_by_role("link", name="Us").click()
+        open_tab(ana, "Us")
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(6)
         home = ana.url.removesuffix("/us")

@@ -23,6 +23,7 @@ from tests.pages.halls import (
     open_pending_item,
     run_hall,
 )
+from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
@@ -160,7 +161,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ben.locator("#kept")).to_contain_text("Your “Yes” is not sent yet.")
         ben.goto(own.path)
         expect(ben.locator("#main").get_by_text("Your “Yes” is not sent yet.")).to_be_visible()
-        ben.get_by_role("link", name="Decided", exact=True).click()
+        open_tab(ben, "Decided")
         expect(ben.get_by_role("heading", name="Decided")).to_be_visible()
         ben.goto(f"{own.path}/letters")
         expect(ben.get_by_role("heading", name="The hall cannot be reached.")).to_be_visible()
@@ -252,7 +253,7 @@ def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall:
     ben = phone_with_worker(phones)
     wait_until_cached(ben, f"{hall.path}/begin")
     ben.context.set_offline(True)
-    ben.get_by_role("link", name="New", exact=True).click()
+    open_tab(ben, "New")
     ben.get_by_label("Ask a quick question").fill("Who has a ladder?")
     ben.get_by_role("button", name="Ask", exact=True).click()
     expect(ben.locator("form[data-act=quick] [role=status]")).to_contain_text("Press again later.")

@@ -6,6 +6,7 @@ from playwright.sync_api import Route, expect
 from node.home.recovery_words import seed_to_words
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, RunningHall, drop_response, find_barriers, intercept_next
+from tests.pages.tabs import open_tab
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_sent
 
@@ -15,7 +16,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
     tray = hall.proposes(ADA, "A tray for the cups", "Of beech.")
     cleo = phones.of(CLEO)  # Ben has no phone; Cleo helps him
-    cleo.get_by_role("link", name="Us", exact=True).click()
+    open_tab(cleo, "Us")
     cleo.get_by_role("link", name="All voting rules").click()
     cleo.get_by_role("link", name="Help someone vote on paper").click()
     assert find_barriers(cleo) == []
@@ -132,5 +133,5 @@ def test_person_without_a_phone_requests_to_join(phones: Phones, hall: RunningHa
     assert sent == []
     assert ada.evaluate(COUNT_LETTERS, hall.path.removeprefix(hall.url)) == 4
     ben = phones.of(BEN)
-    ben.get_by_role("link", name="Us", exact=True).click()
+    open_tab(ben, "Us")
     expect(ben.locator("#guests li").filter(has_text="Grace")).to_have_count(1)

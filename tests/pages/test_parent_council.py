@@ -13,6 +13,7 @@ from protocol.log.operation import MAX_ENVELOPE
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
+from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.federations.federations import VALLEY, make_delegate
@@ -28,7 +29,7 @@ KEEP = """async ([name, seed]) => {
 
 def open_parent_page(phones: Phones, who: Person) -> Page:
     phone = phones.of(who, council="Mill Row")
-    phone.get_by_role("link", name="Us", exact=True).click()
+    open_tab(phone, "Us")
     phone.get_by_role("link", name="See The Valley").click()
     return phone
 
@@ -78,7 +79,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     expect(gus.get_by_text("You represent us in The Valley.")).to_be_visible()
     expect(gus.locator("#turns")).not_to_contain_text("Shall we?")
     gus.get_by_role("link", name="Go to The Valley").click()
-    gus.get_by_role("link", name="Topics", exact=True).click()
+    open_tab(gus, "Topics")
     gus.get_by_role("link", name="Shall we?").click()
     expect(
         gus.get_by_text("Mill Row has answered: Yes. That is your vote; you do not need to do anything.")
@@ -122,7 +123,7 @@ def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: P
 
 def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones) -> None:
     hal = phones.of(HAL, council="Mill Row")
-    hal.get_by_role("link", name="Decided", exact=True).click()
+    open_tab(hal, "Decided")
     hal.get_by_role("link", name="All decisions by date").click()
     expect(hal.locator("#rows")).to_contain_text("For: Elm End and Quay. Against: Mill Row (“It is loud.”).")
     hal.get_by_role("link", name="A mower", exact=True).click()
@@ -204,7 +205,7 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
 
 def test_committee_page_shows_its_remit(phones: Phones) -> None:
     fay = phones.of(FAY, council="Mill Row")
-    fay.get_by_role("link", name="Us", exact=True).click()
+    open_tab(fay, "Us")
     assert find_barriers(fay) == []
     fay.get_by_role("link", name="Garden").click()
     expect(fay.get_by_text("What grows in the yard.")).to_be_visible()

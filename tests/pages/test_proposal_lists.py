@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from tests.pages.halls import ADA, BEN, Phones, find_barriers
 from tests.pages.other_councils import EVE
-from tests.pages.test_main_pages import open_tab
+from tests.pages.tabs import open_tab
 from tests.pages.topics import find_topic
 from tests.pages.votes import expect_sent
 
@@ -53,7 +53,7 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
 @pytest.mark.long
 def test_old_comments_can_be_opened(phones: Phones) -> None:
     eve = phones.of(EVE, council="Oak Yard")
-    eve.get_by_role("link", name="Topics").click()
+    open_tab(eve, "Topics")
     eve.get_by_role("link", name="A pond").click()
     expect(eve.locator(".msg")).to_have_count(50)
     expect(eve.get_by_text("Frog 10", exact=True)).to_have_count(0)

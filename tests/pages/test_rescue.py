@@ -33,6 +33,7 @@ from tests.pages.halls import (
     wait_until_done,
 )
 from tests.pages.other_councils import found_council_of_three
+from tests.pages.tabs import open_tab
 from tests.pages.test_restored_backup import download_backup, restore_backup
 from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
@@ -365,12 +366,12 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
             expect(phone.get_by_text("add them again from there")).to_be_visible()
         there = opened.value
         assert (cleo.evaluate(READ_KEY), there.evaluate(READ_KEY)) == (None, {"extractable": False})
-        there.get_by_role("link", name="Us", exact=True).click()
+        open_tab(there, "Us")
         there.get_by_role("link", name="Help someone to move their phone").click()
         expect(there.get_by_role("button", name="Send the link")).to_be_enabled()
         assert find_barriers(there) == []
         there.get_by_role("link", name="Go to our pages").click()
-        there.get_by_role("link", name="Decided", exact=True).click()
+        open_tab(there, "Decided")
         expect(there.get_by_text("A ferry").first).to_be_visible()
 
         room = there.url.partition("/c/")[0]
@@ -427,5 +428,5 @@ def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moo
             expect(ben.get_by_text("add them again from there")).to_be_visible()
             there = opened.value
         expect(there.get_by_role("navigation", name="Mill Lane")).to_be_visible()
-        there.get_by_role("link", name="Us", exact=True).click()
+        open_tab(there, "Us")
         expect(there.get_by_text("This phone’s copy is from")).to_be_visible()

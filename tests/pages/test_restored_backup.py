@@ -13,6 +13,7 @@ from node.demo.village import free_ports
 from node.home.config import load_config
 from node.maintenance.backup_encryption import EncryptingWriter
 from tests.pages.halls import Phones, find_barriers, go_away, wait_until_done
+from tests.pages.tabs import open_tab
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
@@ -28,7 +29,7 @@ HAS_STORED_REMOVALS = """async () => {
 def create_invitation(ana: Page, url: str, uses: int) -> str:
     """Create an invitation for `uses` people as Ana, and return its code."""
     ana.goto(url)
-    ana.get_by_role("link", name="Us", exact=True).click()
+    open_tab(ana, "Us")
     ana.get_by_role("link", name="Invite someone").click()
     ana.get_by_label("For how many people?").fill(str(uses))
     ana.get_by_role("button", name="Create an invitation").click()
@@ -131,7 +132,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             digits = create_invitation(ana, url, 3)
             (ben, bens), (cleo, _), (dan, dans) = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo", "Dan"))
             lets_in(url, ana)
-            ana.get_by_role("link", name="Us", exact=True).click()
+            open_tab(ana, "Us")
             expect(ana.locator(".people li")).to_have_count(4)
             create_invitation(ana, url, 1)  # no one uses it
             download_backup(ana, url, copy)
@@ -223,7 +224,7 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             # An operation that only this side has.
             ask_to_join(phones, create_invitation(ana, url, 1), "Dan")
             agree_to("Dan", url, ana, cleo)
-            ana.get_by_role("link", name="Us", exact=True).click()
+            open_tab(ana, "Us")
             expect(ana.locator(".people li")).to_have_count(3)
 
             mill.begin()
@@ -240,7 +241,7 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             restored.get_by_role("button", name="Use the other computer’s records").click()
             expect(restored.get_by_role("heading", name="Another computer has more recent records")).to_have_count(0)
             ana.goto(url)
-            ana.get_by_role("link", name="Us", exact=True).click()
+            open_tab(ana, "Us")
             # Ben is a member there, and so is Dan again, since the decision that all had agreed to is valid there too.
             expect(ana.locator(".people li")).to_have_count(4)
             # The restored computer acts as the teller again once it has synced with the other one.
@@ -258,7 +259,7 @@ def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_
             ana = phones.of(ANA, council="Mill Street")
             digits = create_invitation(ana, url, 2)
             (ben, _), _ = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo"))
-            ana.get_by_role("link", name="Us", exact=True).click()
+            open_tab(ana, "Us")
             ana.get_by_role("button", name="Let them all in").click()
             expect(ana.locator(".people li")).to_have_count(3)
             download_backup(ana, url, copy)

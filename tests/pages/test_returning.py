@@ -6,6 +6,7 @@ import pytest
 
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, expect, find_barriers, run_hall
+from tests.pages.tabs import open_tab
 from tests.support.pages.discussions import DAY, Street
 
 RULES = """# 1. Quiet
@@ -42,7 +43,7 @@ def write_history(world):
 def test_decisions_of_18_days_take_no_press_and_one_screen(tmp_path, browser):
     with run_hall(tmp_path / "hall", past=write_history) as hall, Phones(browser, hall.url, copies=0) as phones:
         cleo = phones.of(CLEO, viewport={"width": 360, "height": 740})
-        cleo.get_by_role("link", name="Topics").click()
+        open_tab(cleo, "Topics")
         expect(cleo.get_by_role("link", name="Heat the hall")).to_contain_text("Your turn")
         assert cleo.evaluate(HAS_YELLOW)
         assert find_barriers(cleo) == []

@@ -6,6 +6,7 @@ from playwright.sync_api import Page, expect
 from protocol.ids import parse_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
+from tests.pages.tabs import open_tab
 from tests.support.councils.small_councils import Person
 
 MINE = "You agree. Now it is up to the others."
@@ -22,7 +23,7 @@ def agree_at_terminal(hall: RunningHall, council: str, who: Person, phone: Page)
 @pytest.mark.long
 def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones, hall: RunningHall) -> None:
     sam = phones.of(SAM, council="Civic Row")
-    sam.get_by_role("link", name="Us", exact=True).click()
+    open_tab(sam, "Us")
     sam.get_by_role("link", name="Questions about our decisions").click()
     reviews = sam.url
     sam.get_by_text("Ask a question").click()

@@ -29,6 +29,7 @@ from tests.pages.halls import (
 )
 from tests.pages.other_councils import EVE, FINN, GUL
 from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_in_headers
+from tests.pages.tabs import open_tab
 from tests.support.councils.small_councils import Person, attachment
 from tests.support.harness.child_processes import run_child
 
@@ -99,7 +100,7 @@ def create_invitation(hall: RunningHall, key: Person, uses: int = 1) -> tuple[Op
 @pytest.mark.long
 def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) -> None:
     finn = phones.of(FINN, council="Kiln Lane")
-    finn.get_by_role("link", name="Us", exact=True).click()
+    open_tab(finn, "Us")
     finn.get_by_role("link", name="Invite someone").click()
     assert find_barriers(finn) == []
     finn.get_by_label("Who is it for?").fill("Whoever lives <b>upstairs</b>")

@@ -11,6 +11,7 @@ from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, run_hall, wait_until_idle
+from tests.pages.tabs import open_tab
 from tests.pages.test_parent_council import KEEP
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.federations.endorsing_federations import TieredWorld
@@ -46,7 +47,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
     ):
         row, above = (hall.others[name] for name in ("Mill Row", "The Valley"))
         dan = phones.of(VALLEY[3], council="The Valley")
-        dan.get_by_role("link", name="New", exact=True).click()
+        open_tab(dan, "New")
         dan.get_by_role("link", name="Vote or elect").click()
         dan.get_by_role("link", name="Ask all communes").click()
         dan.get_by_label("What is it about?").fill("The bus")
@@ -60,7 +61,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         assert find_barriers(dan) == []
 
         fay = phones.of(FAY, council="Mill Row")
-        fay.get_by_role("link", name="Us", exact=True).click()
+        open_tab(fay, "Us")
         fay.get_by_role("link", name="What all communes think").click()
         expect(fay.get_by_role("button", name="Ask all communes")).to_have_count(0)
         assert find_barriers(fay) == []

@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, expect
 from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, admit_member, find_barriers, run_hall
-from tests.pages.test_main_pages import open_tab
+from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import World, small_charter
 from tests.unit.web.pages.test_decided import adopt_text

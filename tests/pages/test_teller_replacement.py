@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, expect
 from node.api.schemas import CouncilAnswer, CouncilLine
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
+from tests.pages.tabs import open_tab
 from tests.pages.valleys import (
     EVA,
     JON,
@@ -83,7 +84,7 @@ def test_teller_is_replaced_after_its_commune_leaves(
         # The valley can decide again.
         otto = dock.of(OTTO, "Long Valley")
         expect(otto.get_by_text("was last online")).to_have_count(0)
-        otto.get_by_role("link", name="New", exact=True).click()
+        open_tab(otto, "New")
         otto.get_by_role("link", name="Propose a text").last.click()
         propose_text(otto, "A mower for all", "40 a month from each commune.")
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
