@@ -197,6 +197,22 @@ class PastEvent(NamedTuple):
     address: str
 
 
+class Gathering(NamedTuple):
+    """A row on the page "Meetings and assemblies".
+
+    time: when it begins, in ms.
+    words: the second line, which begins with its date.
+    page: its path, relative to the council's address.
+    state: a word or two at the end of the row, such as "Cancelled".
+    """
+
+    time: int
+    title: str
+    words: str
+    page: str
+    state: str = ""
+
+
 class OperationTexts(NamedTuple):
     """The texts that describe one kind of operation to people.
 
@@ -233,7 +249,17 @@ class KindRules(NamedTuple):
     hidden_by: Mapping[str, str] = {}
 
 
-LinkPlace = Literal["first question", "invitations", "new vote", "proposal", "rules", "saved pages"]
+LinkPlace = Literal[
+    "first question",
+    "invitations",
+    "meetings",
+    "new assembly",
+    "new meeting",
+    "new vote",
+    "proposal",
+    "rules",
+    "saved pages",
+]
 """Where pages of the core show links to features. A link below a proposal gets `?text=ID` appended."""
 PartPlace = Literal["expired invitations", "invitation sheets", "result of days"]
 """Where pages of the core include templates of features, which can use the page's variables."""
@@ -439,6 +465,16 @@ def list_beginnings(visit: Visit, /) -> Iterable[Beginning]:
 @list_hook("pages")
 def list_past_events(visit: Visit, /) -> Iterable[PastEvent]:
     """List lines under "All decisions by date", the latest first."""
+
+
+@list_hook("pages")
+def list_coming_gatherings(visit: Visit, /) -> Iterable[Gathering]:
+    """List the meetings or assemblies that are to come or in progress."""
+
+
+@list_hook("pages")
+def list_past_gatherings(visit: Visit, /) -> Iterable[Gathering]:
+    """List the meetings or assemblies that are over, the latest first."""
 
 
 @list_hook("pages")

@@ -1,4 +1,4 @@
-"""Add general assemblies to the council's overview page, its "New" menu, the week's events and the past decisions."""
+"""Add assemblies to the list of meetings, the week's events and the past decisions."""
 
 from collections.abc import Iterator
 from datetime import date
@@ -6,7 +6,7 @@ from datetime import date
 from node import hooks
 from node.features.assembly import queries
 from node.features.assembly.messages import format_time
-from node.hooks import DayEntry, DayEntryDetail, Link, LinkPlace, PastEvent, SharedItem
+from node.hooks import DayEntry, DayEntryDetail, Gathering, Link, LinkPlace, PastEvent
 from node.parsing.dates import today
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -14,18 +14,38 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 
-@hooks.list_shared_items.implement
-def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
-    """Yield a row for the council's overview page ("Us"), with the date of the next assembly."""
+@hooks.list_coming_gatherings.implement
+def list_coming_gatherings(visit: Visit) -> Iterator[Gathering]:
+    """Yield the assemblies that are called or in progress, each with the number of its items."""
     reader = get_reader(visit)
-    upcoming = [
-        assembly
-        for assembly in queries.list_assemblies(visit.council)
-        if queries.get_stage(assembly, reader.now) in ("called", "on")
-    ]
-    next_date = format_time(upcoming[0].body.begins, reader) if upcoming else ""
-    is_used = visit.council.charter.assembly is not None
-    yield SharedItem(2, "assembly", reader.language.gettext("General assemblies"), next_date, is_used)
+    language = reader.language
+    for assembly in queries.list_assemblies(visit.council):
+        if (stage := queries.get_stage(assembly, reader.now)) in ("called", "on"):
+            begins, number = assembly.body.begins, len(assembly.agenda)
+            items = language.ngettext("%(number)s item", "%(number)s items", number, number=language.number(number))
+            yield Gathering(
+                begins,
+                language.gettext("Assembly"),
+                f"{format_time(begins, reader)} · {items}",
+                f"assembly/{format_operation_id(assembly.id)}",
+                language.gettext("Now") if stage == "on" else "",
+            )
+
+
+@hooks.list_past_gatherings.implement
+def list_past_gatherings(visit: Visit) -> Iterator[Gathering]:
+    """Yield the assemblies that were held or cancelled, the latest first."""
+    reader = get_reader(visit)
+    language = reader.language
+    for assembly in reversed(queries.list_assemblies(visit.council)):
+        if (stage := queries.get_stage(assembly, reader.now)) in ("held", "cancelled"):
+            yield Gathering(
+                assembly.body.begins,
+                language.gettext("Assembly"),
+                language.date(assembly.body.begins, reader.now),
+                f"assembly/{format_operation_id(assembly.id)}",
+                language.gettext("Minutes") if stage == "held" else language.gettext("Cancelled"),
+            )
 
 
 @hooks.list_day_entries.implement
@@ -75,4 +95,10 @@ def list_links(visit: Visit, place: LinkPlace) -> Iterator[Link]:
     if place == "rules":
         yield Link("assembly/rules", get_reader(visit).language.gettext("Decide at general assemblies"))
     elif place == "proposal" and visit.council.charter.assembly is not None:
-        yield Link("assembly/new", get_reader(visit).language.gettext("Decide it at a general assembly"))
+        yield Link("assembly/new", get_reader(visit).language.gettext("Decide it at an assembly"))
+    elif place == "new assembly" and visit.council.charter.assembly is not None:
+        yield Link("assembly/new", get_reader(visit).language.gettext("New assembly"))
+    elif place == "meetings":
+        yield Link("assembly/rules", get_reader(visit).language.gettext("Rules for assemblies"))
+        if visit.council.charter.shares is not None:
+            yield Link("assembly/shares", get_reader(visit).language.gettext("Everyone’s shares"))

@@ -4,6 +4,7 @@ from typing import Any, Literal, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath
+from litestar.response import Redirect
 
 from node import hooks
 from node.api.messages.ballots.vote_counts import ANSWER_LABELS
@@ -32,20 +33,6 @@ not have it in time, they have not confirmed it yet, or they have.
 """
 
 
-class _AssemblyRow(NamedTuple):
-    """One row on the page that lists a council's general assemblies.
-
-    when: the assembly's time, as text.
-    stage: how far it has progressed.
-    number: how many items its agenda has.
-    """
-
-    id: str
-    when: str
-    stage: queries.Stage
-    number: int
-
-
 class AgendaLine(NamedTuple):
     """An item on a general assembly's agenda, prepared for display.
 
@@ -68,18 +55,9 @@ class AgendaLine(NamedTuple):
 
 
 @get("/c/{council:str}/assembly", sync_to_thread=False)
-def show_assemblies(visit: VisitDependency) -> Response[str]:
-    """List the assemblies to come and the past ones."""
-    if visit.council.charter.assembly is None and not visit.council.assemblies:
-        return render_page(visit, "no_assemblies.html", "us")
-    reader, upcoming, past = get_reader(visit), list[_AssemblyRow](), list[_AssemblyRow]()
-    for assembly in queries.list_assemblies(visit.council):
-        stage = queries.get_stage(assembly, reader.now)
-        row = _AssemblyRow(
-            format_operation_id(assembly.id), format_time(assembly.body.begins, reader), stage, len(assembly.agenda)
-        )
-        (upcoming if stage in ("called", "on") else past).append(row)
-    return render_page(visit, "assemblies.html", "us", coming=upcoming, past=past[::-1])
+def show_assemblies(visit: VisitDependency) -> Redirect:
+    """Lead to the list that assemblies share with meetings."""
+    return Redirect(f"{visit.path}/meetings", status_code=303)
 
 
 @get("/c/{council:str}/assembly/{assembly:str}")
