@@ -5,11 +5,8 @@ the last epoch in which the council joined the parent or got other tellers. That
 and only the present tellers can add to it. Ordinary decisions leave the code as it is.
 """
 
-from collections.abc import Mapping
-
 from node.api.messages.phrases import format_epoch_code
 from protocol.council.council import Council
-from protocol.light_client.epoch_link import EpochLink
 
 
 def find_own_code(council: Council, parent: bytes) -> str | None:
@@ -25,15 +22,3 @@ def find_own_code(council: Council, parent: bytes) -> str | None:
         if joins or is_rescue or tellers != former:
             return format_epoch_code(link.digest)
     return None
-
-
-def compute_applicant_code(links: Mapping[bytes, EpochLink], last: EpochLink, parent: bytes) -> str:
-    """Return the code of an application that ends with the epoch `last`.
-
-    links: the application's epochs, by digest.
-    """
-    while (before := links.get(last.previous)) is not None:
-        if parent not in before.parents or last.by_members or set(last.tellers) != set(before.tellers):
-            break
-        last = before
-    return format_epoch_code(last.digest)

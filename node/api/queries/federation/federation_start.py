@@ -8,8 +8,8 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import Final, Literal, NamedTuple
 
 from node.api.context import NodeContext
+from node.api.messages.federation.applicant_codes import compute_applicant_code
 from node.api.messages.people import PeopleNames
-from node.api.queries.federation.applicant_codes import compute_applicant_code
 from node.api.queries.federation.founder_decisions import describe_lone_decisions, lower_minimum
 from node.api.queries.federation.seats import is_common_council, list_missing_rules
 from node.api.schemas.federation_start import StartApplicant, StartPlan
