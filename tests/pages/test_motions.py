@@ -120,7 +120,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     assert find_barriers(kim) == []
     pass_motion(jon, ida.url, "Should we ask Kim to leave?")
     kim.reload()
-    expect(kim.get_by_role("heading", name="This page is for members.")).to_be_visible()
+    expect(kim.get_by_role("heading", name="Kim, you are no longer a member")).to_be_visible()
     # No one was asked to admit her again, and the page does not claim so.
     assert kim.evaluate(ADMISSION_STATUS) == ""
 

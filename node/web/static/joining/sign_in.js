@@ -18,6 +18,9 @@ import "../frame/page_loaded.js";
 
 const [errorLine, codeForm, knockForm, pinForm, waitingLine] = ["said", "letter", "knock", "shared", "asked"].map((id) => document.getElementById(id));
 
+// At /open, a removed person enters a new invitation.
+const explain = async (device) => location.pathname === "/open" || (await import("./removal_notice.js")).showRemoval(device);
+
 async function openCode(text, scanned = false) {
   if (codeForm.getAttribute("aria-busy") === "true") return;
   const device = await kept("device"), end = busy(codeForm, codeForm.querySelector("button"));
@@ -83,7 +86,7 @@ async function offerPinSignIn() {
     const formData = new FormData(pinForm);
     const device = await come(formData.get("who"), formData.get("figures"));
     statusLine.textContent = "";
-    await wait(device, statusLine, codeForm.dataset.asked);
+    await wait(device, statusLine, codeForm.dataset.asked, explain);
   });
   button.disabled = false;
   pinForm.hidden = false;
@@ -109,7 +112,7 @@ async function begin() {
   codeForm.querySelector("button").disabled = false;
   if (!device || device.shut) await offerPinSignIn();  // someone else may use this computer while the first one waits to be admitted
   if (scanned) await openCode(scanned, true);
-  else if (device && redirectedTo === null) await wait(device, waitingLine, codeForm.dataset.asked);
+  else if (device && redirectedTo === null) await wait(device, waitingLine, codeForm.dataset.asked, explain);
   else show();
 }
 if (codeForm) {
@@ -117,4 +120,7 @@ if (codeForm) {
     show();
     errorLine.textContent = inWords(codeForm, error);
   });
+} else if (location.pathname.startsWith("/c/")) {
+  // Someone who was removed from one council may still be signed in to another.
+  kept("device").then((device) => device && explain(device)).catch(() => {});  // the page already says that it cannot be opened
 }
