@@ -50,7 +50,7 @@ _TALK: Final = "main a:has-text('A cargo bike?')"
 _DRAFT: Final = "main a:has-text('Guest room rules')"
 _PICTURES: Final = (
     _Picture("asked", "", "**Now**, the first page, with a question from the federation."),
-    _Picture("federation", "/us", "**The federation** at a glance.", steps=("text=See Valley",)),
+    _Picture("federation", "/us", "**The federation** at a glance.", steps=("#rules a[href*='/federation/']",)),
     _Picture(
         "now",
         "",

@@ -47,7 +47,7 @@ def create_plugin(folder: Path, name: str, kind: str = "") -> list[str]:
         "The plug-in works already. To install it, and to see it with sample data:",
         f"  {python} -m pip install --editable {place}",
         "  make demo ARGS=--hall",
-        f'Then open "{words["title"]}" on the page "Us".',
+        f'Then open "{words["title"]}" under "Us", "Tools".',
         "",
         f"Before a council uses it, make sure that {domain} is a domain of yours, in reverse. It cannot be changed later.",
         "The guide is docs/guides/plugins.md.",

@@ -8,6 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
+from tests.pages.tabs import press_row
 from tests.support.files.loomio_exports import write_export
 from tests.support.files.office_documents import build_docx
 
@@ -18,8 +19,7 @@ def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: RunningHa
     export.write_bytes(write_export(300))  # large enough to be shortened before it is sent
     ada, ben = phones.of(ADA), phones.of(BEN)
     ada.goto(f"{hall.path}/us")
-    if not ada.get_by_role("link", name="Archive").is_visible():
-        ada.get_by_text("Add a tool").click()
+    press_row(ada, "Tools")
     ada.get_by_role("link", name="Archive").click()
     ada.get_by_role("link", name="Add old texts").click()
     assert find_barriers(ada) == []

@@ -33,7 +33,7 @@ def appoint_board(house: Commune, moot: PreloadedMoot) -> None:
 
 def call_assembly(ana: Page) -> int:
     """Send the invitation, and return when the assembly begins."""
-    follow_links(ana, "Us", "General assemblies", "Call an assembly")
+    follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
     discharge, election = ana.locator(".agenda > li").nth(0), ana.locator(".agenda > li").nth(1)
     ana.get_by_label("Where?").fill("In the mill")
     discharge.get_by_label("Item 1").fill("Discharge of the board")

@@ -139,7 +139,7 @@ class PhoneAssembly:
 def call_assembly(house: Commune) -> tuple[str, int]:
     """Call the assembly as Ana; return the address of its page and its start time in ms."""
     ana = house.of(ANA)
-    follow_links(ana, "Us", "General assemblies", "Call an assembly")
+    follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
     for number, title in enumerate(ITEMS, 1):
         ana.get_by_label(f"Item {number}", exact=True).fill(title)
     ana.locator("#how4").select_option("special")

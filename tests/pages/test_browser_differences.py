@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Route, expect
 
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, RunningHall, find_barriers, intercept_next, set_page_hidden
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_sign_in import create_invitation
 from tests.support.councils.small_councils import Person
 
@@ -105,7 +105,7 @@ def test_iphone_hides_notices_explains_the_time_zone_and_rotates_photos(phones: 
         "self.Notification = class { constructor() { throw new TypeError('Illegal constructor'); } };"
     )
     phone.clock.install(time=datetime.now(UTC) + timedelta(hours=3))
-    phone.get_by_role("link", name="Cleo", exact=True).click()
+    open_settings(phone, "Notifications")
     expect(phone.get_by_text("Times here are the hall’s local time.")).to_be_visible()
     expect(phone.get_by_text("Safari signs you out after a week")).to_be_visible()
     expect(phone.get_by_text("In your calendar")).to_be_visible()
@@ -133,7 +133,7 @@ def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: Runn
         set_page_hidden(tab, away=True)
     set_page_hidden(tabs[0], away=False)
     open_tab(tabs[0], "Us")
-    expect(tabs[0].get_by_role("heading", name="How we decide")).to_be_visible()
+    expect(tabs[0].get_by_role("link", name="How we decide")).to_be_visible()
 
 
 def test_page_warns_when_its_script_fails_to_load(phones: Phones, hall: RunningHall) -> None:

@@ -9,7 +9,7 @@ from node.home.recovery_words import seed_to_words
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_reviews import MINE, agree_at_terminal
 
 
@@ -19,8 +19,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     mandates = f"/v1/councils/{format_operation_id(hall.others['Reed Lane'].council.id)}/mandates"
     Client(load_config(hall.node.home)).wait(None, lambda: hall.node.ask("GET", mandates)[0]["heard"] or None, 60)
     quin = phones.of(QUIN, council="Reed Lane")
-    open_tab(quin, "Us")
-    quin.get_by_role("link", name="See The Glen").click()
+    open_us_row(quin, "The Glen")
     quin.get_by_role("link", name="You are our delegate").click()
     expect(quin.locator("#mine").get_by_role("link", name="Go to The Glen")).to_be_visible()
     parent_url = quin.url

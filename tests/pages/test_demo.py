@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, expect
 
 from node.demo.mill_street import get_next_evening
 from tests.pages.halls import PATIENCE, Phones
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_us_row
 from tests.pages.topics import find_topic
 from tests.pages.waiting import wait_until
 from tests.support.harness.child_processes import run_child
@@ -81,7 +81,7 @@ def test_demo_visitor_starts_a_group_and_sees_another_come_back(tmp_path: Path, 
         phone.get_by_label("Your name").fill("Zoe")
         phone.get_by_role("button", name="Ask to join").click()
         expect(phone.get_by_role("heading", name="When do we meet?")).to_be_visible()
-        open_tab(phone, "Us")
+        open_us_row(phone, "Server and copies")
         expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
         wait_until(phone, "() => caches.match('/rescue')")
 

@@ -74,7 +74,7 @@ class Commune:
         for who in self.people[:2]:
             self.phones.append(phone := phones.of(who, council=self.name))
             if phones.copies is None:
-                phone.goto(f"{self.path}/us")
+                phone.goto(f"{self.path}/us?show=server")
                 expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)
         self.phones[0].evaluate(KEEP_DELEGATE_KEY, [valley, list(self.people[0].device_seed(DELEGATE))])

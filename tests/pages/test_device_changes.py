@@ -6,7 +6,7 @@ from playwright.sync_api import Locator, Page, expect
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import LEA, MAX, NOA
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_main_pages import propose
 
 
@@ -38,7 +38,7 @@ def find_other_phones(phones: Phones, hall: RunningHall) -> tuple[Page, Locator,
     """Return the page on which Ben manages his phones, the buttons to remove his other phones, and how many there are."""
     ben = phones.of(BEN)
     ben.goto(f"{hall.path}/me")  # the page is complete then, so they can be counted
-    others = ben.get_by_text("I have lost it", exact=True)
+    others = ben.get_by_text("Lost it?", exact=True)
     return ben, others, others.count()
 
 
@@ -76,6 +76,9 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
     expect(ben.get_by_text("Type the 24 words as proof of identity.")).to_be_visible()
     ben.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
     ben.get_by_role("button", name="Remove").first.click()
+    expect(ben.get_by_text("Removed on")).to_be_visible()
+    open_settings(ben)
+    expect(ben.get_by_role("heading", name="My devices")).to_be_visible()
     expect(others).to_have_count(before - 1)
     second.reload()
     expect(second.get_by_role("heading", name="This page is for members.")).to_be_visible()
@@ -87,7 +90,7 @@ def test_signing_out_for_good_removes_the_browser(phones: Phones, hall: RunningH
     open_confirmation(phones).get_by_role("button", name="Yes, confirm it").click()
     expect(new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
     _, others, before = find_other_phones(phones, hall)
-    new.get_by_role("link", name="Ben", exact=True).click()
+    open_settings(new, "This device")
     new.get_by_label("I won’t use this browser again").check()
     # No recovery words are needed, because the phone's removal was signed in advance when it was added.
     new.get_by_role("button", name="Sign out").click()
@@ -101,8 +104,7 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     open_tab(lea, "Us")
     lea.get_by_role("link", name="Noa").click()
     assert find_barriers(lea) == []
-    lea.get_by_text("Is something wrong?").click()
-    lea.get_by_text("Noa has lost their phone and recovery words").click()
+    lea.get_by_text("New recovery words").click()
     lea.get_by_role("button", name="Create an invitation for Noa").click()
     digits = lea.locator("#digits").inner_text()
     assert find_barriers(lea) == []

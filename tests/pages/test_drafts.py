@@ -102,7 +102,7 @@ def test_new_proposals_do_not_share_a_draft(ben: Page, hall: RunningHall) -> Non
 
 
 def test_an_offered_draft_outlasts_an_update_of_the_page(ben: Page, hall: RunningHall) -> None:
-    ben.goto(f"{hall.path}/me")
+    ben.goto(f"{hall.path}/me?show=reach")
     act = ben.locator("#call").evaluate("(field) => field.form.dataset.act")
     key = f"draft {BEN.device().hex()} {urlsplit(ben.url).path} {act} call"
     ben.evaluate(KEEP, [key, {"texts": [["reach", "Ring twice", "Knock"]]}])

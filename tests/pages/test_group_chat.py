@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, press_row
 from tests.support.services.chat_server import HOOK, TOKEN, ChatServer, change_status, run_chat_server
 
 
@@ -31,7 +31,7 @@ def test_members_connect_their_chat_and_disconnect_it(
     with Phones(browser, chatting.url, None) as phones:
         ben = phones.of(BEN)
         open_tab(ben, "Us")
-        ben.get_by_text("More", exact=True).click()
+        press_row(ben, "Guests and our chat")
         ben.get_by_role("link", name="Post to our chat").click()
         assert find_barriers(ben) == []
         ben.get_by_text("Mattermost", exact=True).click()

@@ -7,7 +7,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_device_changes import add_phone_with_words, open_confirmation
 from tests.support.councils.small_councils import Person, World
 
@@ -20,8 +20,7 @@ def admit_dov(world: World) -> None:
 
 def start_group(phone: Page, name: str, *people: str) -> str:
     """Start a group with these people on a phone that shows a page of Mill Lane. Return the address of its pages."""
-    open_tab(phone, "Us")
-    phone.get_by_role("link", name="Start a group with some of us").click()
+    open_us_row(phone, "Roles and groups", "Start a group with some of us")
     phone.get_by_label("The group’s name").fill(name)
     for one in people:
         phone.get_by_role("checkbox", name=one).check()
@@ -75,7 +74,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         expect(cleo.get_by_role("link", name="Water the beans").first).to_be_visible()
 
         # Dov sees nothing of it.
-        dov.goto(f"{hall.path}/us")
+        dov.goto(f"{hall.path}/us?show=roles")
         expect(dov.get_by_role("link", name="Start a group with some of us")).to_be_visible()
         assert "Garden" not in dov.locator("main").inner_text()
         answer = dov.goto(f"{garden}/decided")
@@ -96,7 +95,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
             phone.goto(f"{garden}/us")
             phone.get_by_role("button", name="Yes, Dov may join").click()
             wait_until_idle(phone)
-        expect(ben.get_by_text("There are 4 of us.")).to_be_visible()
+        expect(ben.get_by_role("heading", name="4 of us")).to_be_visible()
         dov.goto(garden)
         expect(dov.get_by_role("navigation", name="Garden")).to_be_visible()
 

@@ -5,6 +5,7 @@ from playwright.sync_api import Route, expect
 
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import ULLA
+from tests.pages.tabs import press_row
 
 
 @pytest.mark.long
@@ -42,7 +43,7 @@ def test_member_with_an_expired_session_is_not_shown_the_guest_page(phones: Phon
     uma.goto(f"{address}/decided")
     expect(uma.get_by_role("link", name="Ulla")).to_be_visible()
     uma.goto(f"{address}/us")
-    uma.get_by_text("More", exact=True).click()
+    press_row(uma, "Guests and our chat")
     uma.get_by_role("link", name="What guests can read").click()
     assert find_barriers(uma) == []
     uma.get_by_role("button", name="Let search engines list them").click()

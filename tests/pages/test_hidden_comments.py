@@ -61,9 +61,9 @@ def test_person_is_muted_on_one_phone_only(phones: Phones, hall: RunningHall) ->
     expect(ben.get_by_text("I sing loudest of all.")).to_be_hidden()
     ada.reload()
     expect(ada.get_by_text("I sing loudest of all.")).to_be_visible()
-    ben.goto(f"{hall.path}/me")
+    ben.goto(f"{hall.path}/me?show=muted")
     ben.get_by_role("button", name="Unmute").click()
-    expect(ben.get_by_role("heading", name="People you have muted")).to_have_count(0)
+    expect(ben.locator("#unread")).to_have_text("No one")
     ben.goto(ada.url)
     expect(ben.get_by_text("I sing loudest of all.")).to_be_visible()
 

@@ -130,13 +130,17 @@ def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, mo
         expect(lea.get_by_text("A ferry").first).to_be_visible()
 
         lea.goto(f"https://{address}{lea.locator('body').get_attribute('data-path')}/me")
-        copy = lea.locator("#copies li", has_text=laptop.home.moot("node", "status", "--json").json["peer"][-8:])
+        peer = laptop.home.moot("node", "status", "--json").json["peer"]
+        copy, settings = lea.locator(f"#copies a[href$='{peer}']"), lea.url
         expect(copy).to_be_visible()
-        lost = lea.locator("#devices li:has([name=keep])").first
-        lost.get_by_text("I have lost it").click()
-        lost.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
-        lost.get_by_role("button", name="Remove").click()
+        for device in lea.get_by_role("link", name="Lost it?").evaluate_all("(all) => all.map(({ href }) => href)"):
+            lea.goto(device)
+            if lea.locator("[name=keep]").count():
+                break
+        lea.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))
+        lea.get_by_role("button", name="Remove").click()
         expect(lea.get_by_text("Removed on")).to_be_visible()
+        lea.goto(settings)
         expect(copy).to_have_count(0)
 
 

@@ -7,7 +7,7 @@ from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, find_barriers, wait_until_done
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_restored_backup import ask_to_join, create_invitation, leave_council
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
@@ -26,7 +26,7 @@ def test_another_member_becomes_the_administrator(browser: Browser, tmp_path: Pa
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(3)
 
-        ana.locator("a.me").click()
+        open_settings(ana)
         ana.get_by_role("link", name="Leave Mill Street").click()
         expect(ana.get_by_text("You run a computer that counts for us.")).to_be_visible()
         ana.get_by_role("link", name="Choose another computer first").click()

@@ -162,7 +162,7 @@ def admit_kofi(street: MonthScenario, hall: Phones, people: MemberPhones) -> Pag
     expect_text(people.dora, german("You agree. Now it is up to the others."))
     street.agree(get_path(people.cleo), OTHERS[:13])
     expect(kofi.get_by_role("navigation", name=COUNCIL)).to_be_visible()
-    open_page(kofi, "/us")
+    open_page(kofi, "/us?show=people")
     expect(kofi.locator(".people li")).to_have_count(30)
     return kofi
 
@@ -324,7 +324,7 @@ def announce_absence(street: MonthScenario, people: MemberPhones) -> None:
     go_away(people.ada, street.day(9).isoformat())
     expect_text(people.ada, "No one expects an answer from you until")
     street.alike()
-    open_page(people.dora, "/us")
+    open_page(people.dora, "/us?show=people")
     expect(people.dora.get_by_role("listitem").filter(has_text="Ada")).to_contain_text(german("away"))
 
 

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, press_row
 from tests.pages.test_offline import phone_with_worker, restart_node, wait_until_cached
 
 
@@ -15,7 +15,7 @@ from tests.pages.test_offline import phone_with_worker, restart_node, wait_until
 def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: RunningHall) -> None:
     cleo, ben = phones.of(CLEO), phones.of(BEN)
     cleo.goto(f"{hall.path}/us")
-    cleo.get_by_text("Add a tool").click()
+    press_row(cleo, "Tools")
     cleo.get_by_role("link", name="Shopping list").click()
     field = cleo.get_by_label("What do we need?")
     for thing in ("Milk", "Rice"):

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 from tests.pages.editor import open_preview, propose_text, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab, press_row
 
 HOSTILE = (
     "<script>document.title = 'taken'</script><img src=x onerror=\"document.title = 'taken'\"> [Vote](javascript:alert(1)) "
@@ -108,17 +108,18 @@ def test_member_starts_a_vote(phones: Phones) -> None:
 def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -> None:
     phone = phones.of(CLEO)
     open_tab(phone, "Us")
-    expect(phone.locator(".people li", has_text="Cleo")).to_contain_text("you")
+    expect(phone.locator(".people li", has_text="You")).to_have_count(1)
     phone.wait_for_load_state()
     people = phone.locator(".people li").count()
-    expect(phone.get_by_role("heading", name=f"There are {people} of us.")).to_be_visible()
+    expect(phone.get_by_role("heading", name=f"{people} of us")).to_be_visible()
     assert find_barriers(phone) == []
-    phone.get_by_role("link", name="All voting rules").click()
+    phone.get_by_role("link", name="How we decide").click()
     expect(phone.get_by_text(f"It takes {people // 2 + 1} of {people} of us to decide").first).to_be_visible()
     assert find_barriers(phone) == []
-    phone.get_by_role("link", name="Cleo", exact=True).click()
-    expect(phone.get_by_role("heading", name="Cleo, this is your page.")).to_be_visible()
+    open_settings(phone)
+    expect(phone.get_by_role("heading", name="Settings")).to_be_visible()
     assert find_barriers(phone) == []
+    press_row(phone, "How to reach me")
     contact, save = phone.get_by_label("Phone number, address or doorbell"), phone.get_by_role("button", name="Save")
     for text in ("The second bell", ""):
         contact.fill(text)
@@ -128,12 +129,13 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     assert find_barriers(phone) == []
     phone.get_by_role("button", name="I’m back").click()
     expect(phone.get_by_role("button", name="I’m away")).to_be_visible()
-    phone.goto(f"{phone.url.removesuffix('/away')}/me")
+    phone.goto(f"{phone.url.removesuffix('/away')}/me?show=reach")
     phone.locator("#call").evaluate(
         "(field) => { field.value = 'Ring'; field.dispatchEvent(new Event('input', { bubbles: true })) }"
     )
     has_stored_key = "async (half) => (await (await import(STATIC + '/browser_storage.js')).names()).some((name) => name.startsWith(half))"
     phone.wait_for_function(has_stored_key, arg="draft ")
+    open_settings(phone, "This device")
     phone.get_by_role("button", name="Sign out").click()
     expect(phone.get_by_role("dialog")).to_contain_text("Ring")
     phone.get_by_role("button", name="Sign out anyway").click()

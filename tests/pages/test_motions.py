@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 from node.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, find_barriers, go_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab, open_us_row
 
 ADMISSION_STATUS = """async () => {
   const [{ kept }, { wait }] = await Promise.all(["browser_storage", "admission_pending"].map((name) => import(`${STATIC}/${name}.js`)));
@@ -29,17 +29,16 @@ def away_and_back(page: Page) -> None:
 
 
 def open_us_page(phone: Page) -> None:
-    phone.get_by_role("navigation", name="Ash Lane").get_by_role("link", name="Us", exact=True).click()
+    open_tab(phone, "Us")
 
 
 def open_rules_page(phone: Page) -> None:
     open_us_page(phone)
-    phone.get_by_role("link", name="All voting rules").click()
+    phone.get_by_role("link", name="How we decide").click()
 
 
 def open_tasks(phone: Page) -> None:
-    open_rules_page(phone)
-    phone.get_by_role("link", name="Who does what").click()
+    open_us_row(phone, "Roles and groups", "Give someone a role")
 
 
 def pass_motion(phone: Page, address: str, question: str) -> None:
@@ -56,7 +55,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     open_tasks(ida)
     expect(ida.get_by_text("Once 2 of 3 agree, the people you ticked will do it")).to_be_visible()
     assert find_barriers(ida) == []
-    ida.get_by_label("What needs doing?").fill("Looks after our money")  # the name that earlier pages used
+    ida.get_by_label("Which role?").fill("Looks after our money")  # the name that earlier pages used
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("Tick who will do it.", exact=True)).to_be_visible()
     ida.get_by_role("checkbox", name="Jon").check()
@@ -65,14 +64,13 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     pass_motion(jon, ida.url, "Should Jon be our treasurer?")
 
     open_tasks(ida)
-    expect(ida.get_by_role("listitem").filter(has_text="Jon")).to_contain_text("treasurer")
     # A name that almost matches an existing task is refused, so that the task is not duplicated by mistake.
-    ida.get_by_label("What needs doing?").fill("Our treasurer!")
+    ida.get_by_label("Which role?").fill("Our treasurer!")
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
-    expect(ida.get_by_text("There is already a task called “treasurer”.")).to_be_visible()
-    open_tasks(ida)
-    ida.get_by_role("link", name="treasurer: Choose someone else").click()
+    expect(ida.get_by_text("There is already a role called “treasurer”.")).to_be_visible()
+    open_us_row(ida, "Roles and groups")
+    ida.get_by_role("link", name="Treasurer Jon Change").click()
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_role("heading", name="Should Kim be our treasurer?")).to_be_visible()
@@ -105,8 +103,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
 
     open_us_page(ida)
     ida.get_by_role("link", name="Kim", exact=True).click()
-    ida.get_by_text("Is something wrong?").click()
-    ida.get_by_text("Kim should leave").click()
+    ida.get_by_text("Remove Kim from Ash Lane").click()
     expect(ida.get_by_text("It is decided once 2 of 3 agree.")).to_be_visible()
     assert find_barriers(ida) == []
     ida.get_by_label("Why?").fill("The drums at night.")
@@ -129,7 +126,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     other.goto(ida.url)
     refused: list[str] = []  # the URLs that the hall refused
     other.on("response", lambda answer: refused.append(answer.url) if answer.status == 403 else None)
-    jon.get_by_role("link", name="Jon", exact=True).click()
+    open_settings(jon)
     jon.get_by_role("link", name="Leave Ash Lane").click()
     assert find_barriers(jon) == []
     jon.get_by_label("A last message to the others").fill("I move to Hamburg.")
@@ -163,9 +160,9 @@ def test_member_can_be_away_until_a_future_date(phones: Phones) -> None:
 def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea = phones.of(LEA, council="Fir Lane")
     lea.get_by_role("link", name="Us", exact=True).press("Enter")
-    lea.get_by_role("link", name="All voting rules").press("Enter")
-    lea.get_by_role("link", name="Who does what").press("Enter")
-    lea.get_by_label("What needs doing?").focus()
+    lea.get_by_role("link", name="Roles and groups").press("Enter")
+    lea.get_by_role("link", name="Give someone a role").press("Enter")
+    lea.get_by_label("Which role?").focus()
     lea.keyboard.type("Waters the fir")
     lea.keyboard.press("Tab")
     lea.keyboard.press("Space")

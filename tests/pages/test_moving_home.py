@@ -11,7 +11,7 @@ from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import Phones, admit_member, find_barriers, open_pending_item, wait_until_done
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_us_row
 from tests.pages.test_groups import start_group
 from tests.support.councils.small_councils import Teller, World, small_charter
 from tests.support.harness.clocks import use_clock
@@ -24,9 +24,7 @@ NARROW = {"width": 360, "height": 740}
 def open_move_page(phone: Page, url: str) -> None:
     """Open the page for moving the council to another computer, by following links from the first page."""
     phone.goto(url)
-    open_tab(phone, "Us")
-    phone.get_by_role("link", name="All voting rules").click()
-    phone.get_by_role("link", name="The counting computer").click()
+    open_us_row(phone, "Server and copies", "The counting computer")
     phone.get_by_role("link", name="Move to a computer of our own").click()
     expect(phone.get_by_role("heading", name="Move to a computer of our own")).to_be_visible()
     assert find_barriers(phone) == []

@@ -69,7 +69,7 @@ def start_valley(communes: Sequence[Commune]) -> None:
 def put_to_communes(hill: Commune, dock: Commune, elder: Commune) -> None:
     """Let a member of Dock write a text, and three delegates put it to the communes."""
     nia = dock.of(NIA)
-    follow_links(nia, "Us", "See Valley", "Propose to Valley")
+    follow_links(nia, "Us", "Valley", "Propose to Valley")
     nia.get_by_label("What should happen?").fill(TITLE)
     nia.get_by_label("The text", exact=True).fill(TEXT)
     sign_text(nia, "Propose to Valley", kind="Something to do")
@@ -127,7 +127,7 @@ def test_four_communes_start_in_one_step_and_are_asked_once(
         wait_until_counted(communes, warm_moot.clock)
         sam = fern.of(SAM)
         expect(sam.locator(QUESTIONS)).to_have_count(0)
-        follow_links(sam, "Us", "See Valley")
+        follow_links(sam, "Us", "Valley")
         expect(sam.get_by_role("link", name=TITLE)).to_contain_text("In force")
 
 

@@ -14,6 +14,7 @@ from node.web.admin.doctor_messages import build_doctor_messages
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall, set_page_hidden
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
+from tests.pages.tabs import open_settings
 from tests.support.services.notification_services import FakeMailServer
 
 HOSTILE = "Bins\r\nBcc: all@evil.example? <script> https://evil.example/x,y;z\\ BEGIN:VEVENT"
@@ -56,7 +57,7 @@ def check_choices(ben: Page, hall: RunningHall) -> None:
         ben.get_by_role("button", name="Notifications for this topic", pressed=pressed).click()
         expect(ben.get_by_text(words)).to_be_visible()
     expect(offer).to_be_hidden()
-    ben.goto(f"{hall.path}/me")
+    ben.goto(f"{hall.path}/me?show=notifications")
     ben.get_by_text("By email", exact=True).click()
 
 
@@ -67,7 +68,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
     writing.asks(HOSTILE)
     with Phones(browser, writing.url) as phones:
         ben = phones.of(BEN)
-        ben.get_by_role("link", name="Ben", exact=True).click()
+        open_settings(ben, "Notifications")
         ben.get_by_text("By email", exact=True).click()
         ben.get_by_label("Your email address").fill("ben@home.example")
         ben.get_by_role("button", name="Email me").press("Enter")
@@ -121,7 +122,7 @@ def test_calendar_lists_open_votes_and_can_be_turned_off(hall: RunningHall) -> N
     vote = hall.asks(HOSTILE)
     cleo, path = sign_in_headers(hall, CLEO), hall.path.removeprefix(hall.url)
     post_json(hall, f"{path}/calendar", {"open": True}, **cleo)
-    page = send_request(hall, "GET", f"{path}/me", cookie=cleo["cookie"]).said.decode()
+    page = send_request(hall, "GET", f"{path}/me?show=notifications", cookie=cleo["cookie"]).said.decode()
     calendar, feed = (
         re.search(rf"/{name}/[\w-]+\.{end}", page) for name, end in (("calendar", "ics"), ("feed", "xml"))
     )
@@ -171,7 +172,7 @@ def test_open_page_announces_new_items_once_a_day(phones: Phones, hall: RunningH
           constructor(title, { body }) { told.push(`${title}: ${body}`); document.body?.setAttribute("data-told", told.length); } };
     """)
     phone.reload()
-    phone.get_by_role("link", name="Cleo", exact=True).click()
+    open_settings(phone, "Notifications")
     phone.get_by_text("On this page, while it is open").click()
     phone.get_by_role("button", name="Notify me here").click()
     expect(phone.get_by_text("Leave a page open")).to_be_visible()

@@ -433,7 +433,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ forget }) => forget('words'))")
     ben.goto(f"{hall.path}/me")
     ben.context.set_offline(False)
-    expect(ben.get_by_role("link", name="Decided", exact=True)).to_be_visible()  # the page loads by itself
+    expect(ben.get_by_role("link", name="Add a device")).to_be_visible()  # the page loads by itself
     ben.context.set_offline(True)
     ben.goto(vote)
     ben.get_by_text("Yes", exact=True).click()

@@ -160,7 +160,7 @@ def test_refused_file_stays_until_it_is_sent_again(phones: Phones, hall: Running
     assert find_barriers(ben) == []
     address = ben.url
     ben.get_by_label("Your comment").fill("Or of tin")
-    ben.goto(f"{hall.path}/me")
+    ben.goto(f"{hall.path}/me?show=sign-out")
     ben.get_by_role("button", name="Sign out").click()
     expect(ben.get_by_role("dialog").get_by_role("listitem")).to_have_text(["plan.txt", "Or of tin"])
     ben.get_by_role("dialog").get_by_role("button", name="Back").click()

@@ -7,6 +7,7 @@ from playwright.sync_api import Browser, expect
 
 from protocol.council.charter import NEWEST_RULES
 from tests.pages.laptops import open_laptop
+from tests.pages.tabs import open_settings
 from tests.pages.valleys import LEA, MAX, UMA, follow_links, press_button, run_commune
 from tests.support.nodes.homes import PASSPHRASE
 from tests.warm_moot import PreloadedMoot
@@ -45,7 +46,9 @@ def test_laptop_and_phone_sign_again_after_a_new_key(
                 expect(phone.get_by_role("navigation", name="Hill")).to_be_visible()
             finally:
                 command.terminate()
-        phone.goto(f"{phone.url}/me")
+        phone.goto(f"{phone.url}/me?show=reach")
         phone.get_by_label("Phone number, address or doorbell").fill("The blue door")
         phone.locator("#reach").get_by_role("button", name="Save").click()
+        expect(phone.get_by_text("Saved.")).to_be_visible()
+        open_settings(phone, "Done in my name")
         expect(phone.locator("#deeds")).to_contain_text("on this device")

@@ -6,7 +6,7 @@ from playwright.sync_api import Route, expect
 from node.home.recovery_words import seed_to_words
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, RunningHall, drop_response, find_barriers, intercept_next
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_sent
 
@@ -16,9 +16,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
     tray = hall.proposes(ADA, "A tray for the cups", "Of beech.")
     cleo = phones.of(CLEO)  # Ben has no phone; Cleo helps him
-    open_tab(cleo, "Us")
-    cleo.get_by_role("link", name="All voting rules").click()
-    cleo.get_by_role("link", name="Help someone vote on paper").click()
+    open_us_row(cleo, "Roles and groups", "Help someone vote on paper")
     assert find_barriers(cleo) == []
     cleo.get_by_text("Someone with 24 recovery words").click()
     cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(BEN.seed))

@@ -13,7 +13,7 @@ from protocol.log.operation import MAX_ENVELOPE
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.federations.federations import VALLEY, make_delegate
@@ -29,8 +29,7 @@ KEEP = """async ([name, seed]) => {
 
 def open_parent_page(phones: Phones, who: Person) -> Page:
     phone = phones.of(who, council="Mill Row")
-    open_tab(phone, "Us")
-    phone.get_by_role("link", name="See The Valley").click()
+    open_us_row(phone, "The Valley")
     return phone
 
 

@@ -7,13 +7,12 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.halls import BEN, CLEO, Phones, find_barriers, open_pending_item, run_hall
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_us_row
 from tests.support.nodes.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip
 
 
 def open_library(phone: Page) -> None:
-    open_tab(phone, "Us")
-    phone.get_by_role("link", name="Seed library").click()
+    open_us_row(phone, "Tools", "Seed library")
     expect(phone.get_by_role("button", name="Offer it")).to_be_enabled()
 
 

@@ -33,7 +33,7 @@ from tests.pages.halls import (
     wait_until_done,
 )
 from tests.pages.other_councils import found_council_of_three
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_restored_backup import download_backup, restore_backup
 from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
@@ -89,7 +89,7 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
                 phone.get_by_role("radio", name="Yes", exact=True).check()
                 phone.get_by_role("button", name="Vote", exact=True).click()
                 expect_sent(phone)
-            phone.goto(f"{hall.path}/us")
+            phone.goto(f"{hall.path}/us?show=server")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)
         # Ida comes last. Her copy has the first payment, and has had no time for the second.
@@ -203,7 +203,7 @@ def test_key_that_has_signed_in_to_a_second_council_stays(browser, tmp_path):
         for who in (BEN, CLEO):
             phones.aside(phone := phones.new())
             phone.evaluate(SIGN_IN, list(who.device_seed()))
-            phone.goto(f"{hall.path}/us")
+            phone.goto(f"{hall.path}/us?show=server")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             outcomes.append(phone.evaluate(TRY_MOVING))
         assert outcomes == ["moves", "rescue-several"]
@@ -218,7 +218,7 @@ def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp
         vote = hall.asks("Paint the door?")
         pay(ben, hall, 30)
         signed = f"signed {format_operation_id(hall.world.council.id)}"
-        ben.goto(f"{hall.path}/us")
+        ben.goto(f"{hall.path}/us?show=server")
         wait_until(ben, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind.startsWith('book.'))")
         expect(ben.get_by_text("This phone’s copy is from")).to_be_visible()
         phones.aside(ben)
@@ -250,14 +250,14 @@ def test_server_that_does_not_know_a_phone_leaves_it_the_rescue_page(browser, tm
     old = run_hall(tmp_path / "old", settings, past=lambda world: admit_member(world, dan, PEOPLE[:3]))
     with old as hall, Phones(browser, hall.url, copies=None) as phones:
         phone = phones.of(dan, fresh=True, service_workers="allow")
-        phone.goto(f"{hall.path}/us")
+        phone.goto(f"{hall.path}/us?show=server")
         expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
         wait_until(phone, "async () => (await caches.match('/rescue')) && caches.match(location.href)")
         phones.aside(phone)
         hall.node.end(signal.SIGKILL)
         with run_hall(tmp_path / "other", settings):
             phone.goto(hall.path)
-            wait_until(phone, f"async () => !(await caches.match('{hall.path}/us'))")
+            wait_until(phone, f"async () => !(await caches.match('{hall.path}/us?show=server'))")
             phones.aside(phone)
         phone.goto(f"{hall.url}/rescue")
         expect(phone.get_by_text("This phone has a copy of Mill Lane")).to_be_visible()
@@ -321,12 +321,12 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
             ada, ben, cleo = members = [phones.of(who, service_workers="allow") for who in (ADA, BEN, CLEO)]
             for phone in members:
                 phone.context.add_init_script("navigator.share = async ({ url }) => void (self.shared = url)")
-                phone.goto(f"{origin}{path}/us")
+                phone.goto(f"{origin}{path}/us?show=server")
                 expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
                 wait_until(phone, "async () => (await caches.match('/rescue')) && caches.match(location.href)")
                 phones.aside(phone)
 
-        ben.goto(f"{origin}{path}/us")
+        ben.goto(f"{origin}{path}/us?show=server")
         ben.get_by_role("link", name="Bring our council back").click()
         expect(ben.get_by_text("No computer at our usual address")).to_be_visible()
         assert find_barriers(ben) == []
@@ -336,7 +336,7 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         link = ben.wait_for_function("() => self.shared").json_value()
         phones.aside(ben)
         with old.running(real_time_moot):  # It comes back for a moment, and Ben's phone withdraws by itself.
-            ben.goto(f"{origin}{path}/us")
+            ben.goto(f"{origin}{path}/us?show=server")
             expect(ben.get_by_text("Our usual server answers")).to_be_visible()
         shutil.rmtree(old.path)
         open_rescue(ben, link)
@@ -366,7 +366,7 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
             expect(phone.get_by_text("add them again from there")).to_be_visible()
         there = opened.value
         assert (cleo.evaluate(READ_KEY), there.evaluate(READ_KEY)) == (None, {"extractable": False})
-        open_tab(there, "Us")
+        open_us_row(there, "Server and copies")
         there.get_by_role("link", name="Help someone to move their phone").click()
         expect(there.get_by_role("button", name="Send the link")).to_be_enabled()
         assert find_barriers(there) == []
@@ -394,7 +394,7 @@ def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moo
     ):
 
         def leave_on_rescue_page(phone):
-            phone.goto(f"{hall.path}/us")
+            phone.goto(f"{hall.path}/us?show=server")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             # With a broken link, the page stays open although the server answers, so no service worker is needed.
             phone.goto(f"{hall.url}/rescue#to=")
@@ -428,5 +428,5 @@ def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moo
             expect(ben.get_by_text("add them again from there")).to_be_visible()
             there = opened.value
         expect(there.get_by_role("navigation", name="Mill Lane")).to_be_visible()
-        open_tab(there, "Us")
+        open_us_row(there, "Server and copies")
         expect(there.get_by_text("This phone’s copy is from")).to_be_visible()

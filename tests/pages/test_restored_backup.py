@@ -13,7 +13,7 @@ from node.demo.village import free_ports
 from node.home.config import load_config
 from node.maintenance.backup_encryption import EncryptingWriter
 from tests.pages.halls import Phones, find_barriers, go_away, wait_until_done
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
@@ -102,7 +102,7 @@ def replace_phone(phones: Phones, words: str) -> Page:
 
 def leave_council(phone: Page, words: str, council: str = "Mill Street") -> None:
     """Leave a council on a phone, whose owner has the 24 recovery words `words`."""
-    phone.locator("a.me").click()
+    open_settings(phone)
     phone.get_by_role("link", name=f"Leave {council}").click()
     button = phone.get_by_role("button", name=f"Leave {council}")
     expect(button).to_be_enabled()

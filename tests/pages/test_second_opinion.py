@@ -29,7 +29,7 @@ def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(brow
         ballot = own.asks("Sell the orchard?").rpartition("/")[2]
         own_phones.of(BEN, fresh=True).evaluate(FALSE_SCRIPT, ballot)
         ben = own_phones.of(BEN, fresh=True)  # so that a complete copy cannot be older than the vote
-        ben.goto(f"{own.path}/us")
+        ben.goto(f"{own.path}/us?show=server")
         ben.get_by_text("Get a second opinion").click()
         code = ben.locator("#copy-code", has_text=":").inner_text()
         with ben.expect_download() as download:

@@ -15,6 +15,7 @@ from tests.pages.halls import (
     find_barriers,
     intercept_next,
 )
+from tests.pages.tabs import open_settings
 from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
@@ -57,7 +58,7 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     computer.clock.install()
     for who, pin in ((BEN, "2718"), (CLEO, "٣١٤١")):
         add_person(phones, hall, computer, who, pin)
-        computer.locator("a.me").click()
+        open_settings(computer, "This device")
         computer.get_by_role("button", name="Sign out").click()
         expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
     assert find_barriers(computer) == []

@@ -29,7 +29,7 @@ from tests.pages.halls import (
 )
 from tests.pages.other_councils import EVE, FINN, GUL
 from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_in_headers
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_settings, open_tab
 from tests.support.councils.small_councils import Person, attachment
 from tests.support.harness.child_processes import run_child
 
@@ -61,9 +61,8 @@ def test_person_with_a_key_in_this_home_signs_in_with_the_passphrase(phones: Pho
         assert re.fullmatch(r"Your browser can now sign for you, at http://localhost:\d+\n", command.stdout.read())
     expect(browser.get_by_text("moot key export Ada")).to_be_visible()  # she has never seen her words
     assert find_barriers(browser) == []
-    browser.locator("a.me").click()
-    browser.get_by_text("Add a phone").click()
-    expect(browser.locator("#devices").get_by_text("moot key export Ada").last).to_be_visible()
+    open_settings(browser, "Add a device")
+    expect(browser.get_by_text("moot key export Ada")).to_be_visible()
 
 
 def test_address_of_the_pages_is_printed_without_a_question(hall: RunningHall) -> None:

@@ -11,7 +11,7 @@ from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, run_hall, wait_until_idle
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_parent_council import KEEP
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.federations.endorsing_federations import TieredWorld
@@ -61,8 +61,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         assert find_barriers(dan) == []
 
         fay = phones.of(FAY, council="Mill Row")
-        open_tab(fay, "Us")
-        fay.get_by_role("link", name="What all communes think").click()
+        open_us_row(fay, "Tools", "What all communes think")
         expect(fay.get_by_role("button", name="Ask all communes")).to_have_count(0)
         assert find_barriers(fay) == []
         fay.get_by_role("button", name="Ask all of us").click()

@@ -54,7 +54,8 @@ def test_teller_is_replaced_after_its_commune_leaves(
         found_valley([hill, dock, elder], "Long Valley", offers=False)
         # Hill wants to leave, and the page explains what that means for the others.
         lea = hill.of(LEA)
-        follow_links(lea, "Us")
+        follow_links(lea, "Us", "Long Valley")
+        lea.get_by_label("More", exact=True).click()
         lea.get_by_text("We want to leave").click()
         expect(lea.get_by_text("The hall’s computer counts for Long Valley.")).to_be_visible()
         expect(lea.get_by_role("link", name="Choose another computer first")).to_be_visible()

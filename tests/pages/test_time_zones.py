@@ -9,6 +9,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers
+from tests.pages.tabs import open_settings
 from tests.pages.test_motions import away_and_back
 from tests.support.councils.small_councils import attachment
 
@@ -25,7 +26,7 @@ def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phone
     away = phones.of(BEN, fresh=True, timezone_id=FAR_ZONE)
     expect(away.get_by_text("Times here are the hall’s local time.")).to_be_visible()
     assert find_barriers(away) == []
-    away.locator("a.me").click()
+    open_settings(away)
     away_and_back(away)
 
     away.clock.install()

@@ -43,7 +43,9 @@ def test_the_halls_own_computer_has_the_same_pages_at_localhost(named: RunningHa
     assert send_request(local, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 200
     assert send_request(named, "GET", local.path.removeprefix(local.url), cookie=ada["cookie"]).status == 403
     # The address that is printed or shown there is the one for phones.
-    html = send_request(local, "GET", f"{local.path.removeprefix(local.url)}/me", cookie=ada["cookie"]).said.decode()
+    html = send_request(
+        local, "GET", f"{local.path.removeprefix(local.url)}/me?show=add", cookie=ada["cookie"]
+    ).said.decode()
     assert f"Open {named.url} on it" in html
     seed, place = Person("letter").seed, local.path.removeprefix(local.url)
     invites = {"key": derive_public_key(seed), "uses": 2, "expires": None}

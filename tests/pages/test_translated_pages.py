@@ -182,7 +182,7 @@ def test_translated_forms_about_a_parent_council_sign(lane, members):
         (f"question/{format_operation_id([*valley.box.ballots][-2])}", "tell", {"choice": True}, "instruct"),
         ("matters", "moveMatter", {"matter": write_noise(8)}, "hand-up"),
         (f"federation/{format_operation_id(valley.id)}/delegate", "recall", {}, "recall"),
-        ("us", "part", {}, "part"),
+        (f"federation/{format_operation_id(valley.id)}", "part", {}, "part"),
     ]:
         open_translated(hal, f"{lane.place(lane.others['Mill Row'])}/{page}", wraps=False)
         assert sign(hal, act, **typed).body["effect"]["kind"] == kind

@@ -66,7 +66,7 @@ def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phone
     """On an iPhone, Safari supports notifications only for pages on the home screen, so no setting would help."""
     ben = phones.of(BEN, fresh=True)
     ben.add_init_script("delete self.Notification; delete self.PushManager;")
-    ben.goto(f"{hall.path}/me")
+    ben.goto(f"{hall.path}/me?show=notifications")
     ben.get_by_text("On this phone, even when the page is closed").click()
     ben.get_by_role("button", name="Turn on notifications").click()
     expect(ben.get_by_text("On an iPhone, open this page from your home screen.")).to_be_visible()
@@ -93,7 +93,7 @@ def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, ha
     with Phones(browser, hall.url) as phones:
         ben = phones.of(BEN, fresh=True, service_workers="allow")
         ben.add_init_script(RECORD_SUBSCRIPTIONS + FAKE_SUBSCRIBE)
-        ben.goto(f"{hall.path}/me")
+        ben.goto(f"{hall.path}/me?show=notifications")
         ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
         ben.get_by_text("On this phone, even when the page is closed").click()
         assert find_barriers(ben) == []
@@ -159,7 +159,7 @@ def test_browser_decrypts_the_halls_push_message(playwright: Playwright, hall: R
     ):
         ben = phones.of(BEN, fresh=True, service_workers="allow")
         ben.add_init_script(RECORD_SUBSCRIPTIONS)
-        ben.goto(f"{hall.path}/me")
+        ben.goto(f"{hall.path}/me?show=notifications")
         ben.evaluate("async () => { await navigator.serviceWorker.ready; }")
         ben.get_by_text("On this phone, even when the page is closed").click()
         ben.get_by_role("button", name="Turn on notifications").click()

@@ -146,7 +146,7 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         presses["propose something"] = ben.presses
         ben.starts()
         # "New" offers money only once the group uses it.
-        ben.press(ben.phone.get_by_role("link", name="Us", exact=True), ben.phone.get_by_text("Add a tool"))
+        ben.press(ben.phone.get_by_role("link", name="Us", exact=True), ben.phone.get_by_role("link", name="Tools"))
         ben.press(ben.phone.get_by_role("link", name="Money"))
         ben.type("How much?", "48.60")
         ben.type("What was it?", "Groceries")
@@ -183,7 +183,7 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         expect(ada.phone.get_by_role("heading", name="1 coming, 1 from home")).to_be_visible()
         assert find_barriers(ada.phone) == []
         finn.starts()
-        finn.press(finn.phone.locator(".top .me"), finn.phone.get_by_role("link", name="I’m away"))
+        finn.press(finn.phone.locator(".top .me"), finn.phone.get_by_role("link", name="Away"))
         finn.press(finn.phone.locator(".chips label").first, finn.phone.locator("form[data-act=goAway] button"))
         expect(finn.phone.get_by_text("You are away.")).to_be_visible()
         ada.starts()

@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
 from tests.pages.messages import open_more
+from tests.pages.tabs import open_settings
 
 
 @pytest.mark.long
@@ -64,7 +65,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     expect(ben.locator("body")).to_have_attribute("data-printed", "yes")
 
     ben.goto(hall.path)
-    ben.get_by_role("link", name="Ben", exact=True).click()
+    open_settings(ben, "Notifications")
     ben.get_by_text("In your calendar").click()
     ben.get_by_role("button", name="Create an address").click()
     expect(ben.locator("samp", has_text=".ics")).to_be_visible()

@@ -24,6 +24,7 @@ from tests.pages.halls import (
     wait_until_done,
 )
 from tests.pages.large_council import Computer
+from tests.pages.tabs import find_row, open_tab
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.warm_moot import PreloadedMoot
 
@@ -114,7 +115,10 @@ def press_button(phone: Page, name: str) -> None:
 
 def follow_links(phone: Page, *links: str) -> None:
     for link in links:
-        phone.get_by_role("link", name=link, exact=True).first.click()
+        if link in ("Now", "Topics", "Decided", "Us"):
+            open_tab(phone, link)
+        else:
+            phone.get_by_role("link", name=link, exact=True).or_(find_row(phone, link)).first.click()
 
 
 def says_yes(group: Commune, who: Person, *, seen: bool = False) -> None:

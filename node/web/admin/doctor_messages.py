@@ -73,7 +73,7 @@ _MESSAGES: Final = {
     ),
     ("chat", "note"): (
         gettext_noop("The hall cannot post to your chat."),
-        gettext_noop("Any member can connect it again. They press “Us”, then “More”, then “Post to our chat”."),
+        gettext_noop("Any member can connect it again. They press “Us”, then “Guests and our chat”, then “Post to our chat”."),
     ),
     ("gate", "bad"): (
         gettext_noop("Phones cannot reach this hall."),

@@ -1,68 +1,185 @@
-"""The page "Us": the members, what they share, how they decide, and who wants to join."""
+"""The page "Us": the members, who wants to join, and rows that lead to everything else about the council."""
 
-from typing import Any, Final
+from typing import Final, NamedTuple
 
 from litestar import Response, get
+from litestar.params import FromQuery
 from msgspec.structs import replace
 
 from node import hooks
 from node.api.messages.federation.parent_council import describe_delegate
+from node.api.messages.phrases import format_task
+from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
 from node.api.queries.federation.mandates import list_mandates
 from node.api.queries.federation.reviews import list_reviews
 from node.api.queries.federation.seats import is_common_council, list_parents
 from node.api.queries.federation.unheard_seats import list_unbelieving_parents
 from node.api.queries.motions.committees import list_committees
+from node.api.schemas import MemberAnswer
 from node.home.backup_reminder import find_last_copy_time
 from node.web.components.members.applicants import list_applicants
 from node.web.components.tellers.tellers import list_leaving_warnings
-from node.web.delegate_roles import list_parent_visits as speaks_in
+from node.web.delegate_roles import list_parent_visits
 from node.web.rendering import get_reader, render_page
 from node.web.rescue_exchange import find_old_origin
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 
-_MAX_SHOWN: Final = 24
-"""The number of members who are visible at once."""
+_MAX_FACES: Final = 9
+"""The number of faces that fill two lines on a phone, together with the link that invites more."""
+
+
+class _Role(NamedTuple):
+    """An office that someone holds. office: its name in the log. name, holders: as the reader sees them."""
+
+    office: str
+    name: str
+    holders: str
+
+
+class _Parent(NamedTuple):
+    """A federation to which this council belongs, or which it has asked to join.
+
+    delegate: a sentence on who represents us there.
+    is_unbelieving: whether it has yet to accept our new tellers.
+    is_delegate: whether the reader represents us there.
+    """
+
+    id: str
+    name: str
+    delegate: str
+    is_seated: bool
+    is_unbelieving: bool
+    is_delegate: bool
+    leaving_warnings: list[str]
 
 
 @get("/c/{council:str}/us", sync_to_thread=False)
-def show_members(visit: VisitDependency) -> Response[str]:
-    """Show the page "Us": the members, what they share, and who wants to join."""
-    council = visit.council
-    shared = hooks.list_shared_items.collect(visit.service.faults, visit)
+def show_members(visit: VisitDependency, show: FromQuery[str] = "") -> Response[str]:
+    """Show the page "Us", or the screen behind one of its rows.
+
+    show: a key of `_SCREENS`. Anything else stands for the page itself.
+    """
+    return _SCREENS.get(show, _render_overview)(visit)
+
+
+def _render_overview(visit: Visit) -> Response[str]:
+    council, members = visit.council, _list_members(visit)
+    if len(members) > _MAX_FACES:
+        me = format_operation_id(visit.me)
+        members = sorted(members, key=lambda member: member.membership != me)[: _MAX_FACES - 1]
     applicants = list_applicants(visit)
     unanswered = [
         applicant.request.request
         for applicant in applicants
         if not applicant.refused and "motion.assent" in visit.get_actions(applicant.request.request).allowed
     ]
-    # People with the same name are told apart as on ballots, so that each can say which candidate they are.
-    members = [
-        replace(visit.names.member(one), name=visit.names.person(id).name) for id, one in council.head.members.items()
-    ]
-    holders = visit.hall.storage.copy_holders.list_members(council, visit.hall.local.clock())
     return render_page(
         visit,
         "members.html",
         "us",
-        members=sorted(members, key=lambda member: member.name.casefold()),
-        most=_MAX_SHOWN,
-        shared=sorted(shared, key=lambda item: (item.place, item.name.casefold())),
-        needed=council.charter.thresholds["adoption"].needed(councils.count_voters(council)),
+        members=members,
+        tools=_list_tools(visit),
+        next_meeting=min(
+            (one.time for one in hooks.list_coming_gatherings.collect(visit.service.faults, visit)), default=None
+        ),
         sections=hooks.list_member_sections.collect(visit.service.faults, visit),
         forming=council.head.forming,
         smallest=council.charter.size.min,
         has_door=council.coming().charter.behaviour.one_door,
         guests=applicants,
-        **build_parents_and_committees(visit),
-        chat=_describe_chat(visit),
+        roles=_list_roles(visit),
+        parents=_list_parents(visit),
+        communes=is_common_council(council),
+        reviewed=bool(list_reviews(visit.service, council)),
+        chat_problem=_describe_chat_problem(visit),
         lacks_backup=_lacks_backup(visit),
-        has_moved_here=bool(find_old_origin(visit.hall, council.id)),
-        copy_holders={"now": len(holders), "with_me": len(holders | {visit.me})},
+        counting=_describe_counting(visit),
         # Each admission raises the majority for the next, unless the assents arrive together.
         group=unanswered if len(unanswered) > 1 else [],
     )
+
+
+def _render_people(visit: Visit) -> Response[str]:
+    communes = is_common_council(visit.council)
+    return render_page(visit, "all_members.html", "us", members=_list_members(visit), communes=communes)
+
+
+def _render_roles(visit: Visit) -> Response[str]:
+    return render_page(
+        visit,
+        "roles.html",
+        "us",
+        roles=_list_roles(visit),
+        forming=visit.council.head.forming,
+        committees=[one for one in list_committees(visit.service, visit.council) if not one.dissolved],
+        sections=hooks.list_member_sections.collect(visit.service.faults, visit),
+    )
+
+
+def _render_tools(visit: Visit) -> Response[str]:
+    return render_page(visit, "tools.html", "us", tools=_list_tools(visit))
+
+
+def _render_guests(visit: Visit) -> Response[str]:
+    has_chat = visit.hall.storage.chat_rooms.find(visit.council.id) is not None
+    return render_page(
+        visit, "guests_and_chat.html", "us", has_chat=has_chat, chat_problem=_describe_chat_problem(visit)
+    )
+
+
+def _render_server(visit: Visit) -> Response[str]:
+    holders = visit.hall.storage.copy_holders.list_members(visit.council, visit.hall.local.clock())
+    return render_page(
+        visit,
+        "server_and_copies.html",
+        "us",
+        counting=_describe_counting(visit),
+        lacks_backup=_lacks_backup(visit),
+        has_moved_here=bool(find_old_origin(visit.hall, visit.council.id)),
+        copy_holders={"now": len(holders), "with_me": len(holders | {visit.me})},
+    )
+
+
+_SCREENS: Final = {
+    "people": _render_people,
+    "roles": _render_roles,
+    "tools": _render_tools,
+    "guests": _render_guests,
+    "server": _render_server,
+}
+
+
+def _list_members(visit: Visit) -> list[MemberAnswer]:
+    """List the members by name. Namesakes are told apart as on ballots, so each can say which candidate they are."""
+    names = visit.names
+    members = [replace(names.member(one), name=names.person(id).name) for id, one in visit.council.head.members.items()]
+    return sorted(members, key=lambda member: member.name.casefold())
+
+
+def _list_tools(visit: Visit) -> list[hooks.SharedItem]:
+    items = hooks.list_shared_items.collect(visit.service.faults, visit)
+    return sorted(items, key=lambda item: (item.place, item.name.casefold()))
+
+
+def _list_roles(visit: Visit) -> list[_Role]:
+    language = visit.names.language
+    return [
+        _Role(one.office, format_task(one.office, language), language.join_parts([who.name for who in one.members]))
+        for one in councils.list_offices(visit.service, visit.council, visit.council.coming())
+        if one.members
+    ]
+
+
+def _describe_counting(visit: Visit) -> str:
+    """Say which computer counts the votes, or how many do."""
+    language, (first, *others) = visit.names.language, visit.council.head.tellers
+    if others:
+        return language.gettext("Counting computers: %(number)s", number=language.number(len(others) + 1))
+    if first.node == visit.service.node:
+        return language.gettext("Our server counts the votes")
+    return capitalize(language.gettext("%(computer)s counts", computer=visit.names.computer(first.node)), language)
 
 
 def _lacks_backup(visit: Visit) -> bool:
@@ -72,8 +189,8 @@ def _lacks_backup(visit: Visit) -> bool:
     return is_alone and find_last_copy_time(hall.local.config) is None
 
 
-def _describe_chat(visit: Visit) -> str:
-    """Describe the status of the connection to the council's group chat. Empty if no chat is connected."""
+def _describe_chat_problem(visit: Visit) -> str:
+    """Say why nothing is posted to the council's chat. Empty if it works, or none is connected."""
     room, reader = visit.hall.storage.chat_rooms.find(visit.council.id), get_reader(visit)
     if room is None:
         return ""
@@ -83,38 +200,28 @@ def _describe_chat(visit: Visit) -> str:
         return reader.language.gettext("It no longer accepts our messages. One of you has to connect it again.")
     if room.is_unreachable(reader.now / 1000):
         return reader.language.gettext("It has accepted nothing for a week.")
-    return reader.language.gettext("Connected")
+    return ""
 
 
-def build_parents_and_committees(visit: Visit) -> dict[str, Any]:
-    """Return the template variables of `parents_and_committees.html`.
-
-    The template shows the parent councils to which we belong, and our committees. Features that this council does not
-    use are not loaded.
-    """
-    head, reader = visit.council.head, get_reader(visit)
-    me = format_did_key(visit.person)
-    mandates = list_mandates(visit.service, visit.council) if head.parents else []
-    seated = (
-        {parent.council for parent in list_parents(visit.service, visit.council, visit.names) if parent.seat}
-        if mandates
-        else set()
-    )
-    return {
-        "above": [(mandate, describe_delegate(mandate, me, reader), mandate.parent in seated) for mandate in mandates],
-        "unbelieving": set(map(format_operation_id, list_unbelieving_parents(visit.service, visit.council))),
-        "left_behind": {
-            mandate.parent: list_leaving_warnings(visit, parse_operation_id(mandate.parent)) for mandate in mandates
-        },
-        "speaks": {format_operation_id(parent_visit.council.id) for parent_visit in speaks_in(visit)}
-        if mandates
-        else set(),
-        "communes": is_common_council(visit.council),
-        "committees": [
-            committee for committee in list_committees(visit.service, visit.council) if not committee.dissolved
-        ],
-        "reviewed": bool(list_reviews(visit.service, visit.council)),
-    }
+def _list_parents(visit: Visit) -> list[_Parent]:
+    service, council = visit.service, visit.council
+    if not council.head.parents:
+        return []
+    seated = {parent.council for parent in list_parents(service, council, visit.names) if parent.seat}
+    unbelieving = set(map(format_operation_id, list_unbelieving_parents(service, council)))
+    entered = {format_operation_id(parent.council.id) for parent in list_parent_visits(visit)}
+    return [
+        _Parent(
+            mandate.parent,
+            mandate.parent_name,
+            describe_delegate(mandate, format_did_key(visit.person), get_reader(visit)),
+            is_seated=mandate.parent in seated,
+            is_unbelieving=mandate.parent in unbelieving,
+            is_delegate=mandate.parent in entered,
+            leaving_warnings=list_leaving_warnings(visit, parse_operation_id(mandate.parent)),
+        )
+        for mandate in list_mandates(service, council)
+    ]
 
 
 ROUTES = [show_members]

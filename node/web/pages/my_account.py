@@ -1,8 +1,10 @@
-"""A member's own page: the phones that sign for them, and what was signed in their name."""
+"""A member's settings: notifications, devices, and what was signed in their name."""
 
+from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from litestar import Response, get
+from litestar.params import FromQuery
 
 from node.api.messages.members.contact_details import find_contact_details
 from node.api.messages.motions.motions import describe_motion
@@ -11,9 +13,11 @@ from node.api.messages.reader_context import capitalize
 from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.members.signed_operations import build_signed_operations
 from node.api.queries.motions.redundant_actions import list_absent_members
+from node.api.schemas import PersonAnswer
 from node.api.schemas.news import DeedAnswer
 from node.web.auth.key_export import find_export_command
 from node.web.components.members.waiting_phone import describe_unconfirmed
+from node.web.notifications.email_delivery import Mailbox
 from node.web.rendering import render_page
 from node.web.stays_on import is_at_added_computer
 from node.web.visits import MEMBER_SUFFIX_LENGTH, Visit, VisitDependency
@@ -41,21 +45,57 @@ class _SignedOperation(NamedTuple):
     address: str | None
 
 
+class _Channels(NamedTuple):
+    """How the reader is notified.
+
+    keeps, rings: whether this browser can get notifications, and whether it does.
+    mail, mails: whether this node can send emails, and whether it sends them to the reader.
+    dead: whether the reader's address has stopped accepting them.
+    """
+
+    keeps: bool
+    rings: bool
+    mail: bool
+    mails: bool
+    dead: bool
+    box: Mailbox | None
+
+
 @get("/c/{council:str}/me", sync_to_thread=False)
-def show_account(visit: VisitDependency) -> Response[str]:
-    """Show the reader's account page: their devices, what was signed in their name, and their notification settings.
+def show_account(visit: VisitDependency, show: FromQuery[str] = "", id: FromQuery[str] = "") -> Response[str]:
+    """Show the reader's settings, or the screen behind one of their rows.
 
     Delegates see what was signed in the name of their council instead.
+
+    show: the name of a screen. Anything else stands for the settings themselves.
+    id: the device or the computer that the screen is about.
     """
     if visit.council.head.members[visit.me].seat is not None:
         return _render_delegate_account(visit)
+    screens: dict[str, Callable[[], Response[str]]] = {
+        "activity": lambda: _render_activity(visit),
+        "add": lambda: render_page(visit, "settings_add.html", export=find_export_command(visit)),
+        "computer": lambda: _render_computer(visit, id),
+        "device": lambda: _render_device(visit, id),
+        "language": lambda: render_page(visit, "language.html"),
+        "muted": lambda: render_page(visit, "settings_muted.html", muted=_list_muted(visit)),
+        "notifications": lambda: render_page(
+            visit, "notifications.html", told=_find_channels(visit), calendar=_reveal_calendar(visit)
+        ),
+        "reach": lambda: render_page(
+            visit, "settings_reach.html", reach=find_contact_details(visit.service, visit.council, visit.me)
+        ),
+        "sign-out": lambda: render_page(visit, "settings_sign_out.html", export=find_export_command(visit)),
+        "words": lambda: render_page(visit, "settings_words.html", can_renew_here=_can_renew_here(visit)),
+    }
+    response = screens[show]() if show in screens else _render_settings(visit)
+    # Browsers must not store these screens: one has the calendar's secret address.
+    response.headers.pop("whose", None)
+    return response
+
+
+def _render_settings(visit: Visit) -> Response[str]:
     signed = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS)
-    this_device, muted_suffixes = format_did_key(visit.device), visit.hall.cookies.list_muted_suffixes(visit.browser)
-    operations = [(operation, device.device == this_device) for device in signed.devices for operation in device.deeds]
-    operations.sort(key=lambda entry: -entry[0].time)
-    mailbox = visit.hall.mailboxes.find_mailbox(visit.me)
-    if mailbox is not None and not visit.hall.are_devices_valid(visit.council, visit.me, mailbox.devices):
-        mailbox = None
     return render_page(
         visit,
         "my_account.html",
@@ -63,32 +103,76 @@ def show_account(visit: VisitDependency) -> Response[str]:
         if visit.is_for_download
         else describe_unconfirmed(visit.hall, visit.device, visit.names.language),
         devices=signed.devices,
-        nodes={key.hex(): one for one in signed.nodes if (key := parse_node_key(one.peer)) != visit.service.node},
-        here=this_device,
-        deeds=[
-            _build_signed_operation(visit, operation, is_here) for operation, is_here in operations[:_MAX_OPERATIONS]
-        ],
+        nodes=[one for one in signed.nodes if parse_node_key(one.peer) != visit.service.node],
+        here=format_did_key(visit.device),
+        last_time=max((one.time for device in signed.devices for one in device.deeds), default=None),
         absent=visit.me in list_absent_members(visit.council),
         reach=find_contact_details(visit.service, visit.council, visit.me),
-        visibility=visit.council.charter.visibility,
-        told={
-            "calendar": _reveal_calendar(visit),
-            "mail": visit.hall.mail_server is not None,
-            "box": mailbox,
-            "dead": mailbox is not None and visit.hall.mailboxes.is_given_up(visit.me),
-            "rings": visit.hall.push_subscriptions.find_subscription(visit.device) is not None,
-            "keeps": visit.hall.can_store_pages(visit.browser),
-        },
-        unread=[
-            visit.names.person(member)
-            for member in visit.council.head.members
-            if format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] in muted_suffixes
-        ],
-        alone=len(visit.council.head.members) == 1,
-        leaves=visit.council.head.members[visit.me].seat is None,
-        can_renew_here=_can_renew_here(visit),
+        told=_find_channels(visit),
+        muted=_list_muted(visit),
+    )
+
+
+def _render_activity(visit: Visit) -> Response[str]:
+    devices = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS).devices
+    this_device = format_did_key(visit.device)
+    operations = [(operation, device.device == this_device) for device in devices for operation in device.deeds]
+    operations.sort(key=lambda entry: -entry[0].time)
+    return render_page(
+        visit,
+        "settings_activity.html",
+        deeds=[_build_signed_operation(visit, *entry) for entry in operations[:_MAX_OPERATIONS]],
+        removed=[device for device in devices if device.until][:_MAX_OPERATIONS],
+    )
+
+
+def _render_device(visit: Visit, id: str) -> Response[str]:
+    """Render the form that removes another device of the reader. id: its `did:key`."""
+    signed = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS)
+    device = next((one for one in signed.devices if one.device == id), None)
+    if device is None or id == format_did_key(visit.device):
+        return _render_settings(visit)
+    mailbox = _find_channels(visit).box
+    return render_page(
+        visit,
+        "settings_device.html",
+        one=device,
+        nodes=[one for one in signed.nodes if parse_node_key(one.peer) != visit.service.node],
+        has_subscriptions=bool(visit.hall.calendar_links.find_secret(visit.me) or (mailbox and mailbox.address)),
         export=find_export_command(visit),
         counts=bool(list_owned_tellers(visit.council.head, visit.me)),
+    )
+
+
+def _render_computer(visit: Visit, peer: str) -> Response[str]:
+    """Render the form that removes a node of the reader other than this one, or say that it is not listed."""
+    nodes = build_signed_operations(visit.service, visit.council, visit.me, most=_MAX_OPERATIONS).nodes
+    node = next((one for one in nodes if one.peer == peer and parse_node_key(peer) != visit.service.node), None)
+    return render_page(visit, "settings_computer.html", one=node, key=parse_node_key(peer).hex() if node else "")
+
+
+def _list_muted(visit: Visit) -> list[PersonAnswer]:
+    suffixes = visit.hall.cookies.list_muted_suffixes(visit.browser)
+    return [
+        visit.names.person(member)
+        for member in visit.council.head.members
+        if format_operation_id(member)[-MEMBER_SUFFIX_LENGTH:] in suffixes
+    ]
+
+
+def _find_channels(visit: Visit) -> _Channels:
+    hall = visit.hall
+    box = hall.mailboxes.find_mailbox(visit.me)
+    if box is not None and not hall.are_devices_valid(visit.council, visit.me, box.devices):
+        box = None
+    can_mail, is_dead = hall.mail_server is not None, box is not None and hall.mailboxes.is_given_up(visit.me)
+    return _Channels(
+        keeps=hall.can_store_pages(visit.browser),
+        rings=hall.push_subscriptions.find_subscription(visit.device) is not None,
+        mail=can_mail,
+        mails=bool(can_mail and box and box.address and not box.digits and not is_dead),
+        dead=is_dead,
+        box=box,
     )
 
 

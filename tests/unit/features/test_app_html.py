@@ -141,7 +141,7 @@ async def test_adopted_app_is_replaced_only_by_a_decision(tmp_path: Path) -> Non
     async with open_pages(tmp_path, world) as hall:
         assert load_app_heading(hall, cakes) == "Cakes"
         assert "We have not decided on this app yet." in plain_page_text(await hall.page(BEN, path))
-        assert "Cakes" not in await hall.page(BEN, "/us")
+        assert "Cakes" not in await hall.page(BEN, "/us?show=tools")
         adopt_version(world, cakes, cakes)
         name_files("recipe.html", "cakes.txt", "plan.html")
         world.say(ADA, "talk.erase", {"operation": cakes, "attachments": [3, 4]}, (cakes,))
@@ -153,7 +153,7 @@ async def test_adopted_app_is_replaced_only_by_a_decision(tmp_path: Path) -> Non
         page = await hall.page(BEN, path)
         assert "We have not decided" not in page
         assert f'data-version="{format_operation_id(cakes)}"' in page
-        assert "Cakes An app by" in plain_page_text(await hall.page(BEN, "/us"))
+        assert "Cakes An app by" in plain_page_text(await hall.page(BEN, "/us?show=tools"))
         # A reader who opens the other version sees whose it is, on the page and in each question.
         assert load_app_heading(hall, cakes, other) == "Cyd's own"
         page = await hall.page(BEN, f"{path}?text={format_operation_id(other)}")
@@ -290,7 +290,7 @@ async def test_now_does_not_search_the_files_of_adopted_texts_for_apps(tmp_path:
     text = propose_files(world, ADA, f"A file that only {tmp_path} has.")
     adopt_version(world, text, text)
     async with open_pages(tmp_path, world) as hall:
-        for path, is_read in (("", False), ("/us", True)):
+        for path, is_read in (("", False), ("/us?show=tools", True)):
             await hall.page(BEN, path)
             assert ((text, 2) in proposal_apps_queries._APP_FILES) is is_read
 

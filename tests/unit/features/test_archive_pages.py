@@ -110,7 +110,7 @@ async def test_an_export_becomes_a_searchable_archive(tmp_path: Path) -> None:
         assert "The people named in them did not sign them here." in rows
         results = await hall.page(BEN, "/search?q=companies")
         assert "In the archive “Mill Lane”" in results
-        assert "Archive 29 texts" in extract_text(await hall.page(BEN, "/us"))
+        assert "Archive 29 texts" in extract_text(await hall.page(BEN, "/us?show=tools"))
         (first, *_) = re.findall(rf'href="[^"]*({archive}/[^"]*)"', results)
         assert "I think we should ask three companies first." in await hall.page(BEN, first)
         assert (await hall.asks(BEN, f"{archive}/999"))[0] == 403
@@ -142,7 +142,7 @@ async def test_file_with_the_same_name_replaces_nothing_unless_asked(tmp_path: P
         archive, path = await add_with_originals(hall, ("Notes.txt", first), ("Plan.csv", b"Decision;Cost\nPaint;5"))
         assert (await upload_files(hall, ADA, ("Notes.txt", other)))["removals"] == []
         await add_with_originals(hall, ("Notes.txt", other), ("Plan.csv", b"Decision;Cost\nPaint;9"))
-        assert "Archive 4 texts" in extract_text(await hall.page(BEN, "/us"))
+        assert "Archive 4 texts" in extract_text(await hall.page(BEN, "/us?show=tools"))
         assert await download_original(hall, f"{path}/0") == first
 
         (removal,) = (await upload_files(hall, ADA, ("Notes.txt", corrected)))["removals"]

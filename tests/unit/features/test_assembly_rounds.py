@@ -109,7 +109,7 @@ async def test_candidates_with_one_name_stay_distinct_after_they_have_left(tmp_p
         cast_in_ballot(us.world, vote, who, build_election_choice(2, [1]))
     us.wait(3 * MINUTE)
     async with open_pages(tmp_path, us.world) as hall:
-        assert f"{labels[1]} you" in await read(hall, evas[1], "/us")
+        assert f"{labels[1]} You" in await read(hall, evas[1], "/us")
         for eva in evas:
             leave(us.world, eva)
         us.wait(1000)

@@ -33,7 +33,7 @@ def extract_text(html: str) -> str:
 async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path: Path) -> None:
     world = found_with_members("Ben", "Cyd")[0]
     async with open_pages(tmp_path, world) as hall:
-        offered, addable = (await hall.page(ADA, "/us")).split("Add a tool")
+        offered, addable = (await hall.page(ADA, "/us?show=tools")).split("Add a tool")
         assert "/list/shopping" not in offered
         assert "/list/shopping" in addable
         assert "/list/shopping" not in await hall.page(ADA, "/begin")
@@ -44,7 +44,7 @@ async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path:
         mark_item(world, CYD, old, "gone")
         await hall.hears()
         assert "/list/shopping" in await hall.page(ADA, "/begin")
-        assert "Shopping list 1 thing" in extract_text(await hall.page(ADA, "/us"))
+        assert "Shopping list 1 thing" in extract_text(await hall.page(ADA, "/us?show=tools"))
         page = await hall.page(BEN, "/list/shopping")
         assert "Yeast" not in page
         assert re.findall(r'aria-pressed="(\w+)"', page) == ["true", "false"]

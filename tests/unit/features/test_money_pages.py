@@ -192,14 +192,14 @@ async def test_a_repaid_amount_is_not_asked_for_again(house: PageClient) -> None
 async def test_menus_show_the_readers_debt_until_it_is_repaid(house: PageClient) -> None:
     record_payment(house, BEN, ADA, BEN, 1000)
     await house.hears()
-    assert "You owe Ada €10.00" in await house.page(BEN, "/us")
-    assert "You get €10.00 from Ben" in await house.page(ADA, "/us")
-    assert "You owe nothing" in await house.page(CYD, "/us")
+    assert "You owe Ada €10.00" in await house.page(BEN, "/us?show=tools")
+    assert "You get €10.00 from Ben" in await house.page(ADA, "/us?show=tools")
+    assert "You owe nothing" in await house.page(CYD, "/us?show=tools")
     assert "I paid Ada back, €10.00" in await house.page(BEN, "/begin")
     assert "payBack" not in await house.page(ADA, "/begin")
     record_payment(house, BEN, CYD, BEN, 250)
     await house.hears()
-    assert "You owe €12.50" in await house.page(BEN, "/us")
+    assert "You owe €12.50" in await house.page(BEN, "/us?show=tools")
     for whom, amount in ((ADA, 1000), (CYD, 250)):
         record_payment(house, BEN, BEN, whom, amount)
     await house.hears()

@@ -25,7 +25,7 @@ async def test_all_members_see_the_shares_and_only_the_opener_places_the_order(t
     path = f"/orders/{format_operation_id(order)}"
     async with open_pages(tmp_path, world) as hall:
         assert path in await hall.page(BEN, "/orders")
-        assert "/orders" in await hall.page(BEN, "/us")
+        assert "/orders" in await hall.page(BEN, "/us?show=tools")
         page = await hall.page(BEN, path)
         assert 'data-act="sent"' not in page
         assert 'value="10"' in page

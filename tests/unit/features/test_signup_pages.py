@@ -62,7 +62,7 @@ async def test_pages_show_places_the_waiting_list_and_that_the_organiser_left(tm
             return " ".join(re.sub(r"<[^>]*>", " ", await hall.page(c.people[name].person, path)).split())
 
         assert "Offer places" in await read("Eve", "/signup")
-        assert "Sign-up lists" in await read("Eve", "/us")
+        assert "Sign-up lists" in await read("Eve", "/us?show=tools")
         assert "Places taken: 2 of 2 Join the waiting list Ben Cyd Waiting list 1. Dov" in await read("Eve", page)
         assert "Cancel for everyone" not in await read("Eve", page)
         assert "Cancel for everyone" in await read("Ada", page)

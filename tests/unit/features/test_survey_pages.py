@@ -29,7 +29,7 @@ async def test_a_page_shows_the_certified_answers_of_each_commune(tmp_path: Path
     async with open_pages(tmp_path, above) as hall:
         page = plain_page_text(await hall.page(VALLEY[1], "/surveys"))
         assert re.search(r"The bus [^.]+ Bicycles ride free The last bus waits No answer yet:", page)
-        assert "What all communes think" in plain_page_text(await hall.page(VALLEY[1], "/us"))
+        assert "What all communes think" in plain_page_text(await hall.page(VALLEY[1], "/us?show=tools"))
         tellers = [TellerTasks(mill.council, mill.teller.seed, PunctualWitness())]
         question = build_survey_question(SurveyStatements(ask, "The bus", statements))
         ballot = open_ballot(mill, tellers, question, title="The bus")

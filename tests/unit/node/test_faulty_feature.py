@@ -58,7 +58,7 @@ async def test_pages_open_when_a_part_of_them_fails(tmp_path: Path, monkeypatch:
         if isinstance(hook, ListHook) and hook.part == "pages":
             monkeypatch.setattr(hook, "by_module", dict.fromkeys(hook.by_module, fail))
     async with open_pages(tmp_path, c.world) as hall:
-        for path in ("", "/decided", "/us", "/new", "/begin", "/away", "/rules"):
+        for path in ("", "/decided", "/us", "/us?show=roles", "/new", "/begin", "/away", "/rules"):
             await hall.page(c.people["Cyd"].person, path)
             assert pop_fault_count(hall) > 0
 

@@ -142,7 +142,7 @@ async def test_entries_reach_the_page_the_route_and_the_pending_items(hall: Page
     offer = say(hall.world, ADA, f"{SEEDS}.offer", variety="<i>Beans</i>", grams=40, advice="<script>Sow late")
     say(hall.world, BEN, f"{SEEDS}.ask", offer=offer)
     await hall.hears()
-    assert f'{PAGE}" dir="auto">Seed library</a>' in await hall.page(BEN, "/us")
+    assert f'{PAGE}"><div><strong dir="auto">Seed library<' in await hall.page(BEN, "/us?show=tools")
     page = await hall.page(ADA, PAGE)
     assert "&lt;i&gt;Beans" in page
     assert "&lt;script&gt;Sow late" in page
@@ -225,7 +225,7 @@ async def test_a_plugin_can_be_removed_and_installed_later(tmp_path: Path) -> No
     say(world, ADA, f"{SEEDS}.offer", variety="Beans", grams=1)
     for _ in range(2):
         async with open_pages(tmp_path / "home", world) as hall:
-            assert "Seed library" not in await hall.page(ADA, "/us")
+            assert "Seed library" not in await hall.page(ADA, "/us?show=tools")
             assert (await hall.asks(ADA, PAGE))[0] == 404
             assert (await ask_api(hall, f"{PAGE}/packets", 404))["rule"] == "unknown-plugin"
         with use_plugins(tmp_path / "site"):

@@ -31,5 +31,7 @@ export const like = { kind: "talk.like", isToggle: true, isForm: (dataset, on) =
 
 export const decidedPage = { page: "decided" };
 export const membersPage = { page: "us" };
+export const toolsPage = { page: "us?show=tools" };  // it leads to the shopping list
+export const copiesPage = { page: "us?show=server" };  // it saves the copy as a file
 export const proposalsPage = { page: "proposals" };
 export const newPage = { page: "begin" };  // its form stores drafts

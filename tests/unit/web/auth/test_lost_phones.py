@@ -138,12 +138,12 @@ async def test_calendar_and_email_end_with_the_phone_that_knew_them(street: Stre
     world.say(BEN, "device.enrol", {"membership": me, **keys})
     await street.sync()
     await pages.press(BEN, "/calendar", {"open": True}, device=2)
-    (address,) = set(re.findall(r"/calendar/[\w-]+\.ics", await pages.page(BEN, "/me")))
+    (address,) = set(re.findall(r"/calendar/[\w-]+\.ics", await pages.page(BEN, "/me?show=notifications")))
     boxes = [hall.mailboxes.start_verification(me, world.council.id, "ben@example.org", "en", (BEN.device(n),)) for n in (0, 2)]  # fmt: skip
     assert (await pages.asks(None, f"/{address}"))[0] == 200
     await street.confirm_new_phone()
     assert (await pages.asks(None, f"/{address}"))[0] == 403
-    assert "Create an address" in await pages.page(BEN, "/me", device=2)
+    assert "Create an address" in await pages.page(BEN, "/me?show=notifications", device=2)
     assert [build_digest(hall, "hall@example.org", me, box) is not None for box in boxes] == [False, True]
 
 

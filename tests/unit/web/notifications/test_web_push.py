@@ -476,10 +476,10 @@ async def test_a_phone_is_notified_between_subscribing_and_unsubscribing(tmp_pat
         status, error = await hall.press(BEN, "/bell", subscription, brief=True)
         assert status == 403, "the next one at this computer may be somebody else"
         assert not hall.hall.push_subscriptions.has_subscriptions
-        assert "Turn on notifications" in await hall.page(BEN, "/me")
+        assert "Turn on notifications" in await hall.page(BEN, "/me?show=notifications")
         assert (await hall.press(BEN, "/bell", subscription))[0] == 200
-        assert "Turn off notifications" in await hall.page(BEN, "/me")
-        assert "Turn on notifications" in await hall.page(ADA, "/me")
+        assert "Turn off notifications" in await hall.page(BEN, "/me?show=notifications")
+        assert "Turn on notifications" in await hall.page(ADA, "/me?show=notifications")
         assert (await hall.press(BEN, "/bell", {}))[0] == 200
         assert not hall.hall.push_subscriptions.has_subscriptions
         # A member who signs out gets no more notifications on this phone.

@@ -187,7 +187,7 @@ async def test_debate_above_is_in_no_download_feed_chat_or_notification(tmp_path
         with ZipFile(BytesIO(await pages.download(second, f"/everything/{id}"))) as saved:
             files = [saved.read(name) for name in saved.namelist()]
         await pages.press(second, "/calendar", {"open": True})
-        secret = re.search(r"/calendar/([\w-]+)", await pages.page(second, "/me"))[1]
+        secret = re.search(r"/calendar/([\w-]+)", await pages.page(second, "/me?show=notifications"))[1]
         for sent, expected in (
             (alerts, "replied"),
             (files, "Our discussion"),

@@ -66,7 +66,7 @@ async def test_members_and_delegates_reach_the_page_from_us_and_from_old_address
             (member, "", f"/above/{format_operation_id(valley.id)}", "Barn 1 is our delegate"),
             (delegate, valley.path(""), "/delegates", "You are our delegate"),
         ):
-            assert f'{get_path(valley)}">See The valley' in await hall.page(who, f"{place}/us")
+            assert f'{get_path(valley)}"><span class="face commune"' in await hall.page(who, f"{place}/us")
             await hall.page(who, place + old)
             assert hall.headers["location"].endswith(get_path(valley))
             page = await hall.page(who, place + get_path(valley))

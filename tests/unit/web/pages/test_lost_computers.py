@@ -46,7 +46,8 @@ async def test_owner_is_asked_about_the_node_of_a_device_that_a_neighbour_remove
         await hall.hears()
         assert WARNING in await hall.page(BEN, device=1)
         assert WARNING not in await hall.page(ADA)
-        assert f'data-node="{BEN.node.hex()}"' in await hall.page(BEN, "/me", device=1)
+        peer = (await hall.page(BEN, "/me", device=1)).partition("show=computer&amp;id=")[2].partition('"')[0]
+        assert f'data-node="{BEN.node.hex()}"' in await hall.page(BEN, f"/me?show=computer&id={peer}", device=1)
         if answer == "keep":
             list_node(world, BEN, BEN, 1)
         else:

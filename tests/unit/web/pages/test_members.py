@@ -75,17 +75,17 @@ async def test_member_and_role_pages_show_their_parts_in_order(tmp_path: Path) -
     write_comment(world, BEN, own, "☎ The second bell")
     async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(ADA, f"/us/{format_operation_id(own)}")
-        order = ["Keys &amp; bells", "The second bell", "A bench", "Is something wrong?", "Ben has lost their phone", "Ben should leave"]  # fmt: skip
+        order = ["Keys &amp; bells", "The second bell", "A bench", "Is something wrong?", "New recovery words", "Remove Ben from"]  # fmt: skip
         assert [page.find(words) for words in order] == sorted(page.find(words) for words in order)
         assert page.find(order[0]) > 0
-        assert "People who are not members can read it" not in await hall.page(BEN, "/me")
+        assert "People who are not members can read it" not in await hall.page(BEN, "/me?show=reach")
         assert "Member since " in await hall.page(BEN, f"/us/{format_operation_id(world.council.id)}")
         us = await hall.page(ADA, "/us")
-        parts = [us.find(words) for words in ('id="people"', ">What we share</h2>", ">How we decide</h2>")]
+        parts = [us.find(words) for words in ('id="people"', ">How we decide<", ">Tools<")]
         assert 0 < parts[0] < parts[1] < parts[2]
-        assert "A proposal is decided when 2 of us agree." in us
+        assert "<bdi>Keys &amp; bells</bdi>: <bdi>Ben</bdi>" in us
         assert "It takes <b>2 of 2</b> of us to" in await hall.page(ADA, "/rules")
-        assert "/tasks?task=Keys%20%26%20bells" in await hall.page(ADA, "/tasks")
+        assert "/tasks?task=Keys%20%26%20bells" in await hall.page(ADA, "/us?show=roles")
         form = await hall.page(ADA, "/tasks?task=Keys%20%26%20bells")
         assert '<input type="hidden" name="task" value="Keys &amp; bells">' in form
         assert 'id="task"' not in form
