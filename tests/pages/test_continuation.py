@@ -78,9 +78,9 @@ def continue_federation(hill, *others) -> Counter[str]:
         expect(lea.get_by_role("link", name="Ask Valley")).to_have_count(0)
         lea.evaluate("self.READS_SHEETS = true")
         press_button(lea, "Start with these communes")
-        press_button(lea, "Yes, I agree")  # to the lower minimum size
-        expect(lea.get_by_role("dialog")).to_contain_text("do the counting")
-        press_button(lea, "Yes, I agree")
+        press_button(lea, "I agree")  # to the lower minimum size
+        expect(lea.get_by_role("dialog")).to_contain_text("Change the counting computers?")
+        press_button(lea, "I agree")
         expect(lea.get_by_role("heading", name="We now decide in Valley 2 too.")).to_be_visible()
     return Counter(urlsplit(call.args[0].page.url).netloc for call in presses.call_args_list)
 

@@ -84,7 +84,7 @@ def test_other_ballots_need_only_their_page_and_the_scripts_that_it_links(lane, 
         ({"hidden": True}, ["hidden_vote", "vendor/noble-box"]),
         ({"secret": True}, ["secret_vote", "vendor/noble-ed25519"]),
         ({"rule": "schulze-winning/1", "options": ["Oak", "Lime"]}, ["ranking"]),
-        ({"effect": office}, []),
+        ({"effect": office}, ["effect_words.part"]),
     ]:
         uma.goto("about:blank")
         assert count_requests(uma, line, lane.asks("What do we say?", world=world, **fields), files) == {"page": 1}

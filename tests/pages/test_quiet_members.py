@@ -31,7 +31,7 @@ def test_one_visit_signs_the_ticked_removals_and_a_member_can_stay(browser: Brow
         omar.evaluate("self.READS_SHEETS = true")
         omar.get_by_role("button", name="Ask to take them off the list").click()
         expect(omar.locator("dialog.signing")).to_contain_text(re.compile("Hugo.*Ines"))
-        omar.get_by_role("button", name="Yes, I agree").click()
+        omar.get_by_role("dialog").get_by_role("button", name="I agree").click()
         expect(omar.get_by_text("You agree", exact=True)).to_have_count(2)
 
         nina = phones.of(PEOPLE[1], council="Cedar")

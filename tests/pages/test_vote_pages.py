@@ -3,9 +3,6 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.api.messages.motions.signed_terms import describe_rule_names
-from node.i18n.languages import Language
-from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES
 from protocol.ids import format_operation_id
 from tests.pages.halls import BEN, Phones, RunningHall
 
@@ -15,7 +12,6 @@ SHOW_RESULT = """async (found) => {
   (await import(`${STATIC}/copy_notices.js`)).showResult({ title: "A pump?", outcome: "Approved.", isChecked: true, ...found });
   return document.getElementById("result-check").innerText;
 }"""
-DESCRIBE_CHANGE = "async (change) => (await import(`${STATIC}/charter_words.js`)).describeChange(change) ?? ''"
 
 
 def test_form_and_result_show_few_words(phones: Phones, hall: RunningHall) -> None:
@@ -36,17 +32,3 @@ def test_check_of_a_result_is_folded_only_if_all_is_well(phones: Phones) -> None
         ({"own": "uncounted"}, "is not in this result"),
     ):
         assert warning in phone.evaluate(SHOW_RESULT, found)
-
-
-def test_page_and_phone_have_the_same_sentences_for_names_of_rules(phones: Phones) -> None:
-    phone, old = phones.of(BEN), "folkmoot/6"
-    for before, after, words in (
-        ([old], [old, SECRET_RULES], "Votes can then be secret."),
-        ([SECRET_RULES], [ASSEMBLY_RULES], "Votes can no longer be secret. General assemblies can then decide here."),
-        ([old], ["folkmoot/7"], "We drop version 6 of Folkmoot’s rules. We move to version 7 of Folkmoot’s rules."),
-        ([old], [old, SECRET_RULES, SHARES_RULES], ""),
-        ([old], [old, [SECRET_RULES]], ""),
-        ([old], SECRET_RULES, ""),
-    ):
-        assert describe_rule_names(before, after, Language()) == words
-        assert phone.evaluate(DESCRIBE_CHANGE, {"field": "rules", "before": before, "after": after}) == words

@@ -81,5 +81,5 @@ def test_a_member_asks_to_cancel_a_lot(phones: Phones, hall: RunningHall) -> Non
     assert find_barriers(ben) == []
     ben.get_by_role("button", name="Ask to cancel it").click()
     expect(ben.get_by_text("Ben asks to cancel this vote")).to_be_visible()
-    expect(ben.locator("#signed")).to_contain_text("Asked to cancel “Which tree do we fell?”")
+    expect(ben.locator("#signed")).to_contain_text("You asked to cancel: Which tree do we fell?")
     expect(ben.get_by_role("button", name="Ask to cancel it")).to_have_count(0)

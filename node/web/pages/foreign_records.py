@@ -12,6 +12,7 @@ from litestar.params import FromPath
 from node.api.queries.ballots.ballot_texts import list_ballot_versions
 from node.api.queries.federation.councils_above import list_paths, list_questions
 from node.api.queries.federation.reviews import list_reviews
+from node.federation.parent_councils import find_announcement
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -24,13 +25,18 @@ _Readable = tuple[Council, bytes]
 
 @get("/c/{council:str}/foreign/{id:str}", sync_to_thread=False)
 def send_foreign_record(visit: VisitDependency, id: FromPath[str]) -> Response[bytes]:
-    """Return what has this hash, as CBOR: `{header, contents}` of an operation, `{value}`, or `{}`."""
+    """Return what has this hash, as CBOR: `{header, contents}` of an operation, `{value}`, or `{}`.
+
+    For a member's key or a parent's id, `{naming}` is the operation of the member's own council that has its name.
+    """
     return Response(encode(_find_record(visit, parse_operation_id(id))), media_type="application/cbor")
 
 
 def _find_record(visit: Visit, id: bytes) -> dict[str, Any]:
     council = next((council for council, readable in _list_readable(visit) if readable == id and id in council), None)
     if council is None or (envelope := visit.service.find_envelope(council.id, id)) is None:
+        if (naming := _find_naming(visit, id)) is not None:
+            return {"naming": naming}
         return next(({"value": value} for value in _list_values(visit) if digest(encode(value)) == id), {})
     title = envelope.operation.body.get("title")
     contents = [
@@ -40,10 +46,19 @@ def _find_record(visit: Visit, id: bytes) -> dict[str, Any]:
     return {"header": envelope.operation.header, "contents": [one and [one.salt, one.data] for one in contents]}
 
 
+def _find_naming(visit: Visit, key: bytes) -> bytes | None:
+    people = reversed(visit.council.branch.people.items())
+    membership = next((id for id, member in people if key == member.person or key in member.devices), None)
+    return membership or find_announcement(visit.service, visit.council, key)
+
+
 def _list_readable(visit: Visit) -> Iterator[_Readable]:
     service, home = visit.service, visit.council
     for *_, top in list_paths(service, home):
         yield top, top.id
+    for other in service.councils.values():  # A council that has left a parent still needs its name.
+        if other.branch.seats_of(home.id):
+            yield other, other.id
     for parent, ballot in list_questions(service, home):
         yield parent, ballot.id
         yield from _list_subjects(visit, parent, ballot)

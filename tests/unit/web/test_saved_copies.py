@@ -67,7 +67,7 @@ def test_instruction_is_listed_in_words(phone, world):
     effect = {"kind": "instruct", "parent": bytes(32), "ballot": bytes(32), "split": [[1, 1, "no"]]}
     motion = world.draft(CLEO.device_seed(), "motion.move", {"effect": effect})
     lines = read_copy(phone, pack_copy([*world.said, motion]))["Cleo"]
-    assert any(line.startswith("Proposed and agreed: answer") and line.endswith("No") for line in lines), lines
+    assert any(line.startswith("Proposed and agreed: Answer “No” to") for line in lines), lines
 
 
 @pytest.mark.parametrize("is_enrolled", [False, True])
@@ -81,7 +81,7 @@ def test_member_sees_what_all_her_devices_signed_and_nothing_by_strangers(phone,
     others = [world.draft(STRANGER.device_seed(), kind, body) for kind, body in bodies.items()]
     lines = read_copy(phone, pack_copy([*world.said, own, *others]))["Cleo"]
     assert [line.startswith("Device ") for line in lines[:3]] == [True, True, False]
-    assert lines[3] == "Agreed: approve “A shed”"
+    assert lines[3].startswith("Agreed: Approve “A shed”")
 
 
 def test_removing_a_device_does_not_hide_what_it_signed(phone, world):

@@ -24,12 +24,9 @@ KINDS = dict(re.findall(r"(?m)^([^:\n]+): (.*)", (NODE.parent / "tests/unit/coun
 EFFECTS = {name.removeprefix("effect "): fields for name, fields in KINDS.items() if name.startswith("effect ")}
 LIST_WORDLESS = """
 import { isDeciding } from "./sending/deciding_kinds.js";
-import { describeEffect } from "./words/effect_words.js";
-import { DECIDING } from "./words/operation_words.js";
-const [kinds, effects] = JSON.parse(process.argv[1]);
-// An effect without a phrase is named by its kind. Most phrases fail here, for lack of fields.
-const phrases = await Promise.allSettled(effects.map((kind) => describeEffect({ kind }, {})));
-console.log(...kinds.filter((kind) => isDeciding(kind) && !DECIDING.has(kind)), ...effects.filter((kind, index) => phrases[index].value?.[0] === kind));
+import { RECEIPTS } from "./words/receipt_words.js";
+import { DECIDING } from "./second_opinion/saved_operations.js";
+console.log(...JSON.parse(process.argv[1]).filter((kind) => isDeciding(kind) && !(RECEIPTS.has(kind) && DECIDING.has(kind))));
 """
 DAY = 86_400_000
 SHOWN = re.compile(r'<h1.*?</h1>|<p class="small terms".*?</p>|<li dir="auto">.*?</li>')
@@ -39,12 +36,12 @@ UNVARIED = {"replaces", "after", "grant", "possession", "proposal", "answer.subj
 
 @pytest.mark.slow
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed")
-def test_every_deciding_kind_and_effect_has_a_sentence(tmp_path):
+def test_every_deciding_kind_has_a_sentence(tmp_path):
     scripts = shutil.copytree(NODE / "web/static", tmp_path / "static")
     (scripts / "package.json").write_text('{"type": "module"}')
-    names = json.dumps([[*KINDS, "ballot.unknown"], [*EFFECTS, "unknown"]])
+    names = json.dumps([*KINDS, "ballot.unknown"])
     command = ["node", "--input-type=module", "--eval", LIST_WORDLESS, names]
-    assert subprocess.check_output(command, cwd=scripts, text=True).split() == ["ballot.unknown", "unknown"]
+    assert subprocess.check_output(command, cwd=scripts, text=True).split() == ["ballot.unknown"]
 
 
 def test_only_codes_and_recovery_words_forbid_translation():

@@ -54,10 +54,11 @@ def _list_signed_items(visit: Visit, ballot: Ballot, needs: list[bytes]) -> Iter
     effect = body.get("effect") or {}
     kind = effect.get("kind")
     is_named = kind not in ("adopt", "elect", "erase") or effect.get("matter")
-    for id in dict.fromkeys(_list_ids([needs, body.get("secret"), effect if is_named else None])):
+    founding = council.id if kind in ("remove", "seat") else None  # Their titles have the council's name.
+    for id in dict.fromkeys(_list_ids([needs, body.get("secret"), effect if is_named else None, founding])):
         if id in council:
             yield id.hex(), pack_record(reader, council, id)
-    if kind == "charter":
+    if kind == "charter" or founding:
         yield council.charter.digest().hex(), council.charter.encode()
     if ballot.body.hidden or ballot.secret:
         first = max(0, ballot.epoch + 1 - _RECENT_EPOCHS)

@@ -9,7 +9,7 @@ const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/, LEFT_TO_RIGHT
 export const language = WORDS.language;
 
 /** Keep a value in the other writing direction from reordering the words around it. @param {unknown} value */
-const isolate = (value) => ((WORDS.isRightToLeft ? LEFT_TO_RIGHT : RIGHT_TO_LEFT).test(`${value}`) ? `\u2068${value}\u2069` : `${value}`);
+export const isolate = (value) => ((WORDS.isRightToLeft ? LEFT_TO_RIGHT : RIGHT_TO_LEFT).test(`${value}`) ? `\u2068${value}\u2069` : `${value}`);
 
 /** Turn `de Ana` into `d’Ana`, as node/i18n/french.py does. @param {string} text @param {Record<string, unknown>} values */
 const elideVowels = (text, values) => text.replace(/(^|\P{L})([Dd]|[Qq]u|[Jj]usqu)e (?=%\((\w+)\)s)/gu,

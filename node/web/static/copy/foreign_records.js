@@ -25,6 +25,10 @@ export async function findForeign(council, id) {
   return reply.header ? verifyOperation(reply, id) : null;
 }
 
+// Return the id of an operation of the member's own council that names this person, device or parent, or undefined.
+// This is only a hint: the caller has to check that operation.
+export const findNaming = async (council, key) => (await fetchReply(council, key)).naming;
+
 // Return the value with this digest, such as a reviewer's `[subject, question]`, or null.
 export async function findValue(council, digest) {
   const { value = null } = await fetchReply(council, digest);

@@ -8,7 +8,7 @@ import { hex, operationText, parseOperation } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { Away } from "../sending/submit_operation.js";
 
-const COPY_SECONDS = 1;  // a long write can hold up the copy
+export const COPY_SECONDS = 1;  // a long write can hold up the copy
 const hasTexts = ({ body, contents }) => ["title", "text", "name", "reason"].every((field) => contents[body[field]] !== null);
 
 async function fetchRecord(council, id) {

@@ -4,10 +4,9 @@ import { isDeciding } from "../sending/deciding_kinds.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { change, still } from "../frame/moved_buttons.js";
 import { hash } from "../base/operation.js";
-import { DECIDING, findEffect, formatFields } from "../words/operation_words.js";
 import { create, createLine, revealOverrides } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
-import { readText } from "../proofs/proof_signatures.js";
+import { describePress } from "../words/receipt_words.js";
 import { recordsOf } from "../voting/signed_ballots.js";
 
 const STORED = "receipt", MAX_AGE_MS = 60000;
@@ -18,27 +17,25 @@ let headers = [];
 // The ids of the elements around the form that was pressed, from the inside out. None if the page was at its top.
 let surroundings = [];
 
-// Return a sentence that leads to the page on which a vote can be changed or an agreement withdrawn. The versions of
-// a text usually share their title, so their words can be unfolded.
-async function buildSentence(council, operation) {
-  const { id, kind, body } = operation, records = recordsOf(council);
-  const copy = { ...records, isBrief: true, getState: () => ({ roll: [] }), findOperations: (ids) => Promise.all(ids.map((one) => records.find(unhex(one)))) };
-  const effect = ["motion.move", "motion.assent"].includes(kind) && (await findEffect(copy, operation));
-  const page = effect?.kind === "adopt" ? `p/${operationText(effect.proposal)}?text=${operationText(effect.version)}`
-    : effect ? `m/${operationText(body.motion ?? unhex(id))}` : kind.endsWith(".cast") && `b/${operationText(body.ballot)}`;
-  const words = revealOverrides(await DECIDING.get(kind)(copy, operation, new Map()));
-  const sentence = create("span", { dir: "auto" }, page ? create("a", { href: `/c/${council}/${page}` }, words) : words, " ");
-  const version = effect?.kind === "adopt" && (await records.find(effect.version)), text = version && readText(version, version.body.text);
+// The title leads to the page on which a vote can be changed or an agreement withdrawn.
+function createEntry(council, { verb, title, details, page, text }) {
+  const subject = create("bdi", {}, revealOverrides(title)), link = page ? create("a", { href: `/c/${council}/${page}` }, subject) : subject;
   const unfold = ({ currentTarget }) => currentTarget.replaceWith(createLine(text, "said"));
-  if (text) sentence.append(create("button", { className: "plain", onclick: unfold }, gettext("Read the text")));
-  return { sentence, text };
+  const button = text ? create("button", { className: "plain", onclick: unfold }, gettext("Read the text")) : "";
+  return create("span", {}, create("b", {}, revealOverrides(verb)), " ", link, revealOverrides(details), " ", button);
 }
 
-// Return a key and a sentence. Of those with one key, the last is shown: twins get one, and so does a changed vote.
-async function describe(header) {
-  const [, council, author, , , , kind, body] = decode(header), operation = { id: hex(await hash(header)), kind, body };
-  const { sentence, text } = await buildSentence(operationText(council), operation).catch(() => ({ sentence: createLine(`${kind} ${formatFields(body)}`) }));
-  return [kind.endsWith(".cast") ? hex(body.ballot) + hex(body.for ?? author) : `${sentence.textContent} ${text}`, sentence];
+// One press can sign in several councils, as an absence does.
+async function createEntries(signed) {
+  const byCouncil = new Map(), entries = new Map();
+  for (const header of new Set(signed)) {
+    const [, id, author, , , , kind, body] = decode(unhex(header)), council = operationText(id);
+    byCouncil.set(council, [...byCouncil.get(council) ?? [], { id: hex(await hash(unhex(header))), author, kind, body }]);
+  }
+  for (const [council, operations] of byCouncil) {
+    for (const line of await describePress(recordsOf(council), operations)) entries.set(line.title ? line : line.verb, createEntry(council, line));
+  }
+  return entries.values();
 }
 
 // Put the receipt above the page. If the reader has scrolled away from there, put it below the part that was pressed.
@@ -52,9 +49,9 @@ function place() {
 async function draw() {
   const signed = headers;
   if (!receipt.isConnected) place();  // screen readers only announce changes to what is there already
-  const sentences = new Map(await Promise.all(signed.map((header) => describe(unhex(header)))));
+  const entries = await createEntries(signed);
   await still();
-  if (signed === headers) change(() => receipt.replaceChildren(...sentences.values()));
+  if (signed === headers) change(() => receipt.replaceChildren(...entries));
 }
 
 // Replace the stored receipt by what `update` returns. This does not wait, so that no reload can overtake it.

@@ -1,7 +1,7 @@
 // The votes that go with an answer to a question from above. The hall only says whether to open a ballot, and names the
 // open ones. The phone writes the new ballot itself, and checks the others against signed records.
 import { cast, ready } from "../voting/cast_vote.js";
-import { labelAnswer } from "../words/federation_words.js";
+import { labelAnswer } from "../words/operation_words.js";
 import { findForeign } from "../copy/foreign_records.js";
 import { parseOperation, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";

@@ -1,12 +1,11 @@
 // Check that the batch which starts a federation does what its founder was shown, and nothing else. Nothing here needs
 // a page.
-import { listChanges } from "../words/charter_words.js";
 import { decode } from "../base/codec.js";
-import { nameMember, tellerOwners } from "../words/effect_words.js";
+import { nameMember, tellerOwners } from "../words/signed_names.js";
 import { parseEnvelope } from "../proofs/copy_epochs.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
-import { readPart } from "../proofs/proof_signatures.js";
+import { isSame, readPart } from "../proofs/proof_signatures.js";
 
 const hasSameItems = (first, second) => [...first].sort().join() === [...second].sort().join();
 
@@ -18,7 +17,7 @@ async function findApplicant(application, records) {
 }
 
 // Throw unless the effects accept the rescues, choose the tellers and seat the communes that are shown, in that order.
-// shown: as in node/web/components/federation/start_overview.py. records: as in effect_words.js.
+// shown: as in node/web/components/federation/start_overview.py. records: as in effect_formats.js.
 export async function checkStart(effects, shown, records) {
   insistMatches(/^((charter )?(believe )+)?(tellers )?(seat )+$/.test(effects.map(({ kind }) => `${kind} `).join("")));
   const [charters, beliefs, [counting], seats] = ["charter", "believe", "tellers", "seat"].map((name) => effects.filter(({ kind }) => kind === name));
@@ -28,7 +27,8 @@ export async function checkStart(effects, shown, records) {
   insistMatches((counting?.profile ?? "1") === shown.profile && hasSameItems((counting?.tellers ?? []).map(({ key, node }) => hex(key) + hex(node)), shown.tellers));
   // A council below its minimum size cannot accept a rescue, so that one rule may change.
   for (const { charter, replaces } of charters) {
-    insistMatches(listChanges(await records.findCharter(replaces), charter).every(({ field, after }) => field === "size.min" && after === 1));
+    const before = await records.findCharter(replaces);
+    insistMatches(before && isSame({ ...before, size: { ...before.size, min: 1 } }, charter));
   }
 }
 

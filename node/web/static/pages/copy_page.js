@@ -8,6 +8,7 @@ import { hex, operationText, parseOperation, unhex } from "../base/ids.js";
 import { formatEpochCode } from "../proofs/proof_seal.js";
 import { findTitle } from "../words/operation_words.js";
 import { listUncopied } from "../sending/sent_operations.js";
+import { recordsOf } from "../voting/signed_ballots.js";
 import { Away } from "../sending/submit_operation.js";
 import { checkResult, compareSeen, formatSeen, hasResult, isConfirmed, listFindings } from "../copy/vote_checks.js";
 
@@ -55,7 +56,7 @@ async function showChecks(dismissed = null) {
   const [ballot, finding] = findings.find(([other]) => !here || other !== pageBallot) ?? [], [lost] = uncopied;
   if (here?.finding) showFinding({ ...here, title: here.title ?? (await findTitle(copy, pageBallot)) });
   else if (finding) showFinding({ finding, title: await findTitle(copy, ballot), address: addressOf(ballot), canDismiss: true });
-  else showFinding(lost && { finding: lost.kind === "ballot.cast" ? "uncopiedVote" : "uncopiedWithdrawal", title: await findTitle(copy, lost.subject), canDismiss: true });
+  else showFinding(lost && { finding: lost.kind === "ballot.cast" ? "uncopiedVote" : "uncopiedWithdrawal", title: await findTitle(recordsOf(council), lost.subject).catch(() => null), canDismiss: true });
   dismissWarning = finding ? () => showChecks(ballot) : lost && (() => forget(uncopied.shift().name));
   showComparison(await compareSeen(copy, location.hash));
 }

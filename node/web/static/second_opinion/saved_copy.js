@@ -2,6 +2,7 @@
 // nothing in it is believed without a signature. Nothing here needs a page, storage or a network.
 import { decode, encode } from "../base/codec.js";
 import { readEnvelope } from "../proofs/copy_epochs.js";
+import { describeEffect } from "../words/effect_words.js";
 import { hex } from "../base/ids.js";
 import { checkBrowser } from "../proofs/proof_file.js";
 import { Invalid, insist } from "../proofs/proof_signatures.js";
@@ -42,7 +43,7 @@ function joinAttachments(items) {
   });
 }
 
-// Verified operations, with the reading methods of `CouncilCopy` and of the `records` in effect_words.js.
+// Verified operations, with the reading methods of `CouncilCopy` and of the `records` in effect_formats.js.
 class SavedCopy {
   operations = new Map();
   charters = new Map();
@@ -76,12 +77,20 @@ class SavedCopy {
     return ids.map((id) => this.operations.get(id));
   }
 
+  findCopied(ids) {
+    return this.findOperations(ids);
+  }
+
+  describeEffect(effect) {
+    return describeEffect(effect, this);
+  }
+
   findCharter(digest) {
     return this.charters.get(hex(digest));
   }
 
   getState() {
-    return { roll: this.epochs.at(-1).rows };
+    return { roll: this.epochs.at(-1).rows, epoch: this.epochs.at(-1) };
   }
 }
 

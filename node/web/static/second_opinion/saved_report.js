@@ -1,14 +1,15 @@
 // Describe what a saved copy (saved_copy.js) shows, and what it does not. Lines are [style, text], as in proof_report.js.
 // Those with the style `fold` or `list` also have a function that yields their lines, since ten years have very many.
 import { compare } from "../base/codec.js";
-import { nameMember, shortenKey } from "../words/effect_words.js";
+import { nameMember, shortenKey } from "../words/signed_names.js";
 import { hex } from "../base/ids.js";
-import { formatEffect, readTitle, withShownOptions } from "../words/operation_words.js";
+import { readTitle, withShownOptions } from "../words/operation_words.js";
 import { formatList, gettext } from "../base/phone_words.js";
 import { checkSeals, computeSeal, formatEpochCode } from "../proofs/proof_seal.js";
 import { digestOf } from "../proofs/proof_signatures.js";
 import { describeResult } from "../words/result_words.js";
 import { orNull } from "./saved_history.js";
+import { formatEffect } from "./saved_operations.js";
 import { describeSignatures, foldText, formatTime } from "./saved_signatures.js";
 
 const WARNINGS = {

@@ -1,13 +1,14 @@
 // List everything that a saved copy (saved_copy.js) has in one member's name, as lines of saved_report.js.
 import { decode } from "../base/codec.js";
 import { listValidSigners } from "../proofs/copy_epochs.js";
-import { shortenKey } from "../words/effect_words.js";
+import { shortenKey } from "../words/signed_names.js";
 import { hex } from "../base/ids.js";
-import { DECIDING, describeReplacement, findEffect, formatFields } from "../words/operation_words.js";
+import { findEffect } from "../words/operation_words.js";
 import { gettext, language } from "../base/phone_words.js";
 import { Report } from "../proofs/proof_report.js";
 import { readPart, readText } from "../proofs/proof_signatures.js";
 import { orNull } from "./saved_history.js";
+import { DECIDING, describeReplacement, formatFields } from "./saved_operations.js";
 
 const MAX_QUOTE_LENGTH = 300;
 const shorten = (text) => (text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}…` : text);

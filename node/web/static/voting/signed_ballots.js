@@ -1,45 +1,55 @@
 // What a ballot asks and how its votes are sealed, according to signed records.
 import { loadSealing } from "./ballot_keys.js";
+import { withinSeconds } from "../base/browser_storage.js";
 import { openReader } from "../copy/copy_reader.js";
-import { describeEffect } from "../words/effect_words.js";
-import { findForeign, findValue } from "../copy/foreign_records.js";
-import { hex, parseOperation } from "../base/ids.js";
-import { formatFields } from "../words/operation_words.js";
-import { gettext } from "../base/phone_words.js";
+import { findForeign, findNaming, findValue } from "../copy/foreign_records.js";
+import { hex, parseOperation, unhex } from "../base/ids.js";
+import { importPart } from "../frame/page_parts.js";
 import { insistMatches } from "../base/mismatch.js";
 import { readText } from "../proofs/proof_signatures.js";
 import { fetchCharter } from "../copy/signed_charters.js";
-import { findRecord } from "../copy/signed_records.js";
+import { COPY_SECONDS, findRecord } from "../copy/signed_records.js";
 import { Away } from "../sending/submit_operation.js";
 import { castOf } from "./votes.js";
-import "../words/federation_words.js";
 
 const readCopy = (council, name) => openReader(council).store.get([name]).then(([value]) => value, () => undefined);  // the storage may fail
 
-// Return the `records` of effect_words.js. `findMembership` only knows the people in the copy.
+const unlessAway = (lookup) => lookup.catch((error) => (error instanceof Away ? null : Promise.reject(error)));
+
+// Return the `records` of effect_formats.js and receipt_words.js. An effect is not worded while an operation that it
+// names is out of reach. Charters and other councils' records are never stored, so an offline vote does without them.
 export const recordsOf = (council) => ({
+  council: parseOperation(council),
   find: (id) => findRecord(council, id),
-  findCharter: (digest) => fetchCharter(council, digest).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
-  findForeign: (id) => findForeign(council, id).catch((error) => (error instanceof Away ? null : Promise.reject(error))),
+  findOperations: (ids) => Promise.all(ids.map((id) => findRecord(council, unhex(id)))),
+  findCopied: (ids) => openReader(council).findOperations(ids).catch(() => []),  // the storage may fail
+  getState: async () => (await withinSeconds(COPY_SECONDS, readCopy(council, "state")).catch(() => null)) ?? {},
+  findCharter: (digest) => unlessAway(fetchCharter(council, digest)),
+  findForeign: (id) => unlessAway(findForeign(council, id)),
+  findNaming: (key) => unlessAway(findNaming(council, key)),
   findValue: (digest) => findValue(council, digest),
-  findMembership: async (person) => (await readCopy(council, "state"))?.roll?.find((row) => hex(row[1]) === hex(person))?.[0],
+  onMissing(error) {
+    if (error instanceof Away) throw error;
+  },
+  async describeEffect(effect, question) {
+    const { describeEffect } = await importPart("effect_words").catch(() => Promise.reject(new Away()));
+    return describeEffect(effect, this, question);
+  },
 });
 
-// Return the lines in which the phone says what a ballot decides. Pages show texts and candidates themselves.
-async function describeDecision({ effect }, records) {
-  if (!effect || effect.kind === "elect" || (effect.kind === "adopt" && !effect.matter)) return [];
-  const [words, ...details] = await describeEffect(effect, records).catch((error) => (error instanceof Away ? Promise.reject(error) : [formatFields(effect)]));
-  return [gettext("If this vote passes, the decision is: %(words)s.", { words }), ...details];
+// Return the wording of what a ballot decides, or null. Pages show texts and candidates themselves.
+function describeDecision({ effect, question }, records) {
+  return !effect || effect.kind === "elect" || (effect.kind === "adopt" && !effect.matter) ? null : records.describeEffect(effect, question);
 }
 
 async function readBallot(council, ballot) {
   const records = recordsOf(council), opening = await records.find(parseOperation(ballot)), { kind, body } = opening;
   insistMatches(kind === "ballot.open" || kind === "assembly.open");
   const sealing = body.hidden || body.secret?.length ? await loadSealing(council, opening, records) : { hidden: false, secret: null };
-  return { sealing, title: readText(opening, body.title), lines: await describeDecision(body, records) };
+  return { sealing, title: readText(opening, body.title), wording: await describeDecision(body, records) };
 }
 
-// Return `{sealing, title, lines}` for a ballot.
+// Return `{sealing, title, wording}` for a ballot.
 const loaded = new Map();
 export async function loadBallot(council, ballot) {
   if (!loaded.has(ballot)) loaded.set(ballot, await readBallot(council, ballot));
