@@ -30,7 +30,7 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         for number, title in enumerate(ITEMS[:3], 1):
             ana.get_by_label(f"Item {number}", exact=True).fill(title)
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
-        press_button(ana, "Send the invitation")
+        press_button(ana, "Call the assembly")
         expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
         evening = PhoneAssembly(house, warm_moot, ana.url)
         warm_moot.clock.reach(begins)

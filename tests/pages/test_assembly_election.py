@@ -34,9 +34,10 @@ def appoint_board(house: Commune, moot: PreloadedMoot) -> None:
 def call_assembly(ana: Page) -> int:
     """Send the invitation, and return when the assembly begins."""
     follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
-    discharge, election = ana.locator(".agenda > li").nth(0), ana.locator(".agenda > li").nth(1)
-    ana.get_by_label("Where?").fill("In the mill")
-    discharge.get_by_label("Item 1").fill("Discharge of the board")
+    discharge, election = ana.get_by_role("group", name="Discharge"), ana.locator(".agenda > li").nth(1)
+    ana.get_by_label("Place", exact=True).fill("In the mill")
+    ana.get_by_label("Item 1", exact=True).fill("Discharge of the board")
+    ana.get_by_text("More: chairs, majorities").click()
     discharge.get_by_text("Some people may not vote on this").click()
     for name in ("Ana", "Ben"):
         discharge.get_by_role("checkbox", name=name, exact=True).check()
@@ -49,7 +50,7 @@ def call_assembly(ana: Page) -> int:
     ana.locator("#about3").select_option(index=2)
     assert find_barriers(ana) == []
     begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
-    press_button(ana, "Send the invitation")
+    press_button(ana, "Call the assembly")
     expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
     expect(ana.get_by_text("in place of Ben. If no one is elected, Ben stays.")).to_be_visible()
     return begins

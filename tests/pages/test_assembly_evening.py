@@ -77,6 +77,11 @@ ITEMS = [
     "Higher rents", "A shared car", "Quiet after ten", "Open the garden", "A room for guests", "Elect the board",
 ]  # fmt: skip
 MINUTE, EVENING = 60_000, 90 * 60_000
+PASTE = """(text) => {
+  const event = new ClipboardEvent("paste", { clipboardData: new DataTransfer(), cancelable: true });
+  event.clipboardData.setData("text/plain", text);
+  document.activeElement.dispatchEvent(event);
+}"""
 
 
 class PhoneAssembly:
@@ -140,14 +145,20 @@ def call_assembly(house: Commune) -> tuple[str, int]:
     """Call the assembly as Ana; return the address of its page and its start time in ms."""
     ana = house.of(ANA)
     follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
-    for number, title in enumerate(ITEMS, 1):
-        ana.get_by_label(f"Item {number}", exact=True).fill(title)
+    wait_until_idle(ana)
+    # Enter leads to the next line and sends nothing, and a pasted list becomes one item for each line.
+    ana.get_by_label("Item 1", exact=True).fill(ITEMS[0])
+    ana.keyboard.press("Enter")
+    ana.evaluate(PASTE, "\r\n\n".join(ITEMS[1:]))
+    assert [field.input_value() for field in ana.locator(".agenda input:visible").all()] == [*ITEMS, ""]
+    ana.get_by_text("More: chairs, majorities").click()
     ana.locator("#how4").select_option("special")
     ana.locator("#about12").select_option("election")
     ana.locator("#office12").fill("board")
     begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
-    press_button(ana, "Send the invitation")
+    press_button(ana, "Call the assembly")
     expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
+    expect(ana.locator(".points > li", has_text="3 of 4 votes")).to_contain_text(ITEMS[3])
     assert find_barriers(ana) == []
     return ana.url, begins
 

@@ -29,7 +29,9 @@ def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Pa
         run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, **charter) as house,
     ):
         ana, ben = house.of(ANA), house.of(BEN)
-        follow_links(ana, "Us", "How we decide", "Decide at general assemblies", "Everyone’s shares")
+        follow_links(ana, "Us", "Meetings and assemblies")
+        ana.locator("#rarely > summary").click()
+        follow_links(ana, "Everyone’s shares")
         press_button(ana, "Ask the others")
         expect(ana.get_by_text("Change a number first.")).to_be_visible()
         ana.get_by_label("Ana").fill("600,5")
@@ -51,7 +53,7 @@ def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Pa
         follow_links(ana, "Us", "Meetings and assemblies", "New assembly")
         ana.get_by_label("Item 1", exact=True).fill("A new roof")
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
-        press_button(ana, "Send the invitation")
+        press_button(ana, "Call the assembly")
         expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
         warm_moot.clock.reach(begins)
         ana.reload()

@@ -160,9 +160,5 @@ def test_first_screen_shows_the_best_of_thirty_ideas_and_why_someone_objects(tmp
         first = phone.locator(".standing > li").first
         expect(first.locator(".said").first).to_be_in_viewport(ratio=1)
         expect(first.locator(".reason")).to_be_in_viewport(ratio=1)
-        covered = phone.get_by_role("navigation", name="Long Lane").bounding_box()
-        reason = first.locator(".reason").bounding_box()
-        assert covered
-        assert reason
-        assert reason["y"] + reason["height"] <= covered["y"]
+        expect(phone.locator("nav.places")).to_be_hidden()  # so it cannot cover the reason
         assert find_barriers(phone) == []

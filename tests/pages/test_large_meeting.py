@@ -219,7 +219,7 @@ def test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock(browser: Br
         # Ben's operation arrives, but the response is lost. The page then lists the meeting, and he starts it there.
         intercept_next(ben, "**/operations", drop_response)
         ben.get_by_role("button", name="Start now").click()
-        ben.locator("#next a").click()
+        ben.get_by_role("link", name="Already planned").click()
         ben.get_by_role("button", name="Start the meeting").click()
         expect(ben.get_by_text("We are meeting now. You are chairing.")).to_be_visible()
         council = format_operation_id(hall.world.council.id)

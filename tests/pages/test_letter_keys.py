@@ -148,7 +148,7 @@ class HelpersPhone:
 
     def stop_helping(self) -> None:
         self.phone.goto(f"{self.hall.path}/paper/{self.voter}")
-        self.phone.get_by_text("I no longer help Ben").click()
+        self.phone.locator("#rarely > summary").click()
         self.phone.get_by_role("button", name="Stop helping").click()
         expect(self.phone.get_by_text("No one yet.")).to_be_visible()
 

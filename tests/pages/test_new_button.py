@@ -29,4 +29,4 @@ def test_a_question_takes_three_presses_from_any_page(phones: Phones, hall: Runn
     ada.goto(f"{hall.path}/begin")
     assert find_barriers(ada) == []
     ada.get_by_role("link", name="Let’s meet").click()
-    expect(ada.get_by_role("heading", name="When shall we meet?")).to_be_visible()
+    expect(ada.get_by_role("heading", name="New meeting")).to_be_visible()

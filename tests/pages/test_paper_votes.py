@@ -81,7 +81,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     assert cast_of(hall, address, "Cleo")["paper"] is None
     cleo.goto(f"{hall.path}/paper")
     cleo.get_by_role("link", name="Ben", exact=True).click()
-    cleo.get_by_text("I no longer help Ben").click()
+    cleo.locator("#rarely > summary").click()
     cleo.get_by_role("button", name="Stop helping").click()
     expect(cleo.get_by_text("No one yet.")).to_be_visible()
 

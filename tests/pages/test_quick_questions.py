@@ -41,7 +41,7 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     assert find_barriers(ada) == []
     press_button(ada, "Ask")
     expect(ada.get_by_role("heading", name="Pizza or soup?")).to_be_visible()
-    expect(ada.locator("#quick")).to_contain_text("Quick question")
+    expect(ada.locator("#bar")).to_contain_text("Quick question")
     ben.goto(hall.path)
     card = open_item(ben, "Pizza or soup?")
     card.get_by_role("button", name="Pizza", exact=True).click()
@@ -85,6 +85,7 @@ def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Ph
     expect(ada.locator("#quick .result")).to_have_text("1 of 3 have answered.")
     expect(ben.locator("#news")).to_contain_text("1 of 3 have answered.")
     address = ada.url
+    ada.locator("#rarely > summary").click()
     press_button(ada, "Withdraw")
     expect(ada).to_have_url(hall.path)
     for phone in (ada, ben):

@@ -62,7 +62,7 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
 
         fay = phones.of(FAY, council="Mill Row")
         open_us_row(fay, "Tools", "What all communes think")
-        expect(fay.get_by_role("button", name="Ask all communes")).to_have_count(0)
+        expect(fay.get_by_role("link", name="Ask all communes")).to_have_count(0)
         assert find_barriers(fay) == []
         fay.get_by_role("button", name="Ask all of us").click()
         fay.wait_for_url("**/b/*")

@@ -13,12 +13,15 @@ const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 // --- the invitation ---
 
 const MAX_PEOPLE = 100;
-const fieldOf = (row, name) => row.querySelector(`[name^=${name}]`);
+// An item has a row in the agenda, and its majority and barred members under "More".
+const termsOf = (row) => document.getElementById(row.dataset.terms);
+const findAll = (row, selector) => [row, termsOf(row)].flatMap((part) => [...part.querySelectorAll(selector)]);
+const fieldOf = (row, name) => findAll(row, `[name^=${name}]`)[0];
 
 // Return the item in a row of the form, as in `assembly.convene`.
 function readItem(form, row) {
   const ticked = (name) => {
-    const people = [...row.querySelectorAll(`[name=${name}]:checked`)].map(({ value }) => parseOperation(value));
+    const people = findAll(row, `[name=${name}]:checked`).map(({ value }) => parseOperation(value));
     if (people.length > MAX_PEOPLE) throw new Error("people");
     return people.length ? { [name]: people } : {};
   };
@@ -55,12 +58,45 @@ function showHolders(form, row) {
   [part.dataset.ends, part.hidden] = [office, !holders.length];
 }
 
+// Show only the terms that `readItem` uses for this kind of item.
+function showTerms(form, row) {
+  const terms = termsOf(row), title = oneLine(fieldOf(row, "title").value), about = fieldOf(row, "about").value;
+  terms.hidden = !title || about === "election";
+  terms.firstElementChild.textContent = title;
+  if (!("convenes" in form.dataset)) return;
+  terms.querySelector(".bars").hidden = Boolean(about) || !("bars" in fieldOf(row, "how").selectedOptions[0].dataset);
+  showHolders(form, row);
+}
+
+// Let the fields of the titles act as the lines of one text. Each keeps its own terms, so editing cannot shift them to
+// another item. A pasted list goes into empty lines, and the last of them takes what is left over.
+function joinLines(field, following) {
+  field.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || event.isComposing) return;
+    event.preventDefault();
+    following[0]?.focus();
+  });
+  field.addEventListener("paste", (event) => {
+    const lines = event.clipboardData.getData("text").split("\n").map(oneLine).filter(Boolean);
+    if (lines.length < 2) return;
+    event.preventDefault();
+    const targets = [field, ...following.filter(({ value }) => !value)].slice(0, lines.length);
+    for (const target of targets) {
+      target.setRangeText(target === targets.at(-1) ? lines.join(" ") : lines.shift(), target.selectionStart, target.selectionEnd, "end");
+      target.dispatchEvent(new Event("input", { bubbles: true }));
+    }
+    targets.at(-1).focus();
+  });
+}
+
 export function followAgenda(_, form) {
-  for (const row of form.querySelectorAll(".agenda > li")) {
-    const bars = row.querySelector(".bars");
-    bars.addEventListener("toggle", () => bars.querySelector("div").append(form.querySelector("#barred").content.cloneNode(true)), { once: true });
-    row.addEventListener("input", () => showHolders(form, row));
-    showHolders(form, row);
+  const rows = [...form.querySelectorAll(".agenda > li")], titles = rows.map((row) => fieldOf(row, "title"));
+  for (const [index, row] of rows.entries()) {
+    const [bars] = findAll(row, ".bars");
+    bars?.addEventListener("toggle", () => bars.querySelector("div").append(form.querySelector("#barred").content.cloneNode(true)), { once: true });
+    for (const part of [row, termsOf(row)]) part.addEventListener("input", () => showTerms(form, row));
+    showTerms(form, row);
+    joinLines(titles[index], titles.slice(index + 1));
   }
 }
 

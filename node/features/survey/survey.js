@@ -7,12 +7,13 @@ const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 const [MIN_STATEMENTS, MAX_STATEMENTS, MAX_LENGTH, DAY] = [2, 12, 200, 86400000];
 const PARTS = ["founding", "epochs", "record", "signatures", "opening"];
 
-export async function askCommunes({ say }, { wrong }, formData) {
+export async function askCommunes({ path, say }, { wrong }, formData) {
   const statements = formData.get("statements").split("\n").map(oneLine).filter(Boolean);
   const areDistinct = new Set(statements).size === statements.length;
   if (!areDistinct || statements.length < MIN_STATEMENTS || statements.length > MAX_STATEMENTS || statements.some((one) => [...one].length > MAX_LENGTH)) throw new Error(wrong);
   const text = formData.get("text").trim(), texts = [oneLine(formData.get("title")), ...(text ? [text] : [])];
   await say("survey.ask", { title: 0, statements, until: Number(formData.get("until")), ...(text && { text: 1 }) }, { texts });
+  return { go: `${path}/surveys` };
 }
 
 // Put a survey of the common council to a vote at home. Its question is fixed, so that the results can be compared.
