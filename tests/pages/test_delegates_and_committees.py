@@ -9,7 +9,7 @@ from node.home.recovery_words import seed_to_words
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
-from tests.pages.tabs import open_tab, open_us_row
+from tests.pages.tabs import open_tab, open_us_row, press_row
 from tests.pages.test_reviews import MINE, agree_at_terminal
 
 
@@ -57,7 +57,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     pia.get_by_role("link", name="Back", exact=True).click()
     expect(pia.get_by_role("link", name="We have no delegate")).to_be_visible()
     pia.get_by_role("link", name="Back", exact=True).click()
-    pia.get_by_role("link", name="Choir").click()
+    press_row(pia, "Roles and groups", "Choir")
     pia.get_by_text("Do you disagree?").click()
     assert find_barriers(pia) == []
     pia.get_by_role("button", name="Ask the others").click()

@@ -148,7 +148,7 @@ def change_address(phones: Phones, ben: Page, gate: NodeProcess, hall: RunningHa
     moot(hall.node.home, *args, "--instead")
     ben.reload()
     ben.get_by_role("link", name="Move this phone over").click()
-    expect(ben.get_by_role("heading", name="The hall has a new address.")).to_be_visible()
+    expect(ben.get_by_role("heading", name="The server has a new address.")).to_be_visible()
     assert find_barriers(ben) == []
     ben.context.add_init_script("self.opener = null")
     ben.context.on("dialog", lambda dialog: dialog.accept())

@@ -17,7 +17,7 @@ def test_a_guest_reads_a_public_council_and_checks_a_proof(phones: Phones, hall:
     phone.get_by_role("link", name="A jetty").click()
     expect(phone.get_by_text("Eight metres long.")).to_be_visible()
     assert find_barriers(phone) == []
-    phone.get_by_role("link", name="Lake Road").click()
+    phone.get_by_role("link", name="Back").click()
     phone.get_by_role("link", name="A lamp by the water?").click()
     phone.get_by_role("button", name="Check the signatures").click()
     expect(phone.get_by_text("The signatures are valid: 1 of 1.")).to_be_visible()

@@ -30,7 +30,7 @@ def test_another_member_becomes_the_administrator(browser: Browser, tmp_path: Pa
         ana.get_by_role("link", name="Leave Mill Street").click()
         expect(ana.get_by_text("You run a computer that counts for us.")).to_be_visible()
         ana.get_by_role("link", name="Choose another computer first").click()
-        expect(ana.get_by_text("The hall’s computer")).to_be_visible()
+        expect(ana.get_by_text("The server", exact=True)).to_be_visible()
         assert find_barriers(ana) == []
         leave_council(ana, seed_to_words(ANA.seed))
 

@@ -373,7 +373,7 @@ def check_mill_caught_up(people: MemberPhones, supper: str, hens: str) -> None:
 def elect_treasurer(street: MonthScenario, people: MemberPhones) -> None:
     cleo = people.cleo
     open_page(cleo, "/tasks")
-    cleo.get_by_label("What needs doing?").fill("Treasurer")
+    cleo.get_by_label("Which role?").fill("Treasurer")
     cleo.get_by_role("checkbox", name="Noor").check()
     press_button(cleo, "Ask the others")
     expect_text(cleo, "You agree. Now it is up to the others.")

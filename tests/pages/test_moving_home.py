@@ -135,6 +135,6 @@ def test_hosted_council_moves_to_its_own_computer(
             ben.get_by_role("button", name="Yes", exact=True).click()
             wait_until_done(ben, "Yes")
             cleo.goto(f"{garden}/computers")
-            expect(cleo.get_by_role("listitem").filter(has_text="The hall’s computer")).to_contain_text("It is on.")
+            expect(cleo.get_by_role("listitem").filter(has_text="The server")).to_contain_text("It is on.")
             cleo.goto(f"{garden}/us")
             expect(cleo.get_by_text("which Ada looks after")).to_be_visible()

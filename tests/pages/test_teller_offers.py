@@ -32,5 +32,5 @@ def test_members_sign_and_follow_an_overtaken_offer(browser, tmp_path):
         expect(follow).to_be_enabled()
         assert find_barriers(ben) == []
         follow.click()
-        expect(ben.get_by_text("The hall’s computer", exact=True)).to_be_visible()
+        expect(ben.get_by_text("The server", exact=True)).to_be_visible()
         expect(follow).to_have_count(0)

@@ -230,7 +230,7 @@ def _list_candidates(visit: Visit) -> list[_Candidate]:
 
 @get("/c/{council:str}/groups", sync_to_thread=False)
 def show_groups(visit: VisitDependency) -> Response[str]:
-    """Show the form that starts a group, the reader's groups, and those that they can join."""
+    """Show the form that starts a group, and the groups that the reader can join."""
     others = [
         _Candidate(visit.names.person(id).name, format_operation_id(id))
         for id, member in visit.council.head.members.items()
@@ -240,7 +240,6 @@ def show_groups(visit: VisitDependency) -> Response[str]:
         visit,
         "groups.html",
         "us",
-        groups=_list_groups(visit),
         cards=[_build_choice_card(visit, choice) for choice in _list_own_choices(visit)],
         others=sorted(others, key=lambda candidate: candidate.name.casefold()),
         keeper=_find_administrator(visit),

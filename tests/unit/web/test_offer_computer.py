@@ -52,7 +52,7 @@ async def test_only_the_owner_offers_a_computer_and_the_teller_hears_of_it(tmp_p
         assert "Offer this computer" not in await pages.page(ada, "/computers")
         assert ["no server has seen" in await pages.page(who, "/me?show=words") for who in (ada, ben)] == [False, True]
         page = await pages.page(ben, "/computers")
-        assert ("Let only this computer count" in page, "hall’s computer for counting" in page) == (True, False)
+        assert ("Let only this computer count" in page, "server for counting" in page) == (True, False)
         exchange = open_exchange(pages.node.service, laptop, send)
         for button, answer in (("Offer this computer", True), ("Take the offer back", False)):
             assert button in await pages.page(ben, "/computers")

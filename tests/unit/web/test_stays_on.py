@@ -14,7 +14,7 @@ from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
-QUESTION, BUTTON = "computer stay on?", "This computer stays on"
+QUESTION, BUTTON = "server stay on?", "This computer stays on"
 
 
 async def test_the_owner_is_asked_after_joining_and_can_take_the_offer_back(tmp_path: Path) -> None:
