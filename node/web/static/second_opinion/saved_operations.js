@@ -18,7 +18,7 @@ async function describeCast(copy, { id, body }, results) {
   const { effect } = opening.body, words = effect && !effect.candidates && (await formatEffect(copy, effect));
   return [
     gettext("Voted on “%(title)s”: %(answer)s.", { title: await readTitle(copy, body.ballot), answer }),
-    words && `(${gettext("%(label)s: %(value)s", { label: gettext("This vote decides"), value: words })})`,
+    words && `(${gettext("%(label)s: %(text)s", { label: gettext("This vote decides"), text: words })})`,
     body.for && gettext("By proxy, for %(name)s.", { name: await nameMember(body.for, copy) }),
     choices && (choices.has(id) ? gettext("This vote was counted.") : gettext("This vote was not counted.")),
   ].filter(Boolean).join(" ");

@@ -12,7 +12,7 @@
 import { quote, wordCharter } from "./charter_sentences.js";
 import { decode } from "../base/codec.js";
 import { parseEnvelope } from "../proofs/copy_epochs.js";
-import { wordSentence } from "./effect_table.js";
+import { wordCharterTitle, wordSentence } from "./effect_table.js";
 import { hex, operationText, parseOperation, unbase58, unhex } from "../base/ids.js";
 import { formatChoice, labelAnswer, numberNamesakes } from "./operation_words.js";
 import { formatList, gettext, isolate, language } from "../base/phone_words.js";
@@ -178,7 +178,8 @@ export class EffectFormats {
   }
 
   findErased = async () => (await this.find(this.effect.operation)) ?? { body: {} };
-  formatTitle = async (id) => quoteFound(await this.findTitle(id, this.find), id);
+  findCharterTitle = async (digest) => (await this.attempt(() => this.records.findCharter(digest))) && wordCharterTitle();
+  formatTitle = async (id) => quoteFound((await this.findTitle(id, this.find)) ?? (await this.findCharterTitle(id)), id);
   formatParentTitle = async (id) => quoteFound(await this.findTitle(id, this.findForeign), id);
   formatWritten = (id) => this.attempt(async () => this.formatTime((await this.records.find(id)).time));
   formatBallotCommittee = async (id) => this.formatExact((await this.find(id))?.body.committee);

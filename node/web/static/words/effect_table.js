@@ -12,6 +12,7 @@ function word(entry, values) {
   return Array.isArray(text) ? translatePlural(...text, values.number, values) : translate(text, values);
 }
 
+export const wordCharterTitle = () => word(TABLE.titles.charter, {});
 export const wordSentence = (key, values = {}) => word(TABLE.sentences[key], values);
 
 // Return an effect's title and rows. Throws if its kind is unknown, or if it lacks a field for its title.
