@@ -110,6 +110,8 @@ class Minutes:
     """The council's seal, with which a stranger checks the certificate."""
     details: bool = False
     """True if the sheet also has keys, signatures and ids."""
+    changes: tuple[list[str], ...] = ()
+    """The title of the effect that was asked for, and then the lines of each of its rows."""
 
     @property
     def voters(self) -> str:
@@ -179,6 +181,11 @@ def wrap_text(text: str, first: str = "  ", rest: str = "  ") -> str:
     return fill(text, _WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False)
 
 
+def format_changes(changes: tuple[list[str], ...]) -> list[str]:
+    """Wrap the lines of an effect's rows."""
+    return [wrap_text(line, "  ", "    ") for lines in changes for line in lines]
+
+
 def format_minutes_text(minutes: Minutes) -> str:
     """Format the minutes of a ballot as plain text, 78 columns wide."""
     lines = [
@@ -195,6 +202,7 @@ def format_minutes_text(minutes: Minutes) -> str:
     ]
     if minutes.text:
         lines += [wrap_text(line, "    ", "    ") if line.strip() else "" for line in minutes.text.splitlines()]
+    lines += format_changes(minutes.changes)
     for description, id, text in minutes.pinned:
         lines.append(
             wrap_text(

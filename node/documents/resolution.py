@@ -1,8 +1,8 @@
 """Format the minutes of a decision that members made by signing a proposal: one sheet, as text or HTML."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from node.documents.minutes import format_heading, format_long_time, render_sheet, wrap_text
+from node.documents.minutes import format_changes, format_heading, format_long_time, render_sheet, wrap_text
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,13 +47,24 @@ class Resolution:
     """Sentences about members who say that the decision affects them strongly, and about who carries it out."""
     details: bool = False
     """True if the sheet also has ids and digests."""
+    changes: tuple[list[str], ...] = ()
+    """The lines of each row of the effect."""
+    effect_title: str = ""
+    """The effect's title, which people read instead of `title` and `decided`."""
+
+    def retitle(self, effect_title: str) -> "Resolution":
+        """Return the sheet as people read it, headed by the effect's title."""
+        title = f"Decided: {effect_title}" if self.endorsement is None and self.ended is None else effect_title
+        return replace(self, title=title, effect_title=effect_title) if effect_title else self
 
     @property
     def headline(self) -> str:
-        """The sheet's main line, `Decided: ...`.
+        """The line below the title: `Decided: ...` or, if the title says that, when and by how many.
 
         If the decision is no longer in force, the line gives the reason, followed by `The decision was: ...`.
         """
+        if self.effect_title and self.endorsement is None:
+            return f"{self.ended}." if self.ended else f"{format_long_time(self.entered)}: {self.many} agreed."
         return f"Decided: {self.decided}." if self.ended is None else f"{self.ended}. The decision was: {self.decided}."
 
     @property
@@ -79,6 +90,8 @@ def format_resolution_text(sheet: Resolution) -> str:
     """Format the minutes of a decision as plain text, 78 columns wide."""
     lines = [sheet.council.upper(), *([wrap_text(sheet.purpose, "", "")] if sheet.purpose else [])]
     lines += ["", "=" * 78, wrap_text(sheet.title, "", ""), wrap_text(sheet.headline, "", ""), "=" * 78, ""]
+    if sheet.changes:
+        lines += [format_heading("What changes"), *format_changes(sheet.changes), ""]
     if sheet.text:
         lines += [format_heading("What was adopted")]
         lines += [wrap_text(line, "    ", "    ") if line.strip() else "" for line in sheet.text.splitlines()]

@@ -26,26 +26,11 @@ _RTL_LETTERS: Final = ("R", "AL")
 """The Unicode classes of letters that are read from right to left."""
 _ASCII_QUOTES: Final = str.maketrans("“”’", "'''")
 _TERMINAL_TEXTS: Final = {
-    "%(council)s joined us": "%(council)s has a seat here",
-    "%(council)s cannot vote here for now": "%(council)s is suspended",
-    "%(council)s can vote here again": "%(council)s is not suspended any more",
-    "%(name)s had to leave": "%(name)s was removed",
-    "%(name)s joined": "%(name)s was admitted",
-    "%(text)s was approved": "%(text)s was adopted",
     "%(text)s was approved, and comes into force once enough of our member councils agree": "%(text)s was adopted, and holds once enough of the councils that belong to us agree",
     "%(whose)s former stand-in": "%(whose)s former alternate",
     "%(whose)s stand-in": "%(whose)s alternate",
     "a computer of %(council)s": "a node of %(council)s",
-    "ask %(name)s to leave": "remove %(name)s",
-    "approve %(text)s": "adopt %(text)s",
-    "let %(council)s join us": "give a seat to %(council)s",
-    "stop %(council)s from voting here for now": "suspend %(council)s",
-    "let %(council)s vote here again": "end the suspension of %(council)s",
-    "let %(council)s decide “%(matter)s”": "hand “%(matter)s” up to %(council)s",
-    "let %(name)s in": "admit %(name)s",
-    "let our delegate in %(council)s choose our answer to %(vote)s from: %(what)s": "let our delegate in %(council)s choose on %(vote)s: %(what)s",
     "the counting computer %(key)s": "teller %(key)s",
-    "our delegate in %(council)s chooses our answer to %(vote)s from: %(what)s": "our delegate in %(council)s chooses on %(vote)s: %(what)s",
 }
 """The texts that terminals show in place of those on pages, with the words of the commands, such as `moot admit`.
 

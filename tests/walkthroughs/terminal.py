@@ -42,8 +42,12 @@ _IDLE_POLLS = 10
 _SIMPLE_COMMAND = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
 """Matches a `moot` command that needs no shell, except to split it into words."""
 _SIGN_PROMPT = "Sign this? [y/N]: "
-_SUMMARY = re.compile(r"(?m)^Council: .*\nYou are: .*\n(?:(?:Action|Question|Counted|Effect|Answer|Agree to): .*\n)*")
-_CONFIRMED_SUMMARY = re.compile(rf"(?m)^(?:(?:[A-Z][a-z]+|You are|Agree to): .*\n)*{re.escape(_SIGN_PROMPT)}y\n")
+_SUMMARY = re.compile(
+    r"(?m)^Council: .*\nYou are: .*\n(?:(?:Action|Question|Counted|Effect|Answer|Agree to): .*\n(?:  \S.*\n)*)*"
+)
+_CONFIRMED_SUMMARY = re.compile(
+    rf"(?m)^(?:(?:[A-Z][a-z]+|You are|Agree to): .*\n(?:  \S.*\n)*)*{re.escape(_SIGN_PROMPT)}y\n"
+)
 """What a command shows before it signs. Most guides leave it out."""
 
 

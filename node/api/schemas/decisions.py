@@ -6,6 +6,7 @@ import msgspec
 
 from node.api.schemas.annotations import FoldingAnswer, SummaryAnswer, TouchAnswer, UndertakingAnswer
 from node.api.schemas.base import Answer
+from node.api.schemas.effects import EffectRow
 from node.api.schemas.endorsements import EndorsementAnswer
 from node.api.schemas.people import PersonAnswer
 
@@ -166,6 +167,10 @@ class MotionAnswer(Answer, frozen=True):
     """True if the motion is open, and the member councils will have to endorse it."""
     referred: str | None = None
     """The subject under which the member councils are or were asked; null for a text, and if they have no say."""
+    effect_title: str = ""
+    """The title of the change for people, such as `Let Ana join`. Its words may change."""
+    effect_rows: list[EffectRow] = msgspec.field(default_factory=list)
+    """What the change replaces, and with what. A decided change is compared with the state of its own time."""
 
 
 class AgreeingAnswer(Answer, frozen=True):

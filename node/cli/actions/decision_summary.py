@@ -6,6 +6,7 @@ from typing import Any, Final
 from node.api.schemas import MotionAnswer, OperationAnswer
 from node.api.schemas.news import EffectAsked, EffectWords
 from node.cli.actions.operation_fields import FieldReader
+from node.cli.terminal.consent import ShownEffect, Summary
 from node.cli.terminal.field_values import format_field
 from node.client.signer import MemberSigner
 from protocol.codec import encode
@@ -24,7 +25,7 @@ _ACTIONS: Final = {
 }
 
 
-def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Sequence[Content]) -> dict[str, str]:
+def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Sequence[Content]) -> Summary:
     """Return the rows for one operation. A kind without words of its own is shown with all its fields."""
     if isinstance(body, Move):
         return {"Agree to": fetch_effect_words(signer, body.effect.data())}
@@ -33,21 +34,30 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
     if kind == "motion.withdraw":
         id = format_operation_id(body.data()["assent"])
         assent = signer.client.get(f"{signer.path}/operations/{id}", OperationAnswer)
-        return {"Withdraw": f"your agreement to {_fetch_motion_words(signer, assent.fields.get('motion', id))}"}
+        return {"Withdraw": "your agreement", "Proposal": _fetch_motion_words(signer, assent.fields.get("motion", id))}
     fields = FieldReader(signer.client, signer.council.council, signer.roll).describe(body, contents)
+    effect: Summary = {}
     if isinstance(body, OpenBallot):
         del fields["epoch"]
         fields = {"title": fields["title"], **fields.pop("question"), **fields}
         fields |= {"secret": "yes"} if body.secret else {}
-        fields |= {"effect": fetch_effect_words(signer, body.effect)} if body.effect else {}
+        if body.effect:
+            del fields["effect"]
+            effect = {"Effect": fetch_effect_words(signer, body.effect)}
     rows = {name.capitalize(): format_field(name, value) for name, value in fields.items()}
-    return {"Action": _ACTIONS.get(kind, kind), **rows}
+    return {"Action": _ACTIONS.get(kind, kind), **rows, **effect}
 
 
-def fetch_effect_words(signer: MemberSigner, effect: Mapping[str, Any]) -> str:
-    """Return what an effect would do, as a phrase such as `let Ana in`."""
-    return signer.client.post(f"{signer.path}/effect-words", EffectAsked(effect=encode(effect)), EffectWords).words
+def fetch_effect_words(signer: MemberSigner, effect: Mapping[str, Any]) -> ShownEffect:
+    """Return the title and rows of an effect that no one has proposed yet."""
+    answer = signer.client.post(f"{signer.path}/effect-words", EffectAsked(effect=encode(effect)), EffectWords)
+    return get_shown_effect(answer)
 
 
-def _fetch_motion_words(signer: MemberSigner, motion: str) -> str:
-    return signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer).words
+def get_shown_effect(answer: EffectWords | MotionAnswer) -> ShownEffect:
+    """Return an answer's title and rows. A node that still runs an older release sends only a phrase."""
+    return ShownEffect(answer.effect_title or answer.words, answer.effect_rows)
+
+
+def _fetch_motion_words(signer: MemberSigner, motion: str) -> ShownEffect:
+    return get_shown_effect(signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer))

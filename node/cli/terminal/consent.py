@@ -1,17 +1,32 @@
 """The question that a person at a terminal answers before a command votes or agrees. `Signer.confirm` asks it."""
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 import click
 
 from node.cli.terminal.confirmation import confirm
 from node.cli.terminal.script_detection import is_run_by_script
 
+if TYPE_CHECKING:
+    from node.api.schemas.effects import EffectRow
+
 _CONSENT_KEY: Final = "folkmoot.consent"
 _QUESTION: Final = "Sign this?"
 _DECIDING_GROUPS: Final = frozenset({"assembly", "ballot", "motion", "proxy", "replacement"})
 _DECIDING_KINDS: Final = frozenset({"member.absent", "member.leave", "proposal.withdraw"})
+
+
+class ShownEffect(NamedTuple):
+    """An effect in a summary. Its title follows the label, and its rows follow the summary."""
+
+    title: str
+    rows: "Sequence[EffectRow]"
+
+
+Summary = Mapping[str, str | ShownEffect]
+"""What a signature means, by labels such as `Agree to`."""
 
 
 def is_deciding(kind: str) -> bool:
@@ -35,12 +50,12 @@ class Consent:
     answered: the questions to which the person has said yes.
     """
 
-    shown: list[dict[str, str]] = field(default_factory=list)
+    shown: list[Summary] = field(default_factory=list)
     is_complete: bool = False
     question: str | None = None
     answered: set[str] = field(default_factory=set)
 
-    def note_shown(self, summary: dict[str, str]) -> None:
+    def note_shown(self, summary: Summary) -> None:
         """Record a printed summary, which the person has to confirm before the next signature."""
         self.shown.append(summary)
         self.question = self.question or _QUESTION

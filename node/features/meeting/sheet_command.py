@@ -1,10 +1,12 @@
 """Print a meeting: its agenda for the notice board, and afterwards its minutes, with two lines for signatures."""
 
+import sys
 from typing import TYPE_CHECKING, Any
 
 from node import hooks
 from node.api.messages import status
 from node.api.messages.motions.assignments import describe_assignment
+from node.api.messages.motions.effect_lines import format_decided_title, list_decided_lines
 from node.api.schemas import CouncilLine
 from node.client import Client
 from node.errors import Refused
@@ -35,7 +37,10 @@ def build_sheet(client: Client, line: CouncilLine, query: str) -> tuple[str, str
             "minutes", "This meeting has not begun, so it has no minutes yet. To see its agenda: moot meeting show"
         )
     sheet = _build_minutes_sheet(line, meeting, meeting.minutes)
-    return *_render_sheet(sheet), {"title": sheet.title, "outcome": sheet.headline, "meeting": meeting}
+    html, text = _render_sheet(sheet)
+    if not sys.stdout.isatty():
+        _, text = _render_sheet(_build_minutes_sheet(line, meeting, meeting.minutes, is_piped=True))
+    return html, text, {"title": sheet.title, "outcome": sheet.headline, "meeting": meeting}
 
 
 def build_agenda_sheet(line: CouncilLine, meeting: MeetingAnswer) -> tuple[str, str]:
@@ -65,7 +70,9 @@ def _render_sheet(sheet: "MeetingSheet") -> tuple[str, str]:
     return format_sheet_html(sheet), format_sheet_text(sheet)
 
 
-def _build_minutes_sheet(line: CouncilLine, meeting: MeetingAnswer, minutes: MinutesAnswer) -> "MeetingSheet":
+def _build_minutes_sheet(
+    line: CouncilLine, meeting: MeetingAnswer, minutes: MinutesAnswer, *, is_piped: bool = False
+) -> "MeetingSheet":
     from node.documents.meeting_sheet import MeetingSheet as Paper
     from node.documents.meeting_sheet import SheetEntry as Entry
     from node.documents.meeting_sheet import SheetPart as Part
@@ -82,10 +89,13 @@ def _build_minutes_sheet(line: CouncilLine, meeting: MeetingAnswer, minutes: Min
     called = f"{meeting.line.by.name} called the meeting on {when(meeting.line.called)}."
     decisions = tuple(
         Entry(
-            _join_lines(status.format_decision_title(decision)),
+            _join_lines(
+                status.format_decision_title(decision) if is_piped else format_decided_title(decision, reader.language)
+            ),
             (
                 status.describe_decision(decision, reader).words,
                 *([describe_assignment(decision.deed, reader)] if decision.deed else []),
+                *list_decided_lines(decision, reader.language),
             ),
         )
         for decision in minutes.decided

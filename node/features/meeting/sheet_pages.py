@@ -9,6 +9,7 @@ from litestar.params import FromPath
 from node import hooks
 from node.api.messages import status
 from node.api.messages.motions.assignments import describe_assignment
+from node.api.messages.motions.effect_lines import format_decided_title, list_decided_lines
 from node.features.meeting import queries
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.messages import (
@@ -44,9 +45,10 @@ def show_meeting_sheet(visit: VisitDependency, meeting: FromPath[str]) -> Respon
         else describe_attendance(minutes.held, minutes.roll, reader.language),
         decided=[
             (
-                status.format_decision_title(decision),
+                format_decided_title(decision, reader.language),
                 status.describe_decision(decision, reader).words,
                 decision.deed and describe_assignment(decision.deed, reader),
+                list_decided_lines(decision, reader.language),
             )
             for decision in (minutes.decided if minutes else ())
         ],

@@ -258,14 +258,14 @@ def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley
 def test_the_charter_determines_whether_texts_need_endorsement(valley: TwoComputers) -> None:
     change = ("motion", "charter", "-c", "barn", *WAIT)
     moved = valley.sign("vera", *change, "--endorsement", "at_least:2/3").out
-    assert "our rules were changed: decisions come into force once at least 2/3 of the member councils agree" in moved
+    assert "our rules were changed: A decision takes two thirds of the communes" in moved
     # The Barn has no member councils, so its texts need no endorsement.
     assert "moot endorse ask" not in adopt(valley, "A lamp", "barn")
     assert "'A lamp' does not need an endorsement" in valley.above.moot("endorse", "A lamp", "-c", "barn").err
     valley.sign("vera", *change, "--endorsement-notice", "14d")
     sentence = "of the people, for which they have at least 14 days."
     assert sentence in valley.look("council", "charter", "-c", "barn", at=valley.above)
-    assert "decisions come into force at once" in valley.sign("vera", *change, "--endorsement", "none").out
+    assert "Decisions do not wait" in valley.sign("vera", *change, "--endorsement", "none").out
     assert "endorse" not in valley.look("council", "charter", "-c", "barn", at=valley.above)
 
 

@@ -174,8 +174,8 @@ def test_enrolling_a_known_or_revoked_device_is_refused(mill: Home) -> None:
 
 def test_a_motion_in_effect_still_says_what_it_changed(mill: Home) -> None:
     done = mill.sign("motion", "charter", "--name", "Mill Lane", *WAIT)
-    changed = "change our rules: name from 'Mill' to 'Mill Lane'"
-    assert done.out == "Decided: our rules were changed: name from 'Mill' to 'Mill Lane'.\n"
+    changed = 'change our rules: Our name is "Mill Lane"'
+    assert done.out == 'Decided: our rules were changed: Our name is "Mill Lane".\n'
     assert mill.moot("motion", "list", "--all", "--json").json["motions"][0]["words"] == changed
     assert "(1 agreed)" in mill.moot("council", "epochs").out
 

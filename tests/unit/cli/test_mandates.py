@@ -285,10 +285,7 @@ def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: TwoCompute
 def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls(valley: TwoComputers) -> None:
     limits = ("--mandate-term", "60d", "--mandate-terms", "1", "--petition", "at_least:2/3", "--recall-notice", "0")
     motion = valley.sign("ana", "motion", "charter", "-c", "mill", *limits, "--json").json
-    assert (
-        "a delegate represents the council in another one for at most 60 days, and not twice in a row"
-        in motion["words"]
-    )
+    assert "A term lasts up to 60 days. After 1 term, it is someone else's turn." in motion["words"]
     for who in ("ben", "cleo"):
         valley.sign(who, "assent", motion["motion"], "-c", "mill", *(WAIT if who == "cleo" else ()))
     assert "A petition by at least 2/3 of the members is enough" in valley.look("council", "charter", "-c", "mill")

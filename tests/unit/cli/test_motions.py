@@ -319,12 +319,10 @@ def test_the_charter_is_changed(hall: Hall) -> None:
     moved = hall.sign(
         "ana", "motion", "charter", "--purpose", "Bread", "--threshold", "adoption=at_least:2/3", "--json"
     ).json
-    assert moved["words"] == (
-        "change our rules: purpose from '' to 'Bread', the share needed to adopt a text from more than 1/2 to at least 2/3"
-    )
+    assert moved["words"] == 'change our rules: Approving a proposal takes two thirds. Our purpose is "Bread"'
     description = hall.sign("ana", "motion", "charter", "--openers", "Chair", "--notice", "2h", "--json").json["words"]
-    assert "who can open votes from everyone to 'Chair'" in description
-    assert "the shortest time for voting from 1 day to 2 hours" in description
+    assert 'While the role "Chair" is filled' in description
+    assert "A vote lasts at least 2 hours" in description
     hall.sign("ben", "assent", moved["motion"], *WAIT)
     charter = hall.look("council", "charter", "--json").json
     assert charter["words"]["adoption"] == "at least 2/3"

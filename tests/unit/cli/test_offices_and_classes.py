@@ -160,7 +160,7 @@ def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
         "ana", "motion", "charter", "--class", "authority=cleo", "--class", "users",
         "--share", "authority=2/3", "--share", "users=1/3", "--json",
     ).json  # fmt: skip
-    assert "authority (cleo, 2/3 of the whole)" in motion["words"]
+    assert 'The class "authority" has two thirds of the votes' in motion["words"]
     hall.sign("ben", "assent", motion["motion"], *WAIT)
     assert "authority (cleo, 2/3 of the whole)" in hall.look("council", "charter").out
     for words in (("--weight", "ana=2"), ("--class", "a=ana", "--class", "b")):
@@ -179,7 +179,7 @@ def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
     done = hall.moot("ana", "motion", "charter", "--no-classes", "--class", "users")
     assert done.code == 2
     motion = hall.sign("ana", "motion", "charter", "--no-classes", "--json").json
-    assert motion["words"].endswith("every vote counts the same")
+    assert "No longer: Each class of members has a fixed part" in motion["words"]
     hall.sign("ben", "assent", motion["motion"], *WAIT)
     assert "authority" not in hall.look("council", "charter").out
 

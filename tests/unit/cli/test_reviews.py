@@ -215,14 +215,13 @@ def test_the_charter_names_the_reviewing_councils(valley: ReviewScenario) -> Non
     assert "Name the reviewing council" in charter("--review-time", "3d", *ENDORSED)
     assert "is not a number of questions" in charter("--reviewer", "civic", "--review-questions", "many")
     named = charter("--reviewer", "civic", *ENDORSED, "--review-questions", "1", "--review-time", "3d")
-    assert (
-        "Civic reviews decisions before they come into force: one question about each text has to be answered" in named
-    )
-    assert "for which the councils have at least 3 days" in named
+    assert '"Civic" reviews our' in named
+    assert "can ask 1 question" in named
+    assert "communes have at least 3 days" in named
     wait_until(
         valley.mill, lambda: valley.mill.moot("council", "charter", "-c", "mill", "--json").json["reviewer"] == "Civic"
     )
-    assert "no other council reviews decisions any more" in charter("--reviewer", "none")
+    assert 'No longer: "Civic" reviews our' in charter("--reviewer", "none")
 
 
 # --- finding a question by its text ---------------------------------------------------------------------

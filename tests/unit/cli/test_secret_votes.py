@@ -29,7 +29,7 @@ def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_pat
 
     hall.sign("ana", "motion", "charter", "--secret-votes")
     (motion,) = (line for line in hall.look("motion", "list", "--json").json["motions"] if line["state"] == "open")
-    assert "votes can be secret" in motion["words"]
+    assert "Votes can be secret" in motion["words"]
     hall.sign("ben", "assent", motion["motion"], *WAIT)
     assert "Votes can be secret" in hall.look("council", "charter").out
 

@@ -10,9 +10,7 @@ import pytest
 
 from node.api.messages.effects import describe_effect
 from node.api.messages.failure_reasons import REASONS, describe_failure
-from node.api.messages.federation.reviews import CHECK_EFFECTS
-from node.api.messages.federation.seats import SEAT_EFFECTS
-from node.api.messages.motions.committees import COMMITTEE_EFFECTS
+from node.api.messages.motions.effect_sentences import TABLE
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.operations import operation_texts, own_action_text
 from node.api.messages.people import PeopleNames
@@ -228,7 +226,10 @@ def test_every_kind_has_a_text(scene: SampleFederation) -> None:
     assert {type(effect) for effect in scene.motions()} == {*get_args(Effect), Elect, ElectDelegates}
     source = "\n".join(path.read_text() for path in sorted(ROOT.glob("protocol/council/**/*.py")))
     made = set(re.findall(r'"kind": "([a-z-]+)"', source)) | set(re.findall(r'_named\(\s*"([a-z-]+)"', source))
-    assert {effect["kind"] for effect in scene.effects()} >= made | SEAT_EFFECTS | CHECK_EFFECTS | COMMITTEE_EFFECTS
+    assert {effect["kind"] for effect in scene.effects()} >= made | TABLE["titles"].keys() - {
+        "elect",
+        "elect-delegates",
+    }
     assert {kind for kind, one in operation_texts().items() if one.own_action} == {
         kind for kind in OPERATION_KINDS if not kind.startswith("teller.")
     } - MADE_BY_COMPUTERS

@@ -1,21 +1,15 @@
 """Describe reviews, in which one council examines another's adopted texts and asks questions about them."""
 
 from collections.abc import Mapping
-from typing import Any, Final
+from typing import Any
 
 from node.api.messages.audience_language import audience_language
 from node.api.messages.discussion.attachments import describe_version
 from node.api.messages.people import PeopleNames
 from node.councils.visitor_view import CouncilSource
-from node.i18n.languages import Language
 from protocol.council.council import Council
 from protocol.council.federation.reviews import get_review
-from protocol.council.operations.reviews import Answer, Ask, Stay
 from protocol.light_client.reviews import TextReview, compute_question_id
-
-CheckEffect = Ask | Stay | Answer
-CHECK_EFFECTS: Final = frozenset({"ask", "stay", "answer", "stayed", "endorsed"})
-"""The kinds of changes (effects) that concern reviews of one council's texts by another."""
 
 
 def describe_subject(service: CouncilSource, council: Council | None, subject: bytes) -> str:
@@ -34,7 +28,7 @@ def describe_subject(service: CouncilSource, council: Council | None, subject: b
     return language.gettext("the new rules")
 
 
-def describe_question(council: Council, subject: bytes, question: bytes, language: Language) -> str:
+def describe_question(council: Council, subject: bytes, question: bytes) -> str:
     """Return the text of a question that another council asked while reviewing one of this council's adopted texts.
 
     Return `a question` if it is not known.
@@ -44,50 +38,13 @@ def describe_question(council: Council, subject: bytes, question: bytes, languag
     """
     questions = get_review(council.head, subject).questions
     return next(
-        (format_statement(text) for text in questions if compute_question_id(subject, text) == question),
-        language.gettext("a question"),
+        (format_statement(text) for text in questions if compute_question_id(subject, text) == question), "a question"
     )
 
 
 def format_statement(text: str) -> str:
     """Return a text by another council on one line, or `(blank)` if it has no visible characters."""
     return " ".join(text.split()) or "(blank)"
-
-
-def _get_review_names(service: CouncilSource, names: PeopleNames, parent: bytes, subject: bytes) -> tuple[str, str]:
-    return names.council(parent), describe_subject(service, service.councils.get(parent), subject)
-
-
-def describe_review_motion(service: CouncilSource, council: Council, names: PeopleNames, effect: CheckEffect) -> str:
-    """Describe a motion in a review, in which one council examines a text that another has adopted.
-
-    The result starts with a verb: `ask COUNCIL about TEXT: ...`, `have COUNCIL reconsider TEXT: ...` or `answer ...`.
-
-    effect: the change that the motion proposes.
-    """
-    language = names.language
-    match effect:
-        case Ask(parent, subject, text):
-            parent_name, title = _get_review_names(service, names, parent, subject)
-            return language.gettext(
-                "ask %(council)s about %(text)s: “%(question)s”",
-                council=parent_name,
-                text=title,
-                question=format_statement(text),
-            )
-        case Stay(parent, subject, text):
-            parent_name, title = _get_review_names(service, names, parent, subject)
-            return language.gettext(
-                "have %(council)s reconsider %(text)s: “%(why)s”",
-                council=parent_name,
-                text=title,
-                why=format_statement(text),
-            )
-        case Answer(subject, question, text):
-            question_text = describe_question(council, subject, question, language)
-            return language.gettext(
-                "answer “%(question)s” with “%(answer)s”", question=question_text, answer=format_statement(text)
-            )
 
 
 def describe_new_questions(
@@ -130,30 +87,9 @@ def describe_review_effect(
 
     The result is a sentence without its full stop.
 
-    effect: the step as plain data, such as a question, an answer, or a demand to reconsider the text.
+    effect: an entry of the kind `endorsed` or `stayed`.
     """
     language, kind = names.language, effect["kind"]
-    if kind == "ask":
-        parent_name, title = _get_review_names(service, names, effect["parent"], effect["subject"])
-        return language.gettext(
-            "%(council)s has been asked about %(text)s: “%(question)s”",
-            council=parent_name,
-            text=title,
-            question=format_statement(effect["text"]),
-        )
-    if kind == "stay":
-        parent_name, title = _get_review_names(service, names, effect["parent"], effect["subject"])
-        return language.gettext(
-            "%(council)s has to reconsider %(text)s: “%(why)s”",
-            council=parent_name,
-            text=title,
-            why=format_statement(effect["text"]),
-        )
-    if kind == "answer":
-        question = describe_question(council, effect["subject"], effect["question"], language)
-        return language.gettext(
-            "“%(question)s” was answered with “%(answer)s”", question=question, answer=format_statement(effect["text"])
-        )
     if kind == "endorsed":
         title = describe_subject(service, council, effect["version"])
         return language.gettext(

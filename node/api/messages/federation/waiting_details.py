@@ -1,65 +1,64 @@
 """Tell the members of the councils below what follows if they endorse a waiting effect."""
 
-from collections.abc import Iterator, Mapping
-from typing import Any, Final
+from collections.abc import Iterator
+from typing import Final
 
 from node.api.messages.federation.referrals import find_referral
-from node.api.messages.federation.waiting_effects import (
-    AskedEffect,
-    build_sheet,
-    fill_in,
-    find_asked_effect,
-    format_effect_title,
-    get_variant,
-)
-from node.api.messages.motions.rule_changes import describe_rule_changes
-from node.api.messages.people import short_council, short_key
-from node.api.messages.phrases import format_term
+from node.api.messages.federation.sheet_formats import SheetFormats
+from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, fill_in, find_asked_effect
+from node.api.messages.motions.effect_formats import read_charter
+from node.api.messages.motions.effect_lines import list_row_lines
+from node.api.messages.motions.effect_sentences import EffectWording
+from node.api.messages.motions.effect_wording import word_effect
+from node.api.messages.motions.frozen_wording import SHEET_TEXTS, SHEET_TITLES, get_variant, list_sheet_lines
+from node.api.messages.motions.rule_changes import list_new_behaviours
+from node.api.messages.people import PeopleNames
 from node.api.messages.tellers.tellers import describe_handover
 from node.councils.council_service import CouncilService
 from node.councils.visitor_view import VisitorView
 from node.i18n.languages import Language, gettext_noop
 from node.parsing.effect_sheet import EffectSheet, format_sheet
-from protocol.council.charter import UnknownRules, parse_charter
+from protocol.council.charter import Charter
 from protocol.council.council import Council
-from protocol.council.operations.kinds import CharterChange, Rekey, SetShares, TellersChange
-from protocol.council.operations.seats import Believe, Instruct, Join, Mandated
+from protocol.council.operations.kinds import CharterChange, TellersChange
+from protocol.council.operations.seats import Believe
 from protocol.council.voting.ballot import Ballot
-from protocol.errors import Malformed
-from protocol.ids import format_did_key
-from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 _CONSEQUENCES: Final = {
     "admit": gettext_noop("%(name)s votes there like a delegate, but no commune can instruct or recall them."),
-    "remove": gettext_noop("%(name)s stops being a member of %(council)s, and has no say there any more."),
-    "rekey": gettext_noop("Whoever has the new keys acts as %(name)s in %(council)s. The old keys stop working."),
     "charter": gettext_noop("These rules change. In them, “we” and “us” mean %(council)s."),
     "tellers": gettext_noop("The counting computers count the votes of %(council)s and the answers of its communes, and sign its decisions."),
     "erase": gettext_noop("%(council)s approved this text. What is deleted cannot be read again."),
-    "shares": gettext_noop("These members get a new number of shares:"),
     "seat": gettext_noop("%(name)s gets a vote in %(council)s, and is asked about its decisions like the other communes."),
-    "suspend": gettext_noop("%(name)s stays a member, but has no vote and is not asked about decisions."),
-    "restore": gettext_noop("%(name)s has a vote again, and is asked about decisions."),
-    "believe": gettext_noop("What these computers sign counts as decided by %(name)s. Ask people there whether they really chose them."),
     "join": gettext_noop("%(council)s applies for a seat in %(parent)s. What is decided there can then apply to its communes too."),
-    "part": gettext_noop("%(council)s has no say in %(parent)s any more, and what is decided there no longer applies to it."),
     "mandate": gettext_noop("%(name)s votes for %(council)s in %(parent)s, in place of any earlier delegate."),
-    "instruct": gettext_noop("The answer of %(council)s: %(answer)s."),
     "hand-up": gettext_noop("What %(parent)s decides on this subject applies to %(council)s, including its earlier decisions."),
     "take-back": gettext_noop("What %(parent)s decides on this subject no longer applies to %(council)s."),
-    "resume": gettext_noop("The councils that %(council)s belongs to follow its decisions again. Lost decisions stop counting there, unless they are repeated."),
 }  # fmt: skip
-"""Each result of `get_variant` for an effect that can wait -> what it does."""
+"""A variant of a waiting effect -> what it means for the communes, beyond its rows."""
 
 
-def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
-    """Describe what a waiting effect does, in one paragraph for each consequence or changed rule."""
-    sheet = asked.sheet
-    lines = [
-        language.gettext("What the delegates proposed:"),
-        fill_in(_CONSEQUENCES[get_variant(sheet.effect)], sheet, language),
-        *_list_details(sheet, language),
-    ]
+def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
+    """Return the title and rows of a waiting effect, for readers in the member councils."""
+    if asked.source is None:
+        return SheetFormats(asked.sheet, language).word(asked.sheet.council)
+    service, council, id = asked.source
+    return word_effect(service, council, PeopleNames(service, council), asked.sheet.effect, id, elsewhere=True)
+
+
+def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: bool = False) -> str:
+    """Describe what a waiting effect does, in one paragraph for each note or row.
+
+    is_frozen: whether programs read it, as they do whatever is in the terminal's language.
+    """
+    sheet, variant = asked.sheet, get_variant(asked.sheet.effect.data())
+    lines = [language.gettext("What the delegates proposed:")]
+    if (is_frozen or language.is_precise) and variant != "charter":
+        lines.append(fill_in((_CONSEQUENCES | SHEET_TEXTS)[variant], sheet, language))
+        lines += [*list_sheet_lines(sheet, language), *_list_warnings(sheet, language)]
+    else:
+        lines += [fill_in(_CONSEQUENCES[variant], sheet, language)] if variant in _CONSEQUENCES else []
+        lines += [*_list_warnings(sheet, language), *list_row_lines(word_asked_effect(asked, language).rows, language)]
     if asked.is_copy:
         lines.append(
             language.gettext(
@@ -69,57 +68,29 @@ def describe_asked_effect(asked: AskedEffect, language: Language) -> str:
     return "\n\n".join(" ".join(line.split()) for line in lines)
 
 
-def _list_details(sheet: EffectSheet, language: Language) -> Iterator[str]:
+def _list_warnings(sheet: EffectSheet, language: Language) -> Iterator[str]:
     match sheet.effect:
         case CharterChange(charter):
-            yield from _list_charter_changes(sheet, charter, language)
-        case Mandated(since=since, until=until):
-            yield language.gettext("This applies %(time)s.", time=format_term(since, until, language))
-            for name, other in zip(sheet.names, sheet.names[1:], strict=False):
-                yield language.gettext("If %(name)s cannot, %(other)s stands in.", name=name, other=other)
-        case SetShares(shares):
-            for name, (_, number) in zip(sheet.names, shares, strict=False):
-                yield f"{name}: {language.number(number)}"
-        case TellersChange(profile) if profile in TELLER_PROFILES:
-            terms = TELLER_PROFILES[profile]
-            yield language.gettext("Computers that have to sign: %(needed)s of %(all)s.", needed=terms.q, all=terms.n)
+            if (old := read_charter(sheet.before)) and (new := read_charter(charter)):
+                yield from _list_charter_notes(old, new, language)
+        case TellersChange(profile):
             yield from describe_handover(str((sheet.before or {}).get("tellers")), profile, language)
         case Believe():
             wait = gettext_noop(
                 "Even if all other communes agree, this takes the full time for answers, usually a week. That lets %(name)s object if an impostor is using its name."
             )
             yield fill_in(wait, sheet, language)
-        case Rekey(person=person):
-            yield language.gettext("The new key: %(key)s", key=short_key(format_did_key(person)))
-        case Join(parent):
-            # Its name comes from an invitation, which any delegate can write.
-            yield language.gettext("The id of %(council)s: %(id)s", council=sheet.parent, id=short_council(parent))
-        case Instruct(split=[]):
-            yield language.gettext("The delegate chooses one of these answers.")
 
 
-def _list_charter_changes(sheet: EffectSheet, data: Mapping[str, Any], language: Language) -> Iterator[str]:
-    """Yield the changed rules, beginning with those that concern the say of the member councils."""
-    try:
-        old, new = parse_charter(sheet.before), parse_charter(data)
-    except (Malformed, UnknownRules):
-        yield language.gettext(
-            "These rules are invalid, or need a newer version of Folkmoot. Do not agree until you can read them here."
-        )
-        return
+def _list_charter_notes(old: Charter, new: Charter, language: Language) -> Iterator[str]:
+    """Yield what the member councils lose, and what a newer version of the rules changes."""
     if new.endorsement is None:
         yield language.gettext("The communes lose the last word: the delegates decide everything without asking them.")
     elif old.behaviour.delegates_only_propose and not new.behaviour.delegates_only_propose:
         yield language.gettext(
             "The communes are asked only about texts and rules. The delegates decide everything else, including who has a seat."
         )
-    if old.check != new.check and new.check is None:
-        yield language.gettext("No other council reviews the decisions any more.")
-    elif old.check != new.check:
-        yield fill_in(gettext_noop("%(name)s reviews the decisions, and can delay them."), sheet, language)
-    removed = [part for part in ("endorsement", "check") if data.get(part) is None]
-    before = {part: value for part, value in old.data().items() if part not in removed}
-    yield from describe_rule_changes(before, new.data(), sheet.members, language, with_values=True)
+    yield from map(language.gettext, list_new_behaviours(old.rules, new.rules))
 
 
 def word_question(
@@ -137,5 +108,6 @@ def word_question(
         asked = None if referral is None else AskedEffect(build_sheet(view, council, referral.effect))
     if asked is None:
         return None
-    text = describe_asked_effect(AskedEffect(asked.sheet), view.language)
-    return format_effect_title(asked.sheet, view.language), f"{text}\n\n{format_sheet(asked.sheet)}"
+    text = describe_asked_effect(AskedEffect(asked.sheet), view.language, is_frozen=True)
+    title = fill_in(SHEET_TITLES[get_variant(asked.sheet.effect.data())], asked.sheet, view.language)
+    return title, f"{text}\n\n{format_sheet(asked.sheet)}"

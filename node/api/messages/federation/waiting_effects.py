@@ -1,10 +1,10 @@
 """Name the effects that wait for member councils. The words come from the signed effect, never from a ballot's title.
 
-Members of several councils read them, so they name the deciding council instead of saying "we".
+Members of several councils read them, so they name the deciding council.
 """
 
 from collections.abc import Mapping
-from typing import Any, Final, NamedTuple
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -14,10 +14,12 @@ from node.api.messages.discussion.attachments import attachment_text, format_ver
 from node.api.messages.federation.answer_title import find_answered_question, has_standard_words
 from node.api.messages.federation.instructed_answers import describe_instructed_answer
 from node.api.messages.federation.referrals import find_referral
+from node.api.messages.federation.sheet_formats import SheetFormats
+from node.api.messages.motions.frozen_wording import SHEET_TITLES, get_variant
 from node.api.messages.people import PeopleNames
 from node.api.messages.phrases import format_one_line
 from node.councils.visitor_view import CouncilSource
-from node.i18n.languages import Language, gettext_noop
+from node.i18n.languages import Language
 from node.parsing.effect_sheet import EffectSheet, read_sheet
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
@@ -32,54 +34,23 @@ from protocol.council.operations.kinds import (
     SetShares,
     TellersChange,
 )
-from protocol.council.operations.seats import Believe, HandUp, Instruct, Mandated, SeatChild, Suspend
+from protocol.council.operations.seats import Believe, Instruct, Mandated, SeatChild, Suspend
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed
 from protocol.ids import parse_operation_id
 from protocol.light_client.instruction import apply_instruction
-
-_TITLES: Final = {
-    "admit": gettext_noop("Give %(name)s a personal vote in %(council)s"),
-    "remove": gettext_noop("Remove %(name)s from %(council)s"),
-    "rekey": gettext_noop("Give %(name)s new keys in %(council)s"),
-    "charter": gettext_noop("New rules for %(council)s"),
-    "tellers": gettext_noop("Let %(names)s do the counting for %(council)s"),
-    "erase": gettext_noop("Delete “%(name)s”, or a part of it, in %(council)s"),
-    "shares": gettext_noop("Change the shares of the votes in %(council)s"),
-    "seat": gettext_noop("Let %(name)s join %(council)s"),
-    "suspend": gettext_noop("Stop %(name)s from voting in %(council)s for now"),
-    "restore": gettext_noop("Let %(name)s vote in %(council)s again"),
-    "believe": gettext_noop("Accept the new counting computers of %(name)s in %(council)s"),
-    "join": gettext_noop("Let %(council)s join %(parent)s"),
-    "part": gettext_noop("Let %(council)s leave %(parent)s"),
-    "mandate": gettext_noop("Let %(name)s represent %(council)s in %(parent)s"),
-    "instruct": gettext_noop("Decide how %(council)s votes on “%(name)s” in %(parent)s"),
-    "hand-up": gettext_noop("Let %(parent)s decide “%(matter)s” for %(council)s"),
-    "take-back": gettext_noop("Let %(council)s take “%(matter)s” back from %(parent)s"),
-    "resume": gettext_noop("Let %(council)s go on without its lost decisions"),
-}
-"""Each result of `get_variant` for an effect that can wait -> its title."""
 
 
 class AskedEffect(NamedTuple):
     """The effect that a ballot asks about.
 
     is_copy: whether the sheet came with the ballot, so that this node has checked only its effect.
+    source: the deciding council and its motion or certificate, if its log can say more than the sheet.
     """
 
     sheet: EffectSheet
     is_copy: bool = False
-
-
-def get_variant(effect: Effect) -> str:
-    """Return an effect's kind, or `restore` or `take-back` if it does the opposite of what its kind says."""
-    match effect:
-        case Suspend(suspended=False):
-            return "restore"
-        case HandUp(handed=False):
-            return "take-back"
-        case _:
-            return str(effect.data()["kind"])
+    source: tuple[CouncilSource, Council, bytes | None] | None = None
 
 
 def fill_in(template: str, sheet: EffectSheet, language: Language) -> str:
@@ -99,7 +70,9 @@ def fill_in(template: str, sheet: EffectSheet, language: Language) -> str:
 
 def format_effect_title(sheet: EffectSheet, language: Language) -> str:
     """Return the title of a waiting effect, such as `Let Hill join Valley`."""
-    return fill_in(_TITLES[get_variant(sheet.effect)], sheet, language)
+    if language.is_precise:
+        return fill_in(SHEET_TITLES[get_variant(sheet.effect.data())], sheet, language)
+    return SheetFormats(sheet, language).word_title(sheet.council)
 
 
 def quote_effect(service: CouncilSource, council: Council, effect: Mapping[str, Any]) -> str:
@@ -151,7 +124,7 @@ def find_asked_effect(service: CouncilSource, council: Council, ballot: Ballot) 
     referral = find_referral(council, ballot.body.endorses, ballot.epoch)
     if referral is None:
         return None
-    own = AskedEffect(build_sheet(service, council, referral.effect))
+    own = build_asked_effect(service, council, referral.effect, referral.reason)
     if (
         ballot.opener is None
         and isinstance(own.sheet.effect, Instruct)
@@ -165,13 +138,24 @@ def _read_copy(service: CouncilSource, council: Council, ballot: Ballot) -> Aske
     """Return the sheet that is attached to a ballot, or None."""
     text = attachment_text(service, council, ballot.id, ballot.body.text)
     sheet = read_sheet(text or "", ballot.body.endorses)
-    return AskedEffect(sheet, is_copy=True) if sheet is not None and get_variant(sheet.effect) in _TITLES else None
+    return (
+        AskedEffect(sheet, is_copy=True)
+        if sheet is not None and get_variant(sheet.effect.data()) in SHEET_TITLES
+        else None
+    )
 
 
 def _find_parent_ballot(service: CouncilSource, effect: Instruct) -> tuple[Council, Ballot] | None:
     parent = service.councils.get(effect.parent)
     ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
     return None if parent is None or ballot is None else (parent, ballot)
+
+
+def build_asked_effect(
+    service: CouncilSource, council: Council, data: Mapping[str, Any], id: bytes | None = None
+) -> AskedEffect:
+    """Return one of a council's effects as its member councils are asked about it. id: its motion or certificate."""
+    return AskedEffect(build_sheet(service, council, data), source=(service, council, id))
 
 
 def build_sheet(service: CouncilSource, council: Council, data: Mapping[str, Any]) -> EffectSheet:

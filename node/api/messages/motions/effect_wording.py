@@ -59,6 +59,13 @@ def word_entry(
     return None if effect is None else word_effect(service, council, names, effect, entry.get("reason"))
 
 
+def word_entry_line(service: CouncilSource, council: Council, names: PeopleNames, entry: Mapping[str, Any]) -> str:
+    """Return the line for an entry that applied an effect, even if its motion was lost."""
+    if (effect := read_entry_effect(council, entry)) is not None:
+        return word_line(service, council, names, effect, entry.get("reason"))
+    return CouncilFormats(service, council, names, {**entry, "ballot": entry.get("decided")}, None).word_title()
+
+
 def read_entry_effect(council: Council, entry: Mapping[str, Any]) -> Mapping[str, Any] | None:
     """Return the effect that an entry applied or referred, or None. That of an election names its winners."""
     match entry["kind"]:

@@ -9,7 +9,8 @@ from itertools import takewhile
 from typing import Any, Final
 
 from node.api.messages.effects import describe_effect
-from node.api.messages.motions.charter_diff import describe_charter_changes
+from node.api.messages.motions.effect_lines import join_new_sentences
+from node.api.messages.motions.effect_wording import word_entry
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs
 from node.councils.history_index import fold_epochs
@@ -18,7 +19,6 @@ from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch_entry import EpochEntry
-from protocol.council.operations.kinds import CharterChange, Move
 from protocol.ids import Membership
 
 OWN_ACTS: Final = frozenset(
@@ -41,15 +41,14 @@ def describe_lone_decisions(service: CouncilSource, parent: Council) -> list[str
 
 
 def _describe_entry(service: CouncilSource, parent: Council, names: PeopleNames, entry: EpochEntry) -> str:
-    if entry["kind"] != "charter":
+    wording, language = word_entry(service, parent, names, entry), names.language
+    if wording is None or (language.is_precise and entry["kind"] != "charter"):
         return describe_effect(service, parent, names, entry)
-    # The usual sentence speaks of "our rules", which readers would take for those of their commune.
-    words = names.language.gettext("the rules of %(council)s were changed", council=names.council(parent.id))
-    motion = parent.motions.get(entry["reason"])
-    if motion is None or not isinstance(motion.body, Move) or not isinstance(motion.body.effect, CharterChange):
-        return words
-    before = parent.charters[parent.settled[motion.id][0] - 1].data()
-    return f"{words} ({describe_charter_changes(names, before, motion.body.effect.charter)})"
+    if entry["kind"] != "charter":
+        return wording.title
+    # The title speaks of "we", which readers would take for their commune.
+    words = language.gettext("the rules of %(council)s were changed", council=names.council(parent.id))
+    return f"{words} ({join_new_sentences(wording.rows, language)})"
 
 
 def _add_notable_epoch(numbers: list[int], parent: Council, link: BranchEpoch) -> None:

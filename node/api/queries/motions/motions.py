@@ -6,6 +6,7 @@ from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.effects import describe_effect, find_unendorsed_subject
 from node.api.messages.federation.referrals import Referral, find_entry_referral, needs_endorsement
 from node.api.messages.json_data import effect_data
+from node.api.messages.motions.effect_wording import word_effect
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.comments import list_comments
@@ -79,6 +80,7 @@ def build_motion_answer(
         threshold_text = "more than usual, since some agreed without knowing of a competing decision"
     elif counts_all:
         threshold_text = f"{threshold_text if needed == threshold.needed(total) else 'more than 1/2'} of all members, including those who are away"
+    wording = word_effect(service, council, names, effect, fact.id)
     answer = MotionAnswer(
         motion=format_operation_id(fact.id),
         council=format_operation_id(council.id),
@@ -87,6 +89,8 @@ def build_motion_answer(
             service, council, names, effect, None if prior_epoch is None else council.charters[prior_epoch]
         ),
         effect=effect_data(effect.data()),
+        effect_title=wording.title,
+        effect_rows=wording.rows,
         mover=names.person(fact.membership),
         time=fact.time,
         reason=attachment_text(service, council, fact.id, body.reason),

@@ -14,6 +14,7 @@ from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run, is_dry_run
+from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, print_lines, short_id
 from node.client import Client
 from node.client.invitations import count_newer_versions, create_seat_invitation, list_contact_nodes
@@ -99,7 +100,8 @@ def pick_submitted_applications(signer: Signer, queries: Sequence[str]) -> list[
         arrived = find_by_name(answer.arrived, query, lambda entry: [entry.name], lambda entry: [entry.council])
         submitted = find_by_name(answer.applications, query, lambda entry: [entry.name], lambda entry: [entry.council])
         picked.append(arrived[0] if len(arrived) == 1 and not submitted else pick_application(answer, query))
-    signer.show_summary(*({"Agree to": f"give {one.name} ({short_id(one.council)}) a seat"} for one in picked))
+    names = [f"{one.name} ({short_id(one.council)})" for one in picked]
+    signer.show_summary(*({"Agree to": format_title("seat", name=name, council=signer.council.name)} for name in names))
 
     by_council = {one.council: one for one in picked}
     return [

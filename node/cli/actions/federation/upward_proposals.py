@@ -5,6 +5,7 @@ from node.api.schemas.seats import SeatsAnswer
 from node.api.schemas.upward_proposals import UpwardPlanAnswer, UpwardProposalAnswer
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import indent, one_line, print_notes
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, read_original, take_up
@@ -49,7 +50,7 @@ def send_up(signer: Signer, plan: UpwardPlanAnswer) -> None:
         words = f"'{title}' has already been taken up to {parent}."
     elif plan.is_delegate:
         delegate, original = unlock_signer(signer.caller, status.parent), read_original(signer, plan)
-        delegate.show_summary({"Agree to": f"adopt '{title}'"})
+        delegate.show_summary({"Agree to": format_title("adopt", title=title)})
         print_notes([indent(original[1].decode(errors="replace"))])
         copy = take_up(delegate, plan, original)
         words = f"You took '{title}' up to {parent}, word for word, and agreed to it there."

@@ -17,7 +17,7 @@ from node.cli.actions.members.consequences import warn_of_handover
 from node.cli.actions.signing import Signer, is_node_stopped, unlock_signer
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
 from node.cli.terminal.common_options import reason_option
-from node.cli.terminal.consent import get_consent
+from node.cli.terminal.consent import ShownEffect, Summary, get_consent
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
 from node.cli.terminal.dry_run import get_plan, skip_in_dry_run
 from node.cli.terminal.formatting import (
@@ -196,11 +196,12 @@ def cast(
     return print_wrapped(clean_text(" ".join(state.more)))
 
 
-def _describe_terms(answer: BallotAnswer) -> dict[str, str]:
+def _describe_terms(answer: BallotAnswer) -> Summary:
     """Return the rows of the summary about how a vote is counted and what it does, unless it is a plain question."""
     question = answer.question
     is_plain = question.rule == "majority-simple/1" and not question.settings
-    rows = {"Counted": "" if is_plain else "; ".join(question.terms), "Effect": answer.effect_words}
+    effect = ShownEffect(answer.effect_title, answer.effect_rows) if answer.effect_title else answer.effect_words or ""
+    rows: Summary = {"Counted": "" if is_plain else "; ".join(question.terms), "Effect": effect}
     return {label: text for label, text in rows.items() if text}
 
 

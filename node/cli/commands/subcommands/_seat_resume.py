@@ -12,6 +12,7 @@ from node.cli.terminal.common_options import moves_in_council
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
+from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.selection import council_argument
 from node.errors import Refused
@@ -53,7 +54,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
         )
         raise Refused("seat-split", " ".join([*repair.splits, repair.obstacle]) + advice)
     if after is not None:
-        signer.show_summary({"Agree to": f"resume after the epoch {after}"})
+        signer.show_summary({"Agree to": format_title("resume"), "After": f"the epoch {after}"})
     if any(step.to_sign for step in repair.steps) and not caller.as_json:
         lines = [*repair.splits, *(f"Lost: {line}." for line in repair.lost)]
         if repair.lost:

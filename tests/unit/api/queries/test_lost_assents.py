@@ -194,7 +194,7 @@ async def test_two_charter_changes_while_the_teller_is_offline_both_apply(hall: 
     motion = world.move(ADA, effect)
     await hall.give()
     (turn,) = list_inbox_items(hall.service, hall.council, membership(hall, BEN))
-    assert (turn.id, turn.words.startswith("change our rules: name")) == (format_operation_id(motion), True)
+    assert (turn.id, turn.words.startswith("change our rules: Our name")) == (format_operation_id(motion), True)
     for person in people[1:]:
         world.assent(person, motion)
     hall.awake = [world.teller]

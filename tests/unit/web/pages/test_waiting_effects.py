@@ -66,24 +66,24 @@ def test_every_kind_of_effect_that_can_wait_has_words(valley, tmp_path):
     keys = {"person": ID, "device": ID, "grant": 2 * ID, "possession": 2 * ID, "replaces": ID}
     tellers = valley.world.said[0].operation.body["tellers"]
     examples = {
-        "a personal vote in Valley": {"kind": "admit", "request": ID},
+        "votes there like a delegate": {"kind": "admit", "request": ID},
         "Remove Quay from Valley": {"kind": "remove", "membership": quay},
-        "Give Quay new keys": {"kind": "rekey", "membership": quay, **keys},
-        "Our name: “Dale”. Before: “Valley”.": change_charter(valley, name="Dale"),
-        "have to sign: 1 of 1": {"kind": "tellers", "profile": head.profile, "tellers": tellers, "replaces": ID},
-        "or a part of it, in Valley": {"kind": "erase", "operation": version, "attachment": 1},
+        "Give Quay new recovery words": {"kind": "rekey", "membership": quay, **keys},
+        "Before: Our name is “Valley”.\n\nAfter: Our name is “Dale”.": change_charter(valley, name="Dale"),
+        "One computer counts": {"kind": "tellers", "profile": head.profile, "tellers": tellers, "replaces": ID},
+        "In Valley: Delete what someone wrote in": {"kind": "erase", "operation": version, "attachment": 1},
         "Quay: 7": {"kind": "shares", "shares": [[quay, 7]]},
         "Let Quay join Valley": {"kind": "seat", "application": quay},
-        "Stop Quay from voting": suspend(valley),
-        "Let Quay vote in Valley again": {**suspend(valley), "suspended": False},
+        "Suspend the right of Quay": suspend(valley),
+        "Restore the right of Quay": {**suspend(valley), "suspended": False},
         "new counting computers of Quay": {"kind": "believe", "seat": quay, "epoch": ID},
-        "Let Valley join Lake": {"kind": "join", "parent": lake.id},
-        "Let Valley go on without its lost decisions": {"kind": "resume", "after": ID},
-        "Let Valley leave Lake": {"kind": "part", "parent": lake.id},
-        "represent Valley in Lake": build_mandate(valley.world, lake.world, valley.people[0]),
-        "The answer of Valley: no.": {"kind": "instruct", "parent": lake.id, "ballot": ID, "split": [[1, 1, "no"]]},
+        "In Valley: Join Lake": {"kind": "join", "parent": lake.id},
+        "In Valley: Go on without our lost decisions": {"kind": "resume", "after": ID},
+        "In Valley: Leave Lake": {"kind": "part", "parent": lake.id},
+        "our delegate in Lake": build_mandate(valley.world, lake.world, valley.people[0]),
+        "In Valley: Answer “No”": {"kind": "instruct", "parent": lake.id, "ballot": ID, "split": [[1, 1, "no"]]},
         "Let Lake decide “roads”": {"kind": "hand-up", "parent": lake.id, "matter": "roads", "handed": True},
-        "take “roads” back from Lake": {"kind": "hand-up", "parent": lake.id, "matter": "roads", "handed": False},
+        "Take “roads” back from Lake": {"kind": "hand-up", "parent": lake.id, "matter": "roads", "handed": False},
     }
     covered = {effect["kind"] for effect in examples.values()}
     for kind in get_args(Effect):
@@ -101,8 +101,8 @@ def test_a_charter_shows_what_the_communes_would_lose(valley, tmp_path):
         "The delegates decide everything else": {
             "rules": [one.replace("folkmoot/7", "folkmoot/6") for one in charter["rules"]]
         },
-        "at least 3 in 4. Before: more than 1 in 2.": {"endorsement": {"threshold": ["at_least", 3, 4], "notice": 0}},
-        "durations.grace. New: 77.": {"durations": {**charter["durations"], "grace": 77}},
+        "After: A decision takes three quarters": {"endorsement": {"threshold": ["at_least", 3, 4], "notice": 0}},
+        "wait 1 minute and 17 seconds": {"durations": {**charter["durations"], "grace": 77}},
         "These rules are invalid": {"size": "large", "check": {"council": "?"}},
         "need a newer version": {"rules": ["folkmoot/99"]},
     }
@@ -139,7 +139,7 @@ async def test_both_councils_follow_an_effect_whatever_its_ballot_is_called(
             *((delegate, top + path) for path in ("", f"/question/{id}", f"/question/{motion}", "/decided")),
         ):
             page = await hall.page(who, path)
-            assert "Stop Quay from voting in Valley for now" in page, path
+            assert "Suspend the right of Quay to vote" in page, path
             assert "Do you endorse it?" not in page, path
         assert "This is about Quay, so the other councils decide." in await hall.page(member, f"/question/{id}")
         assert "once enough of our member councils agree" in await hall.page(delegate, f"{top}/m/{motion}")
@@ -154,7 +154,7 @@ async def test_both_councils_follow_an_effect_whatever_its_ballot_is_called(
         for path in (f"/question/{id}", "/decided"):
             assert below in await hall.page(member, path)
         for path in (f"/m/{motion}", "/decided"):
-            assert ("Quay cannot vote here for now" in await hall.page(delegate, top + path)) == (answer == "yes")
+            assert ("Decided: Suspend the right of Quay" in await hall.page(delegate, top + path)) == (answer == "yes")
 
 
 def test_each_motion_keeps_its_own_outcome(valley, tmp_path):

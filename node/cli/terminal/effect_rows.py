@@ -1,0 +1,44 @@
+"""Show an effect's rows at a terminal, as a difference."""
+
+import sys
+from collections.abc import Iterable, Iterator
+
+import click
+
+from node.api.schemas.effects import EffectRow
+from node.cli.terminal.formatting import clean_text, reveal_text, style_text, terminal_width
+from node.i18n.english import TERMINAL_LANGUAGE
+from node.support.text_width import wrap_text
+
+_COLOURS = {"- ": "red", "+ ": "green"}
+
+
+def list_marked_lines(rows: Iterable[EffectRow]) -> Iterator[tuple[str, str]]:
+    """Yield each line with its mark: `- ` for what goes, `+ ` for what comes, or none."""
+    section = ""
+    for row in rows:
+        if row.sort != "rule" and not row.before:
+            yield "", f"{row.label}: {row.after}" if row.label else row.after
+            continue
+        if row.label and (row.sort != "rule" or row.label != section):
+            yield "", f"In {row.label}" if row.sort == "rule" else row.label
+        section = row.label
+        yield from ((mark, text) for mark, text in (("- ", row.before), ("+ ", row.after)) if text)
+
+
+def print_rows(rows: Iterable[EffectRow], *, err: bool = False) -> None:
+    """Print rows below their title. Long lines are wrapped and indented further, so that none can pose as a row."""
+    stream = sys.stderr if err else sys.stdout
+    for mark, text in list_marked_lines(rows):
+        for line in wrap_text(f"  {mark}{clean_text(reveal_text(text))}", terminal_width(stream), "    "):
+            click.echo(style_text(line, stream, fg=_COLOURS[mark]) if mark else line, err=err)
+
+
+def format_title(kind: str, **values: object) -> str:
+    """Return the table's title for an effect that the node cannot word, such as that of a text that is not sent yet."""
+    from node.api.messages.motions.charter_sentences import quote_words
+    from node.api.messages.motions.effect_sentences import word_title
+
+    if "title" in values:
+        values["title"] = quote_words(str(values["title"]), TERMINAL_LANGUAGE)
+    return word_title(kind, lambda name: str(values[name]), TERMINAL_LANGUAGE)
