@@ -6,6 +6,7 @@ from typing import Any, ClassVar
 from node.api.messages.motions.objections import list_objections
 from node.api.queries import councils
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.overtaken_rules import find_overtaken_change
 from node.api.queries.motions.twins import group_twins
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.epoch.record import Motion
@@ -261,10 +262,11 @@ class MotionsFeature(Feature):
             ):
                 continue  # the pages ask once about twins, and not about motions that are superseded or have no support
             concerned = getattr(motion.effect, "membership", None)
+            overtaken = find_overtaken_change(council, motion.id)
             answered = self._list_answered(
                 c,
                 here,
-                group_twins(council).list_group(motion.id),
+                [*group_twins(council).list_group(motion.id), *(overtaken.motions if overtaken else ())],
                 count.done | self._list_voters(c, motion.effect.data(), motion.id),
             )
             what = f"a motion ({type(motion.effect).__name__.lower()})"

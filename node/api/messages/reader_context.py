@@ -20,7 +20,7 @@ ACTION_LABELS: Final = {
     "ask-councils": gettext_noop("Ask the communes"),
     "change-vote": gettext_noop("Change my vote"),
     "change-text": gettext_noop("Change the text"),
-    "disagree": gettext_noop("Not as it stands"),
+    "disagree": gettext_noop("I disagree"),
     "invite": gettext_noop("Invite someone"),
     "keep-folded": gettext_noop("Keep it hidden"),
     "look": gettext_noop("Have a look"),

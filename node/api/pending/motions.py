@@ -21,11 +21,13 @@ from node.api.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.api.pending.overtaken_rules import STILL_AGREE
 from node.api.queries.ballots.already_voted import PriorVotes
 from node.api.queries.federation.parent_membership import find_prior_join_motion, get_shared_page
 from node.api.queries.federation.seat_repair import find_repair
 from node.api.queries.members.margin import find_return, list_outdated_signers
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.overtaken_rules import find_overtaken_change, list_supporters
 from node.api.queries.motions.twins import group_twins, list_own_assents
 from node.i18n.languages import gettext_noop
 from protocol.council.epoch.motions import MotionCount
@@ -67,6 +69,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if ids[0] not in shared:
             signed = [counts[id] for id in ids if id in counts and not groups.is_variant(id)]
             subjects = [twin for id in ids for twin in groups.list_group(id)]
+            if (overtaken := find_overtaken_change(council, motion.id)) is not None:
+                subjects += overtaken.motions
             shared[ids[0]] = _Alike(
                 min(signed or [counts[motion.id]], key=_get_remaining_assents),
                 NO_MEMBERS.union(*(counts[id].yes for id in ids if id in counts and groups.is_variant(id))),
@@ -148,6 +152,10 @@ def _build_item(
             if concerned in alike.objectors:
                 notices = []
         notices.append(ActionRequest("returned", outdated, returned_at, concerned))
+    if (overtaken := find_overtaken_change(council, motion.id)) is not None and not too_few:
+        again = awaited & list_supporters(snapshot.service, council, overtaken)
+        author = council.membership_of(overtaken.motions[0])
+        notices.append(ActionRequest(kind, again, motion.time, author, description, says=STILL_AGREE))
     return PendingItem(
         format_operation_id(motion.id),
         (

@@ -8,10 +8,8 @@ from typing import Final, Literal, NamedTuple, cast
 
 from node import hooks
 from node.api.messages.discussion.attachments import attachment_text, proposal_title, title_text
-from node.api.messages.motions.motion_details import format_motion_question
-from node.api.messages.motions.motions import describe_motion
+from node.api.messages.motions.effect_wording import word_line
 from node.api.messages.people import PeopleNames
-from node.api.messages.reader_context import capitalize
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.cache import cached_by_subject
 from node.api.queries.discussion.proposal_status import ProposalStatuses
@@ -287,9 +285,7 @@ def find_topic_title(service: CouncilSource, council: Council, names: PeopleName
         effect = getattr(council.motions[id].body, "effect", None)
         if effect is None:
             return None
-        return format_motion_question(council, names, effect, language) or capitalize(
-            describe_motion(service, council, names, effect), language
-        )
+        return word_line(service, council, names, effect, id)
     applicant = council.pending().requests.get(id)
     if applicant is not None or id in council.head.members:
         name = names.applicant(id, applicant[2].person) if applicant else names.own_name(id)

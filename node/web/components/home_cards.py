@@ -9,7 +9,9 @@ from typing import Final, NamedTuple
 from node import hooks
 from node.api.messages import status
 from node.api.messages.reader_context import StatusText
+from node.api.pending.overtaken_rules import STILL_AGREE
 from node.api.queries.ballots import ballots
+from node.api.queries.motions.overtaken_rules import find_overtaken_change
 from node.api.schemas.pending import TurnAnswer
 from node.errors import Refused
 from node.hooks import AnswerForm
@@ -17,6 +19,7 @@ from node.web.components.ballots import answer_forms
 from node.web.components.federation.question_card import build_question_card
 from node.web.components.pending_items import describe_pending, get_answer_path, get_due_time, get_item_key
 from node.web.delegate_roles import is_group_visit
+from node.web.effect_views import EffectView, view_briefly, view_decision
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.errors import Malformed
@@ -35,6 +38,7 @@ _READ_KINDS: Final = (
     "carried",
     "join",
     "motion",
+    "rules-carried",
     "instruct",
     "endorse",
     "question",
@@ -61,6 +65,7 @@ class HomeCard(NamedTuple):
     form: the card's buttons; None if the item is answered on its own page, `address`.
     answered: whether the reader has answered it since they opened the page.
     is_read_first: whether the link to its page is labelled "Read and answer".
+    effect: the first rows of what its motion or vote would change.
     """
 
     item: str
@@ -73,6 +78,7 @@ class HomeCard(NamedTuple):
     answered: bool = False
     is_vote: bool = False
     is_read_first: bool = False
+    effect: EffectView | None = None
 
     @property
     def place(self) -> str:
@@ -134,7 +140,14 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     """
     reader = get_reader(item_visit)
     state = _describe_extended_vote(item_visit, item) or describe_pending(item_visit, item, reader)
-    text = state.words
+    text, effect, question = state.words, _view_effect(item_visit, item) if has_form else None, None
+    if effect is not None and item.who is not None and item.kind in ("motion", "rules-carried"):
+        question, text = effect.question, reader.language.gettext("By %(name)s", name=item.who.name)
+        if item.says == STILL_AGREE:
+            question = reader.language.gettext("Do you still agree?")
+            text = reader.language.gettext(
+                "%(name)s’s change is the same, but another was decided first.", name=item.who.name
+            )
     if item_visit is not visit:
         own_name = " ".join(visit.council.charter.name.split())
         prefix = (
@@ -146,7 +159,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     form = _build_form(visit, item.id, item) if has_form and item_visit is visit else None
     if form is not None:
         text = form.what.get("headline") or text
-    title = _choose_title(item, form)
+    title = question or _choose_title(item, form)
     return HomeCard(
         item=item.id,
         key=get_item_key(item),
@@ -157,7 +170,15 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
         form=form,
         is_vote=item.kind in _VOTES,
         is_read_first=item.kind in _READ_KINDS,
+        effect=effect,
     )
+
+
+def _view_effect(visit: Visit, item: TurnAnswer) -> EffectView | None:
+    if item.kind == "rules-carried":
+        change = find_overtaken_change(visit.council, parse_operation_id(item.id))
+        return view_briefly(visit, change.merged.data()) if change and change.merged else None
+    return view_decision(visit, item.id, is_brief=True) if item.kind in ("motion", *_VOTES) else None
 
 
 def _choose_title(item: TurnAnswer, form: AnswerForm | None) -> str | None:

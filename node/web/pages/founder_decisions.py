@@ -3,11 +3,15 @@
 from litestar import Response, get
 from litestar.params import FromPath
 
-from node.api.queries.federation.founder_decisions import describe_lone_decisions
+from node.api.messages.motions.effect_wording import read_entry_effect
+from node.api.queries.federation.founder_decisions import describe_lone_decisions, list_lone_decisions
 from node.api.queries.federation.seats import find_seat
 from node.web.components.tellers.tellers import list_leaving_warnings
+from node.web.effect_views import EffectView, view_elsewhere
 from node.web.rendering import render_page
-from node.web.visits import AccessDenied, VisitDependency
+from node.web.visits import AccessDenied, Visit, VisitDependency
+from protocol.council.council import Council
+from protocol.council.epoch_entry import EpochEntry
 from protocol.ids import parse_operation_id
 
 
@@ -24,9 +28,17 @@ def show_founder_decisions(visit: VisitDependency, parent: FromPath[str]) -> Res
         "now",
         parent=parent,
         parent_name=visit.names.council(above.id),
-        decisions=decisions,
+        decisions=[
+            _view_entry(visit, above, entry) or words
+            for entry, words in zip(list_lone_decisions(above), decisions, strict=True)
+        ],
         left_behind=list_leaving_warnings(visit, above.id),
     )
+
+
+def _view_entry(visit: Visit, parent: Council, entry: EpochEntry) -> EffectView | None:
+    effect = read_entry_effect(parent, entry)
+    return None if effect is None else view_elsewhere(visit, parent, effect, entry.get("reason"))
 
 
 ROUTES = [show_founder_decisions]

@@ -7,7 +7,8 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, JSONBody
 
-from node.api.messages.motions.motion_details import format_motion_question
+from node.api.messages.motions.effect_sentences import format_question
+from node.api.messages.motions.effect_wording import word_line
 from node.api.messages.status import describe_progress
 from node.api.queries.federation.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
 from node.api.queries.federation.matters import (
@@ -176,7 +177,7 @@ def _build_request_row(visit: Visit, motion: Motion) -> _RequestRow:
         if count.met
         else describe_progress(count, language)
     )
-    title = format_motion_question(visit.council, visit.names, motion.effect, language) or ""
+    title = format_question(word_line(visit.service, visit.council, visit.names, motion.effect), language)
     return _RequestRow(title, progress, f"{visit.path}/m/{format_operation_id(motion.id)}")
 
 

@@ -10,6 +10,7 @@ from litestar.params import FromPath
 
 from node.api.messages.discussion.attachments import signed_at
 from node.api.messages.members.contact_details import find_contact_details
+from node.api.messages.motions.effect_wording import word_effect
 from node.api.messages.motions.motion_details import list_motion_consequences, preview_assent_count
 from node.api.messages.phrases import format_task
 from node.api.queries import councils
@@ -69,6 +70,11 @@ def show_member(visit: VisitDependency, member: FromPath[str]) -> Response[str]:
         needed=count.needed,
         of=count.of,
         happens=[
+            *(
+                row.after
+                for row in word_effect(visit.service, visit.council, visit.names, effect).rows
+                if not row.label
+            ),
             *list_motion_consequences(visit.council, visit.names, effect, reader.language),
             *list_side_effects(visit, effect),
         ],

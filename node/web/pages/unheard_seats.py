@@ -17,6 +17,7 @@ from node.api.queries.federation.unheard_seats import (
     list_unbelieving_parents,
 )
 from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
+from node.web.effect_views import EffectView, view_effect
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.operations.seats import Believe
@@ -32,6 +33,7 @@ class _Claim(NamedTuple):
     """
 
     code: str
+    shown: EffectView
     proposal: SeatProposal | None
     can_propose: bool
     needs_endorsement: bool
@@ -80,6 +82,7 @@ def _build_claim(visit: Visit, effect: Believe) -> _Claim:
     can_move = effect.seat != visit.me and visit.council.head.members[visit.me].has_vote
     return _Claim(
         code=format_epoch_code(effect.epoch),
+        shown=view_effect(visit, effect.data()),
         proposal=plan_seat_proposal(visit, assess_federation(visit.service, visit.council, visit.me), effect),
         can_propose=can_move,
         needs_endorsement=needs_endorsement(visit.council, effect),

@@ -8,8 +8,6 @@ from pathlib import Path
 
 import pytest
 
-from node.api.messages.motions.signed_terms import list_terms
-from node.api.messages.people import PeopleNames
 from protocol.codec import encode
 from protocol.ids import digest, format_operation_id
 from tests.attacks.councils import new_tellers
@@ -29,7 +27,7 @@ import { DECIDING } from "./second_opinion/saved_operations.js";
 console.log(...JSON.parse(process.argv[1]).filter((kind) => isDeciding(kind) && !(RECEIPTS.has(kind) && DECIDING.has(kind))));
 """
 DAY = 86_400_000
-SHOWN = re.compile(r'<h1.*?</h1>|<p class="small terms".*?</p>|<li dir="auto">.*?</li>')
+SHOWN = re.compile(r'<h1.*?</h1>|<p class="(?:rule|spot|fine"><b>).*?</p>|<div class="said doc".*?</div>')
 UNVARIED = {"replaces", "after", "grant", "possession", "proposal", "answer.subject", "question", "shares"}
 """Fields for which only one value has an effect, given the others. The last two need a review, or a council with shares."""
 
@@ -128,14 +126,10 @@ async def test_motions_that_differ_in_any_field_are_asked_in_different_words(tmp
         motions[key] = world.move(valley.people[number % 2], effect, tuple(needs))
     async with open_pages(tmp_path, world) as pages:
         await pages.node.service.submit([wire(one) for parent in parents for one in parent.world.said])
-        council = pages.node.service.get_council(valley.id)
-        words, names = {}, PeopleNames(pages.node.service, council)
+        words = {}
         for key, id in motions.items():
             page = await pages.page(valley.people[3], f"/m/{format_operation_id(id)}")
-            # Some of these could not take effect, so their pages have no button with small print.
-            words[key] = SHOWN.findall(page) + (
-                [] if 'data-act="agree' in page else list_terms(council, names, effects[key])
-            )
+            words[key] = SHOWN.findall(page)
     assert [name for name, one, other in cases if words[encode(one)] == words[encode(other)]] == []
 
 

@@ -1,24 +1,8 @@
 """Describe motions that let a parent council decide on a subject (matter), or take the subject back."""
 
-from node.api.messages.phrases import format_one_line
 from node.i18n.languages import Language, gettext_noop
 from protocol.council.council import Council
 from protocol.council.operations.seats import HandUp
-
-
-def format_matter_question(council: Council, parent: str, effect: HandUp, language: Language) -> str:
-    """Phrase a motion to delegate a subject as a question: `Should we let Valley decide on “roads” for us?`
-
-    parent: the name of the parent council.
-    effect: the proposed change, which delegates the subject, takes it back, or confirms that it is not delegated.
-    """
-    if effect.handed:
-        template = gettext_noop("Should we let %(council)s decide on “%(matter)s” for us?")
-    elif (effect.parent, effect.matter) in council.head.matters:
-        template = gettext_noop("Should we take “%(matter)s” back from %(council)s, and decide on it ourselves?")
-    else:
-        template = gettext_noop("Should we confirm that %(council)s does not decide on “%(matter)s” for us?")
-    return language.gettext(template, council=parent, matter=format_one_line(effect.matter))
 
 
 def list_matter_consequences(council: Council, parent: str, effect: HandUp, language: Language) -> list[str]:

@@ -63,14 +63,6 @@ def map_applicant_codes(local: NodeContext, council: Council) -> dict[str, str]:
     return {format_operation_id(one.link.council): one.code for one in _list_applicants(local, council)}
 
 
-def find_application_code(local: NodeContext, council: Council, application: bytes) -> str | None:
-    """Return the code of an application in the log, or None. Another one for the same council may have another code."""
-    pool = council.pending().carried.get(application)
-    if pool is None or pool.begin() is None:
-        return None
-    return _read_applicant(local, council, "", pool, application).code
-
-
 def plan_start(local: NodeContext, council: Council, chosen: Collection[bytes] | None = None) -> StartPlan:
     """Plan the start with the tellers that are connected now.
 

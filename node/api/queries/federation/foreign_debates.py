@@ -73,7 +73,7 @@ class SubjectReader:
             return self._build(id, author, f"{label}\n\n{note}".strip(), _MAX_COMMENT_LENGTH)
         text, on = comment_text(self._service, council, id), council.talk.remarks[id].on
         if (objection := parse_objection(text)) is not None:
-            text = objection or language.gettext("Not as it stands")
+            text = objection or language.gettext("I disagree")
         return replace(
             self._build(id, author, text, _MAX_COMMENT_LENGTH),
             edited=bool(list_edits(council, id)),

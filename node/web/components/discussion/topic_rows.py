@@ -96,7 +96,7 @@ def build_message(visit: Visit, id: bytes) -> LastMessage:
 def shorten_words(visit: Visit, text: str) -> str:
     """Return the beginning of a message on one line, without the sign of an objection."""
     if (objection := parse_objection(text)) is not None:
-        text = objection or visit.names.language.gettext("Not as it stands")
+        text = objection or visit.names.language.gettext("I disagree")
     text = " ".join(text.split())
     return text if len(text) <= _MAX_WORDS else f"{text[:_MAX_WORDS].rsplit(' ', 1)[0]} …"
 

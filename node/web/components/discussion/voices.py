@@ -1,6 +1,6 @@
 """Choose what a member hears from others before answering: the objections, or else the last message."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, Literal, NamedTuple
 
 from node.api.messages.discussion.comment_texts import comment_text, is_editable
@@ -74,8 +74,13 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
             break
         if remarks[one].author != proposer and is_editable(comment_text(visit.service, council, one)):
             add(remarks[one].author, "message", one, read_words(visit.service, council, one))
-    voices = sorted(found.values(), key=lambda voice: (voice.kind != "block", not voice.words))
-    return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], len(messages))
+    return arrange_voices(found.values(), len(messages))
+
+
+def arrange_voices(found: Iterable[Voice], messages: int = 0) -> Voices:
+    """Choose the voices that are shown at once: blocks first, then those with a reason."""
+    voices = sorted(found, key=lambda voice: (voice.kind != "block", not voice.words))
+    return Voices(voices[:_MAX_SHOWN], voices[_MAX_SHOWN:], messages)
 
 
 def find_last_message(visit: Visit, ballot: bytes, member: bytes) -> Voice | None:
