@@ -5,20 +5,12 @@ from typing import TYPE_CHECKING, Any, Final, TypedDict
 
 from node.client.arguments import Duration, Share, read_duration, read_threshold
 from node.errors import Refused
+from node.parsing.charter_defaults import DEFAULT_PARTS
 from protocol.council.rules import NEWEST_RULES, VERSIONS
 
 if TYPE_CHECKING:
     from protocol.council.charter import Charter
 
-DEFAULT_PARTS: Final[dict[str, dict[str, Any]]] = {
-    "mandates": {"term": 365 * 86_400, "terms": 2, "notice": 3_600, "petition": ["at_least", 1, 5]},
-    "endorsement": {"threshold": ["more_than", 1, 2], "notice": 7 * 86_400},
-    "check": {"questions": 5, "stay": 14 * 86_400},
-}
-"""The defaults for optional parts of a charter, for values that neither the options nor the old charter set.
-
-A charter contains a council's own rules.
-"""
 _MAX_WORKING_GROUP_SIZE: Final = 24
 """The number of people who fit around one table. A larger group is a commune."""
 _DURATION_FIELDS: Final = frozenset({"discussion", "extension", "grace", "notice", "stay", "term"})

@@ -31,11 +31,10 @@ def rewrite(page: Page, proposal: str, text: str) -> None:
 
 
 def open_to_guests(ana: Page, ben: Page, home: str) -> None:
-    ana.goto(f"{home}/rules")
-    ana.locator("summary", has_text="Propose different rules").click()
-    ana.get_by_label("Who can read what we write").select_option(index=1)
-    press(ana, "See what would change")
-    press(ana, "Ask the others")
+    ana.goto(f"{home}/rules?section=us")
+    ana.get_by_role("link", name="Only members can read").click()
+    ana.get_by_label("Anyone can read what we write").check()
+    press(ana, "Propose and agree")
     expect(ana.get_by_text("Ana is asking us to agree")).to_be_visible()
     ben.goto(ana.url)
     press(ben, "Yes")

@@ -114,7 +114,7 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     expect(phone.get_by_role("heading", name=f"{people} of us")).to_be_visible()
     assert find_barriers(phone) == []
     phone.get_by_role("link", name="How we decide").click()
-    expect(phone.get_by_text(f"It takes {people // 2 + 1} of {people} of us to decide").first).to_be_visible()
+    expect(phone.get_by_text(f"Today {people // 2 + 1} of {people}").first).to_be_visible()
     assert find_barriers(phone) == []
     open_settings(phone)
     expect(phone.get_by_role("heading", name="Settings")).to_be_visible()
@@ -194,7 +194,7 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
         "/us",
         "/list/shopping",
         "/away",
-        "/rules?discussion=1",
+        "/rules/change?rule=durations.discussion&value=1",
         "/tasks",
         "/paper",
         "/me",

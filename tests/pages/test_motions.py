@@ -75,20 +75,13 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_role("heading", name="Should Kim be our treasurer?")).to_be_visible()
     open_rules_page(ida)
-    ida.get_by_text("Propose different rules").click()
-    ida.get_by_role("button", name="See what would change").click()
-    expect(ida.get_by_text("This would not change anything.")).to_be_visible()
-    ida.get_by_label("Days of discussion before a vote").fill("1")
-    ida.get_by_label("To let someone in").select_option("at_least-1-1")
-    ida.get_by_role("button", name="See what would change").click()
-    expect(
-        ida.get_by_text(
-            "Needed to let someone in: all of us (currently 3). Before: more than half of us (currently 2)."
-        )
-    ).to_be_visible()
-    expect(ida.get_by_text("Discussion time before a vote on a proposal: 1 day. Before: 3 days.")).to_be_visible()
+    ida.get_by_role("link", name="Letting someone in").click()
+    ida.get_by_label("Other", exact=True).check()
+    ida.get_by_label("It takes", exact=True).select_option("at_least")
+    ida.get_by_label("Out of").fill("1")
+    expect(ida.get_by_text("That is 3 of us, instead of 2")).to_be_visible()
     assert find_barriers(ida) == []
-    ida.get_by_role("button", name="Ask the others").click()
+    ida.get_by_role("button", name="Propose and agree").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
     kim.goto(ida.url)
     kim.get_by_text("Not as it stands", exact=True).click()

@@ -166,7 +166,7 @@ def test_each_label_signs_its_answer(lane, ids, ben, rule):
         ("/b/{asked}", "askNoMore", {}, "ballot.withdraw"),
         ("/us/{cleo}", "remove", {"reason": write_noise(4)}, "motion.move"),
         ("/tasks", "office", {"task": write_noise(5), "who": True}, "motion.move"),
-        ("/rules?supporters=2", "rules", {"reason": write_noise(6)}, "motion.move"),
+        ("/rules?supporters=2", "allow", {"reason": write_noise(6)}, "motion.move"),
         ("/new?what=vote", "ask", {"title": write_noise(7)}, "ballot.open"),
         ("/new?what=vote", "allow", {}, "motion.move"),
     ],

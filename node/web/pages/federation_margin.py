@@ -7,6 +7,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 from litestar.response import Redirect
 
+from node.api.messages.federation.majorities import count_majorities, list_voting_communes
 from node.api.messages.people import PeopleNames
 from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, assess_federation
 from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
@@ -66,6 +67,7 @@ def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Res
         counting=describe_counting(visit, council),
         seats=sorted(_list_seats(visit, council, margin, can_propose=can_propose), key=lambda one: one.name.casefold()),
         endorsement=council.charter.endorsement,
+        majorities=count_majorities(council.charter, list_voting_communes(council, names), names.language),
         times=list(_list_answer_times(visit, margin)) if can_propose else [],
     )
 

@@ -3,7 +3,6 @@
 Everyone who takes part says yes.
 """
 
-import json
 from base64 import b64decode
 from collections.abc import Callable, Sequence
 from operator import attrgetter
@@ -12,6 +11,7 @@ from typing import Any, Final
 import cbor2
 
 from node.api.queries.federation.instructions import own_instruction
+from protocol.codec import decode
 from protocol.council.operations.kinds import Remove
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.councils import BusyCommune, BusyCouncil, BusyFederation
@@ -69,9 +69,9 @@ def _hold_vote(
 async def change_rules(phones: Phones, commune: BusyCommune) -> int | None:
     """Collect signatures for a new rule, one by one. Return how many who remain were not needed, or None if it fails."""
     first, before = commune.remaining[0], commune.council.charter
-    for form in list_forms(await phones.read(commune, first, "/rules?notice=5"), "rules"):
-        charter, replaces = json.loads(form.attributes["data-charter"]), bytes.fromhex(form.attributes["data-replaces"])
-        motion = sign_motion(commune, [first], {"kind": "charter", "charter": charter, "replaces": replaces})
+    page = await phones.read(commune, first, "/rules/change?rule=durations.notice&value=5&unit=86400")
+    for effect in filter(None, (one.attributes.get("data-effect") for one in page.select("div"))):
+        motion = sign_motion(commune, [first], decode(bytes.fromhex(effect), len(effect)))
         for signed, who in enumerate(commune.remaining, 1):
             if who != first:
                 sign(commune, who, "motion.assent", {"motion": motion}, motion)

@@ -126,7 +126,7 @@ def _add_epoch(referrals: _Referrals, council: Council, link: BranchEpoch) -> No
             if one.end is None and one.subject in entry.get("supersedes", ()):
                 one.end = link.number, _SUPERSEDED_ENTRY
         if (subject := get_referred_subject(entry)) is not None:
-            referral = Referral(subject, _read_effect(council, entry), link.number, entry["reason"])
+            referral = Referral(subject, read_decided_effect(council, entry), link.number, entry["reason"])
             referrals.all.append(referral)
             referrals.by_subject.setdefault(subject, []).append(referral)
             waiting = [*(one for one in waiting if one.end is None or one.subject != subject), referral]
@@ -156,8 +156,8 @@ def _is_about(council: Council, entry: EpochEntry, subject: bytes) -> bool:
     )
 
 
-def _read_effect(council: Council, entry: EpochEntry) -> dict[str, Any]:
-    """Return the effect that an entry lets wait. That of a charter is in its motion or ballot."""
+def read_decided_effect(council: Council, entry: EpochEntry) -> dict[str, Any]:
+    """Return the effect that an entry lets wait, or that of a charter, which is in its motion or ballot."""
     if entry["kind"] == "referred":
         return dict(entry["effect"])
     if "ballot" in entry:

@@ -3,6 +3,7 @@
 from functools import partial
 from typing import NamedTuple
 
+from node.api.messages.federation.majorities import count_majorities, list_voting_communes
 from node.api.messages.motions.charter_prices import list_charter_warnings
 from node.api.messages.motions.charter_sentences import RuleChange, word_changes
 from node.api.messages.motions.rule_changes import describe_vote_observers, list_new_behaviours
@@ -11,7 +12,7 @@ from node.i18n.english import Language
 from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.epoch.motions import compute_threshold
-from protocol.council.voting.all_ballots import MAX_SUPPORTERS
+from protocol.council.operations.ballots import MAX_SUPPORTERS
 from protocol.ids import parse_operation_id
 
 
@@ -32,7 +33,7 @@ def count_needed(council: Council, charter: Charter, field: str) -> Needed | Non
     """Count how many of today's members a rule of `charter` takes. None unless it is a share of the members."""
     voters = [member for member in council.coming().members.values() if member.has_vote]
     part, _, matter = field.partition(".")
-    if part == "thresholds":
+    if part == "thresholds" and charter.ballots.classes is None:  # With classes, it depends on who agrees.
         # No one has a say in her own removal or keys.
         present = sum(not member.absent for member in voters) - (matter in ("removal", "rekey"))
         of, number, _ = compute_threshold(charter, matter, max(0, present), voters, removes=matter == "removal")
@@ -58,12 +59,17 @@ def describe_changes(
     The notes count today's members, so leave them out for a change that is already decided.
     """
     return [
-        change._replace(note=_describe_figures(council, old, new, change.rule[0], language))
+        change._replace(note=_describe_figures(council, names, old, new, change.rule[0], language))
         for change in word_changes(old, new, language, partial(get_name, names))
     ]
 
 
-def _describe_figures(council: Council, old: Charter, new: Charter, field: str, language: Language) -> str:
+def _describe_figures(
+    council: Council, names: PeopleNames, old: Charter, new: Charter, field: str, language: Language
+) -> str:
+    if field == "endorsement.threshold":
+        both = count_majorities(new, list_voting_communes(council, names), language)
+        return "" if both is None else f"{both.describe(language)}. {both.blockers}".strip()
     before, after = count_needed(council, old, field), count_needed(council, new, field)
     if after is None:
         return ""
@@ -77,11 +83,28 @@ def list_warnings(council: Council, old: Charter, new: Charter, language: Langua
     members = council.coming().members.values()
     voters = sum(member.has_vote for member in members)
     warnings = list_charter_warnings(old.data(), new.data(), voters, language)
-    if new.size.min > max(old.size.min, len(members)):
-        warnings.append(language.gettext("We are fewer than that, so we could hardly decide anything until more join."))
+    if new.size != old.size and (conflict := describe_size_conflict(council, new.size.min, new.size.max, language)):
+        warnings.append(conflict)
+    if (
+        new.assembly
+        and new.assembly.quorum.needed(voters) == 1 < voters
+        and new.assembly.of in (None, "heads")
+        and (old.assembly is None or old.assembly.quorum != new.assembly.quorum)
+    ):
+        warnings.append(language.gettext("If only one member takes part in an assembly, that person can decide alone."))
     if new.ballots.supporters > max(old.ballots.supporters, voters):
         warnings.append(language.gettext("We are fewer than that, so no one could start a vote."))
     return warnings
+
+
+def describe_size_conflict(council: Council, least: int, most: int, language: Language) -> str:
+    """Say that a charter for `least` to `most` members would lapse, or return an empty text if it would not."""
+    members = len(council.coming().members)
+    if least <= members <= most:
+        return ""
+    return language.gettext(
+        "This cannot take effect with our present number of members, which is %(number)s.", number=members
+    )
 
 
 def list_consequences(
@@ -91,6 +114,10 @@ def list_consequences(
     lines = [language.gettext(text) for text in list_new_behaviours(old.rules, new.rules)]
     if new.secret and not old.secret:
         lines.append(describe_vote_observers(council, names, language))
+    if new.check is not None and (old.check is None or old.check.council != new.check.council):
+        lines.append(language.gettext("The reviewer has no vote. A text waits until its questions are answered."))
+    if old.shares is not None and new.shares is None:
+        lines.append(language.gettext("Each member then has one vote, whatever shares they had."))
     if old.assembly is not None and old.assembly != new.assembly:
         lines.append(language.gettext("Invitations to assemblies that were sent before this change become invalid."))
     return lines

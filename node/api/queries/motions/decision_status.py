@@ -6,6 +6,7 @@ from typing import Final
 from node.api.messages.effects import find_unendorsed_subject
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.referrals import find_entry_referral
+from node.api.messages.motions.charter_history import find_revision
 from node.api.messages.people import PeopleNames
 from node.api.messages.phrases import format_member_names
 from node.api.queries.federation.instructions import own_instruction
@@ -93,8 +94,12 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
                 return language.gettext("too few of our member councils agreed")
             return language.gettext("its text was deleted") if _is_text_erased(council, adoption.version) else None
         case "charter":
-            later = _find_later_epoch(council, epoch, "charter")
-            return None if later is None else language.gettext("our rules have changed again since")
+            revision = find_revision(council, epoch, effect)
+            return (
+                None
+                if revision is None or revision.end is None
+                else language.gettext("our rules have changed again since")
+            )
         case "form" | "reform":
             committee = head.committees.get(effect["committee"])
             if committee is None:
@@ -219,21 +224,6 @@ def _find_mandate_end_reason(head: EpochState, language: Language, effect: Epoch
         return language.gettext("someone else represents us there now")
     is_same_term = (mandate.since, mandate.until) == (effect["since"], effect["until"])
     return None if is_same_term else language.gettext("we have since decided otherwise")
-
-
-def _find_later_epoch(council: Council, epoch: int, kind: str) -> int | None:
-    """Return the number of the latest epoch that made a certain kind of change.
-
-    None if no epoch after the one with the number `epoch` did.
-
-    kind: the kind of change, such as `charter` for a new charter.
-    """
-    for number, effect in reversed(council.settled.values()):
-        if number <= epoch:
-            return None
-        if effect["kind"] == kind and "referred" not in effect:
-            return number
-    return None
 
 
 def format_result_headline(verdict: str, chosen: Sequence[str], *, drawn: bool, but: str | None) -> str:

@@ -302,7 +302,8 @@ def build_changed_charter(
     terms: section of the charter -> the values to set in it, such as `{"mandates": {"terms": 3}}`.
     rules: the versions of the protocol's rules to use, such as `folkmoot/5`.
     """
-    from node.client.charters import DEFAULT_PARTS, merge_optional_parts
+    from node.client.charters import merge_optional_parts
+    from node.parsing.charter_defaults import DEFAULT_PARTS
     from protocol.council.charter import parse_charter
 
     new = dict(old)

@@ -5,6 +5,7 @@ from collections.abc import Collection
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from node.api.messages.federation.majorities import Majorities, count_majorities
 from node.api.queries.federation.applicant_codes import find_own_code
 from node.api.queries.federation.federation_start import plan_start
 from node.api.queries.federation.founder_decisions import describe_lone_decisions
@@ -37,7 +38,8 @@ class StartOverview(NamedTuple):
     """The plan for a start, as the page shows it.
 
     rows: the applicants whose codes have to be compared, each with the address that leaves it out or takes it back.
-    needed: how many of the chosen communes a text will need.
+    needed: how many of the chosen communes' delegates a text will need.
+    majorities: what it will need among the communes, if they are asked.
     decided_alone: what the founder has already decided alone, in words.
     shown: JSON with which the phone compares what it signs (start_federation.js).
     """
@@ -47,6 +49,7 @@ class StartOverview(NamedTuple):
     rows: list[tuple[StartApplicant, str]]
     own: list[OwnCommune]
     needed: int
+    majorities: Majorities | None
     decided_alone: list[str]
     shown: str
 
@@ -66,7 +69,6 @@ def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOvervi
     ]
     ours = [one.council for one in own if one.is_chosen]
     communes = [_draw_applicant(one, is_ours=one.council in ours[:1]) for one in chosen]
-    thresholds = [charter.thresholds["adoption"], *([charter.endorsement.threshold] if charter.endorsement else [])]
     return StartOverview(
         plan,
         draw_federation(" ".join(charter.name.split()), communes, visit.names.language),
@@ -76,7 +78,8 @@ def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOvervi
             if one.council not in ours
         ],
         own,
-        max(threshold.needed(len(chosen)) for threshold in thresholds),
+        charter.thresholds["adoption"].needed(len(chosen)),
+        count_majorities(charter, chosen, visit.names.language),
         describe_lone_decisions(visit.service, visit.council),
         _encode_shown(plan, chosen),
     )

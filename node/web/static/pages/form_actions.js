@@ -22,6 +22,7 @@ export * from "../deciding/tellers.js";
 export * from "../federation/matters.js";
 export * from "../federation/upward_proposals.js";
 export * from "../deciding/motions.js";
+export * from "../deciding/rule_form.js";
 export * from "../deciding/quiet_members.js";
 export * from "../deciding/new_pledge_round.js";
 export * from "../deciding/new_ballot_or_proposal.js";

@@ -1,7 +1,6 @@
 """Pages, commands and proofs say what a decision still needs from today's members, and why one has lapsed."""
 
 import html
-import json
 import re
 
 import pytest
@@ -20,6 +19,7 @@ from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.proof_checker import check_files
+from tests.support.pages.rule_forms import read_proposed
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
@@ -107,7 +107,10 @@ async def test_winner_whom_most_left_out_is_named_or_marked(tmp_path, capsys, ru
         assert words in await read_ballot(hall, rejected)
         assert words in print_ballot(hall, rejected, capsys)
         assert words not in await read_ballot(hall, backed)
-        for path, urging in (("/us", "One decision changes that."), ("/rules", "even if a counting computer lies")):
+        for path, urging in (
+            ("/us", "One decision changes that."),
+            ("/rules/change?rule=rules", "even if a counting computer lies"),
+        ):
             assert (urging in await read(hall, path)) is (rules != NEWEST_RULES)
 
 
@@ -175,10 +178,10 @@ async def test_forming_council_lowers_its_minimum_with_the_form(tmp_path):
     us = Street(build_setup_charter(size={"min": 25, "max": 50}), 2)
     async with open_pages(tmp_path, us.world) as hall:
         assert "Start with fewer members" in await read(hall, "/rules")
-        assert "Members needed to decide anything: 2. Before: 25." in await read(hall, "/rules?smallest=2")
-        us.agree(
-            change_charter(us, **json.loads(html.unescape(re.search('data-charter="(.*?)"', hall.data.decode())[1])))
-        )
+        effect = read_proposed(await hall.page(us.people[0], "/rules/change?rule=size.min"))
+        assert effect == read_proposed(await hall.page(us.people[0], "/rules?smallest=2"))
+        assert effect["charter"]["size"]["min"] == 2
+        us.agree(effect)
         assert not us.council.head.forming
         assert "Start with fewer members" not in await read(hall, "/rules")
 

@@ -1,7 +1,5 @@
 """Tests of the first page of a new council, when its members are in one room and when they are at home."""
 
-import html
-import json
 import re
 from pathlib import Path
 
@@ -9,11 +7,11 @@ import pytest
 
 from node.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
 from node.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from protocol.codec import decode
 from protocol.ids import format_operation_id
 from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages
+from tests.support.pages.rule_forms import read_proposed
 
 pytestmark = pytest.mark.trio
 ADA, BEN, CLEO = map(Person, ("Ada", "Ben", "Cleo"))
@@ -112,12 +110,8 @@ async def test_a_change_of_the_rules_on_the_first_day_keeps_safe_admission(path:
     async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN, path)
     assert "more than half of us have to agree to each newcomer" in page
-    assert "files, in MB: 10. Before: 1." in page
-    if match := re.search(r'data-act="allow" data-effect="(\w+)"', page):
-        effect = decode(bytes.fromhex(match[1]), 1 << 16)
-    else:
-        charter = json.loads(html.unescape(re.findall(r'data-charter="([^"]+)"', page)[0]))
-        effect = {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()}
+    assert re.search("A member can store .*<del>1</del>.*<ins>10</ins>", page)
+    effect = read_proposed(page)
     usual, motion = build_usual_charter(world.council.charter), world.move(ADA, effect)
     for who in others:
         world.assent(who, motion)

@@ -38,15 +38,17 @@ async def test_a_council_is_offered_the_newest_rules_and_told_if_its_computers_k
     for number, (rules, ready) in enumerate((("folkmoot/3", True), ("folkmoot/5", True), ("folkmoot/7", False))):
         street = V3World("Ben", "Cyd", rules=[rules])
         async with open_pages(tmp_path / str(number), street.world) as hall:
-            page = await hall.page(street.people[0], "/rules")
-            assert ("may be too old" in page, "computer supports them" in page) == (ready, False)
+            path = "/rules/change?rule=rules"
+            assert (f'{path}"' in await hall.page(street.people[0], "/rules")) == ready
+            page = await hall.page(street.people[0], path)
+            assert ("may be too old" in page) == ready
             nodes = [key for one in street.world.council.head.members.values() for key in one.nodes]
             met = [KnownPeer(key, (), "heard", True, None, None, known_rules) for key in nodes]
             monkeypatch.setattr(hall.hall.local.network, "list_known_peers", lambda met=met: met)
-            page = await hall.page(street.people[0], "/rules")
-            assert (notice in page, "computer supports them" in page, "may be too old" in page) == (ready, ready, False)
+            page = await hall.page(street.people[0], path)
+            assert (notice in page, "Propose and agree" in page, "may be too old" in page) == (ready, ready, False)
             assert (older in page) == (rules == "folkmoot/3")
-            effect = page.partition('id="better" data-act="allow" data-effect="')[2].partition('"')[0]
+            effect = page.partition('data-effect="')[2].partition('"')[0]
             assert (b"folkmoot/7" in bytes.fromhex(effect)) == ready
 
 

@@ -84,7 +84,7 @@ async def test_member_and_role_pages_show_their_parts_in_order(tmp_path: Path) -
         parts = [us.find(words) for words in ('id="people"', ">How we decide<", ">Tools<")]
         assert 0 < parts[0] < parts[1] < parts[2]
         assert "<bdi>Keys &amp; bells</bdi>: <bdi>Ben</bdi>" in us
-        assert "It takes <b>2 of 2</b> of us to" in await hall.page(ADA, "/rules")
+        assert "<b>more than half</b>. <small>Today 2 of 2" in await hall.page(ADA, "/rules")
         assert "/tasks?task=Keys%20%26%20bells" in await hall.page(ADA, "/us?show=roles")
         form = await hall.page(ADA, "/tasks?task=Keys%20%26%20bells")
         assert '<input type="hidden" name="task" value="Keys &amp; bells">' in form

@@ -212,12 +212,12 @@ async def test_newer_rules_are_offered_with_warnings(tmp_path: Path) -> None:
     cases.epoch()
     warnings = ("may be too old for this", "could no longer take part here")
     async with open_pages(tmp_path / "away", cases) as hall:
-        offer = read_part(await hall.page(DAN, "/rules")).partition("Better rules are available")[2]
-        assert ("Check again when it is." in offer, "Ask the others" in offer) == (True, False)
+        offer = read_part(await hall.page(DAN, "/rules/change?rule=rules"))
+        assert ("Check again when it is." in offer, "Propose and agree" in offer) == (True, False)
     teller = cases.teller
     async with open_pages(tmp_path / "home", cases, keys=NodeKeys(seed("node", teller.name), teller.seed)) as hall:
-        offer = read_part(await hall.page(DAN, "/rules")).partition("Better rules are available")[2]
-        assert all(text in offer for text in (*warnings, "Ask the others")), offer
+        offer = read_part(await hall.page(DAN, "/rules/change?rule=rules"))
+        assert all(text in offer for text in (*warnings, "Propose and agree")), offer
         motion = cases.move(DAN, cases.amend(rules=["folkmoot/6"]))
         await hall.hears()
         page = read_part(await hall.page(EVA, f"/m/{format_operation_id(motion)}"))

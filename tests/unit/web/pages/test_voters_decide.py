@@ -1,8 +1,6 @@
 """Tests of the choice *Those who vote decide*: where it is offered, and that its stated price is true."""
 
-import json
 import re
-from html import unescape
 
 import pytest
 
@@ -17,6 +15,7 @@ from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.small_councils import small_charter
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
 from tests.support.pages.page_client import open_pages
+from tests.support.pages.rule_forms import read_proposed
 from tests.unit.web.pages.test_asked import DAY, address, open_hall
 from tests.unit.web.pages.test_question import hear
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
@@ -72,8 +71,7 @@ async def test_everyone_sees_the_price_before_agreeing(tmp_path):
             assert OFFER in await hall.page(ada, path)
         for path, price in (("/rules?admission=at_least-1-4", TAKEOVER), (OFFER, "If only 3 of 12 vote")):
             preview = await hall.page(ada, path)
-            charter = json.loads(unescape(re.search('data-charter="(.*?)"', preview)[1]))
-            motion = world.move(ada, {"kind": "charter", "charter": charter, "replaces": old.digest()})
+            motion = world.move(ada, read_proposed(preview))
             await hall.hears()
             assert price in preview
             assert 'data-act="agree"' not in await hall.page(people[1])

@@ -1,0 +1,81 @@
+"""The two majorities that a federation's decision takes, and who can block it alone."""
+
+from collections.abc import Sequence
+from typing import NamedTuple, Protocol
+
+from node.api.messages.people import PeopleNames
+from node.i18n.english import Language
+from protocol.council.charter import Charter
+from protocol.council.council import Council
+
+
+class Commune(Protocol):
+    """A member council with a vote. One that has not said how many people it has counts as one person."""
+
+    @property
+    def name(self) -> str:
+        """Its name, as the reader sees it."""
+
+    @property
+    def people(self) -> int | None:
+        """Its size, by its own count."""
+
+
+class _Seat(NamedTuple):
+    name: str
+    people: int | None
+
+
+class Majorities(NamedTuple):
+    """`needed` of the `communes` have to agree, with `people_needed` of the `people`. blockers: a sentence, or empty."""
+
+    needed: int
+    communes: int
+    people_needed: int
+    people: int
+    blockers: str
+
+    def describe(self, language: Language) -> str:
+        """Name both majorities, without a full stop."""
+        return language.ngettext(
+            "Needs %(number)s commune, with %(needed)s of the %(people)s people",
+            "Needs %(number)s communes, with %(needed)s of the %(people)s people",
+            self.needed,
+            number=self.needed,
+            needed=language.number(self.people_needed),
+            people=language.number(self.people),
+        )
+
+
+def list_voting_communes(council: Council, names: PeopleNames) -> Sequence[Commune]:
+    """List the communes that a federation would ask today about a matter that binds them all."""
+    seats, voters = council.head.seats, council.head.list_voters()
+    return [_Seat(names.council(link.council), link.people) for seat, link in seats.items() if seat in voters]
+
+
+def count_majorities(charter: Charter, communes: Sequence[Commune], language: Language) -> Majorities | None:
+    """Return what an endorsement by these communes takes. None if there are none, or the charter does not ask them."""
+    if charter.endorsement is None or not communes:
+        return None
+    people, threshold = sum(one.people or 1 for one in communes), charter.endorsement.threshold
+    needed, people_needed = threshold.needed(len(communes)), threshold.needed(people)
+    blockers = describe_blockers(communes, needed, people_needed, language)
+    return Majorities(needed, len(communes), people_needed, people, blockers)
+
+
+def describe_blockers(communes: Sequence[Commune], needed: int, people_needed: int, language: Language) -> str:
+    """Say without which single commune all others would miss one of the majorities. Empty if there is none."""
+    if len(communes) < 2:
+        return ""
+    spare = sum(one.people or 1 for one in communes) - people_needed
+    blockers = sorted(one.name for one in communes if needed >= len(communes) or (one.people or 1) > spare)
+    if len(blockers) == len(communes):
+        return language.gettext("Any commune can block a decision alone.")
+    if not blockers:
+        return ""
+    return language.ngettext(
+        "%(names)s can block a decision alone.",
+        "%(names)s can each block a decision alone.",
+        len(blockers),
+        names=language.format_list(blockers),
+    )

@@ -1,0 +1,87 @@
+"""The page on which a member changes one rule, and sees what follows before she asks the others."""
+
+from typing import Any, Final
+
+from litestar import Response, get
+from litestar.params import FromQuery
+from litestar.response import Redirect
+
+from node.api.messages.motions.charter_prices import describe_prices
+from node.councils.voters_decide import is_choice_suitable, let_voters_decide
+from node.i18n.english import gettext_noop
+from node.web.components.first_evening import build_base_charter
+from node.web.components.motions.rule_controls import RuleForm, read_number
+from node.web.components.motions.rule_edits import set_rule
+from node.web.components.motions.rule_proposal import render_rule_form
+from node.web.components.motions.rule_rows import find_change_page, list_rules
+from node.web.visits import Visit, VisitDependency
+from protocol.council.charter import NEWEST_RULES, VERSIONS, parse_charter
+
+_REMARKS: Final = {
+    "thresholds.adoption": gettext_noop("In a vote, a majority of those who take part can be enough."),
+    "endorsement.notice": gettext_noop("Allow 14 days if questions pass through another federation."),
+    "ballots.openers": gettext_noop("Leave this empty if anyone may start a vote."),
+}
+_SHARE_PARAMETERS: Final = {
+    "quorum": "ballots.quorum",
+    **{matter: f"thresholds.{matter}" for matter in ("adoption", "admission", "removal", "charter")},
+}
+LINKED_CHANGES: Final = {*_SHARE_PARAMETERS, "supporters", "discussion", "notice", "visibility", "smallest", "voters"}
+"""The query parameters with which a link to `/rules` names a ready-made change."""
+_DAY: Final = 86_400
+
+
+@get("/c/{council:str}/rules/change", sync_to_thread=False)
+def show_rule_form(visit: VisitDependency, rule: FromQuery[str] = "", name: FromQuery[str] = "") -> Response[str]:
+    """Show the form for one rule. Further query parameters are the answers of its controls.
+
+    rule, name: a field of the charter, and the name of the majority to which it belongs, if any.
+    """
+    base, language = parse_charter(build_base_charter(visit.council)), visit.names.language
+    page = find_change_page(visit, (rule, name)) if (rule, name) in list_rules(visit.council, base) else ""
+    if not page.startswith("rules/change"):
+        return Redirect(f"{visit.path}/{page or 'rules'}")
+    if rule == "rules":
+        newest = {**base.data(), "rules": [NEWEST_RULES, *(one for one in base.rules if one not in VERSIONS)]}
+        return render_rule_form(visit, lambda: newest, title=language.gettext("Better rules are available"))
+    form = RuleForm(visit, base, (rule, name), dict(visit.browser.query_params))
+    read = form.read_size if rule in ("size.min", "size.max") else form.read
+    remarks = [language.gettext(_REMARKS[rule])] if rule in _REMARKS else []
+    return render_rule_form(visit, read, form.controls, remarks=remarks)
+
+
+def render_linked_change(visit: Visit) -> Response[str]:
+    """Show the change that the `LINKED_CHANGES` in the query name. `voters=decide` is *Those who vote decide*."""
+    state, language, title, remarks = visit.council.coming(), visit.names.language, "", []
+    prices = describe_prices(state.charter, len(state.members), language)
+    if prices and visit.browser.query_params.get("voters") == "decide":
+        today = language.gettext("Our rules today")
+        title, remarks = language.gettext("Those who vote decide"), [f"{today}: {prices.kept}"]
+    return render_rule_form(visit, lambda: _read_linked_change(visit), title=title, remarks=remarks)
+
+
+def _read_linked_change(visit: Visit) -> dict[str, Any]:
+    data, query, language = build_base_charter(visit.council), visit.browser.query_params, visit.names.language
+    if query.get("voters") == "decide" and is_choice_suitable(visit.council.coming().charter):
+        data = let_voters_decide(data)
+    for key, text in ((key, text) for key, text in query.items() if text):
+        if key in _SHARE_PARAMETERS:
+            sort, *numbers = text.split("-")
+            data = set_rule(
+                data, (_SHARE_PARAMETERS[key], ""), [sort, *(read_number(one, language) for one in numbers)]
+            )
+        elif key == "supporters":
+            data["ballots"][key] = read_number(text, language)
+        elif (
+            key in ("discussion", "notice") and (days := read_number(text, language)) != data["durations"][key] // _DAY
+        ):
+            data["durations"][key] = days * _DAY
+        elif key == "visibility":
+            data[key] = text
+        elif key == "smallest":
+            reason = language.gettext("Fewer people joined than we expected")
+            data["size"] = {"reason": reason, **data["size"], "min": read_number(text, language)}
+    return data
+
+
+ROUTES = [show_rule_form]
