@@ -16,6 +16,7 @@ from tests.support.federations.federations import decide
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.features.test_assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.unit.features.test_assembly_rounds import EVERYONE, call_election, elect, read
+from tests.unit.plugins.test_running_plugins import ask_api
 from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, charter_change
 
@@ -96,3 +97,13 @@ async def test_secret_vote_needs_three_answers_and_names_whom_a_proxy_cannot_vot
         us.wait(3 * MINUTE)
         assert "1 of 4 members took part. Needed: 3." in await read(hall, ADA, build_assembly_path(call))
         assert 'data-title="Discharge" data-secret' in await hall.page(ADA, build_assembly_path(call))
+
+
+async def test_pages_say_assembly_and_programs_get_its_formal_name(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    us.call(ROOF)
+    async with open_pages(tmp_path, us.world) as hall:
+        assert "has called an assembly" in plain_page_text(await hall.page(BEN))
+        (item,) = (one for one in await ask_api(hall, "/turns") if one["kind"] == "assembly")
+        assert item["title"] == "General assembly"
+        assert item["says"] == "%(name)s has called a general assembly: %(words)s."
