@@ -38,13 +38,13 @@ COUNTED: Final[dict[Counted, str]] = {
 SHORTEST_VOTE: Final = 60
 """The shortest time for a vote that the suggested rules allow, in seconds."""
 ORDINARY, SPECIAL = "ordinary", "special"
-"""The names of the suggested majorities in a charter. Pages show what they mean instead."""
+"""The names of the suggested majorities in a charter."""
 
 
 class SuggestedRules(NamedTuple):
     """The suggested assembly rules for one kind of group.
 
-    name, hint: the label and the explanation that the pages show for this suggestion, not yet translated.
+    name: the label that the pages show for this suggestion, not yet translated.
     notice: the notice period, in days. Where neither the day of the invitation nor that of the assembly may count, it
         is one day longer than the law says.
     quorum: the share of members who have to take part.
@@ -55,7 +55,6 @@ class SuggestedRules(NamedTuple):
     """
 
     name: str
-    hint: str
     notice: int
     quorum: list[Any]
     again: list[Any] | None
@@ -67,13 +66,13 @@ class SuggestedRules(NamedTuple):
 _THREE_QUARTERS: Final = ["at_least", 3, 4]
 _TWO_THIRDS: Final = ["at_least", 2, 3]
 SUGGESTED_RULES: Final = {
-    "coop-de": SuggestedRules(gettext_noop("A co-op in Germany"), gettext_noop("eG: two weeks’ notice, and each member can vote for two others"), 15, _ONE_PERSON, None, _THREE_QUARTERS, 2),
-    "association-de": SuggestedRules(gettext_noop("An association in Germany"), gettext_noop("e. V.: members vote themselves unless the statutes say otherwise"), 15, _ONE_PERSON, None, _THREE_QUARTERS, 0),
-    "owners-de": SuggestedRules(gettext_noop("Flat owners in Germany"), gettext_noop("WEG: three weeks’ notice. You can count owners, or their shares"), 22, _ONE_PERSON, None, _THREE_QUARTERS, 20),
-    "coop-at": SuggestedRules(gettext_noop("A co-op in Austria"), gettext_noop("A tenth of the members, or anyone half an hour later"), 14, ["at_least", 1, 10], _ONE_PERSON, _TWO_THIRDS, 1),
-    "coop-es": SuggestedRules(gettext_noop("A co-op in Spain"), gettext_noop("More than half of the members, or a tenth half an hour later"), 15, ["more_than", 1, 2], ["at_least", 1, 10], _TWO_THIRDS, 2),
-    "coop-gb": SuggestedRules(gettext_noop("A co-op in Britain"), gettext_noop("A quarter of the members, or anyone half an hour later"), 15, ["at_least", 1, 4], _ONE_PERSON, _THREE_QUARTERS, 1),
-    "other": SuggestedRules(gettext_noop("Another group"), gettext_noop("Two weeks’ notice, and half of the members have to take part"), 14, ["at_least", 1, 2], None, _TWO_THIRDS, 1),
+    "coop-de": SuggestedRules(gettext_noop("A co-op in Germany"), 15, _ONE_PERSON, None, _THREE_QUARTERS, 2),
+    "association-de": SuggestedRules(gettext_noop("An association in Germany"), 15, _ONE_PERSON, None, _THREE_QUARTERS, 0),
+    "owners-de": SuggestedRules(gettext_noop("Flat owners in Germany"), 22, _ONE_PERSON, None, _THREE_QUARTERS, 20),
+    "coop-at": SuggestedRules(gettext_noop("A co-op in Austria"), 14, ["at_least", 1, 10], _ONE_PERSON, _TWO_THIRDS, 1),
+    "coop-es": SuggestedRules(gettext_noop("A co-op in Spain"), 15, ["more_than", 1, 2], ["at_least", 1, 10], _TWO_THIRDS, 2),
+    "coop-gb": SuggestedRules(gettext_noop("A co-op in Britain"), 15, ["at_least", 1, 4], _ONE_PERSON, _THREE_QUARTERS, 1),
+    "other": SuggestedRules(gettext_noop("Another group"), 14, ["at_least", 1, 2], None, _TWO_THIRDS, 1),
 }  # fmt: skip
 """The name of a kind of group, as in the address of the page -> the rules that are suggested to it."""
 

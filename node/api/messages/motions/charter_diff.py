@@ -1,4 +1,4 @@
-"""Compare two charters field by field, for terminals. Pages use `rule_changes.describe_rule_changes`."""
+"""Compare two charters field by field, for terminals."""
 
 from collections.abc import Callable, Mapping
 from typing import Any, Final

@@ -14,16 +14,10 @@ from node.api.messages.ballots.secret_ballots import (
 )
 from node.api.messages.motions.motion_details import preview_assent_count
 from node.api.messages.motions.rule_changes import describe_vote_observers
-from node.api.messages.rule_versions import (
-    CHOICES_WARNING,
-    FORMER_TELLER_WARNING,
-    list_outdated_nodes,
-    list_unknown_nodes,
-)
+from node.api.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
 from node.api.queries import councils
 from node.api.queries.ballots.secret_ballots import build_secrecy_answer
 from node.api.queries.federation.seats import list_missing_rules
-from node.api.queries.members.invitations import list_choices_to_withdraw
 from node.api.schemas import ListedNode
 from node.api.schemas.votes import SecrecyAnswer
 from node.i18n.languages import Language
@@ -38,7 +32,7 @@ from protocol.secret_ballots.threshold_encryption import MIN_VOTES
 
 
 class RulesOffer(NamedTuple):
-    """A ready-made motion to switch to other versions of the protocol's rules, for example to allow secret votes.
+    """A ready-made motion to allow secret votes.
 
     It holds the encoded change, how many members have to agree, and warnings, such as about outdated programs.
     """
@@ -60,8 +54,6 @@ class RulesOffer(NamedTuple):
     """Sentences about members whose version of the program is too old for the change."""
     includes_usual: bool
     """Whether the motion also replaces a new council's first rules by the usual ones (see `build_base_charter`)."""
-    choices: list[str]
-    """The ids of a group's open choices of people, which the proposer withdraws."""
 
 
 class SecrecyOptions(NamedTuple):
@@ -94,9 +86,7 @@ def get_secrecy_options(visit: Visit) -> SecrecyOptions:
     secrecy = build_secrecy_answer(visit.service, council, get_reader(visit).language)
     if not secrecy.ready:
         is_decided = secrecy.on or SECRET_RULES in council.coming().charter.rules
-        return SecrecyOptions(
-            secrecy, None if is_decided else build_rules_offer(visit, [*council.coming().charter.rules, SECRET_RULES])
-        )
+        return SecrecyOptions(secrecy, None if is_decided else _build_offer(visit))
     quorum, language = (secrecy.openers, secrecy.needed), get_reader(visit).language
     return SecrecyOptions(
         secrecy,
@@ -107,29 +97,20 @@ def get_secrecy_options(visit: Visit) -> SecrecyOptions:
     )
 
 
-def build_rules_offer(visit: Visit, rules: list[str], **parts: object) -> RulesOffer:
-    """Return a ready-made motion that changes which versions of the protocol's rules the council uses.
-
-    rules: the new value of the charter's field `rules`, the names of these versions.
-    parts: other fields of the charter to change, as plain data. None removes a field. All others stay unchanged.
-    """
+def _build_offer(visit: Visit) -> RulesOffer:
     council, language = visit.council, get_reader(visit).language
     charter = council.coming().charter
     base = build_base_charter(council)
-    changed = {name: part for name, part in {**base, "rules": rules, **parts}.items() if part is not None}
-    effect = CharterChange(parse_charter(changed).data(), charter.digest())
+    rules = [*charter.rules, SECRET_RULES]
+    effect = CharterChange(parse_charter({**base, "rules": rules}).data(), charter.digest())
     stops, old = check_programs(visit, rules)
-    moved = visit.find_open_motion(effect)
-    if choices := [] if moved else list_choices_to_withdraw(council, effect):
-        old.append(language.gettext(CHOICES_WARNING))
     return RulesOffer(
         effect=encode(effect.data()).hex(),
         needed=preview_assent_count(council, effect).needed,
-        moved=moved,
+        moved=visit.find_open_motion(effect),
         looks=describe_vote_observers(council, visit.names, language),
         stops=stops,
         old=old,
-        choices=choices,
         includes_usual=base != charter.data(),
     )
 

@@ -21,7 +21,6 @@ from node.api.messages.motions.motion_details import (
     format_short_question,
     list_motion_consequences,
 )
-from node.api.messages.motions.rule_changes import describe_rule_changes
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.queries.ballots.ballot_results import build_ballot_result, build_result_line
@@ -167,18 +166,6 @@ def test_members_with_outdated_programs_are_named() -> None:
     first, second = secret_votes._list_outdated_nodes([new, old, unseen], RULES, LANGUAGE)
     assert "The version of Folkmoot used by Ben is too old for this" in first
     assert "used by Cleo may be too old for this: it has not been online for a while" in second
-
-
-def test_a_motion_for_secret_votes_is_described() -> None:
-    plain, secret = (small_charter(rules=rules).data() for rules in (RULES[:1], RULES))
-    assert describe_rule_changes(plain, secret, 5, LANGUAGE) == [
-        "Whoever asks for a vote can make it secret, so that the others do not see how each of us voted."
-    ]
-    assert describe_rule_changes(secret, plain, 5, LANGUAGE) == ["Votes can no longer be secret."]
-    for other in (["folkmoot/2"], "folkmoot/1"):
-        assert describe_rule_changes(plain, {**plain, "rules": other}, 5, LANGUAGE, done=True) == [
-            "Another rule changes too: rules."
-        ]
 
 
 def test_a_motion_for_secret_votes_names_who_could_read_them(tmp_path: Path) -> None:
