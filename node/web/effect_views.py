@@ -36,6 +36,7 @@ class EffectView(NamedTuple):
     groups: the lines under each label, which may be empty.
     address: the page of the text, comment or vote that it concerns, if any.
     more: how many rows are left out. Never put a button that signs below such a view.
+    notes: what a federation's effect means for its communes.
     """
 
     title: str
@@ -44,6 +45,7 @@ class EffectView(NamedTuple):
     is_readable: bool = True
     address: str = ""
     more: int = 0
+    notes: Sequence[str] = ()
 
 
 def lay_out(wording: EffectWording, language: Language, notes: Mapping[str, str] | None = None) -> EffectView:

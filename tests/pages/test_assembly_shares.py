@@ -43,10 +43,10 @@ def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Pa
         assert find_barriers(ana) == []
         shares = ana.url
         press_button(ana, "Ask the others")
-        expect(ana.get_by_role("heading", level=1)).to_contain_text("Ana 600 and Ben 400")
+        expect(ana.locator(".effect ins")).to_have_text(["600", "400"])
         ben.goto(ana.url)
-        press_button(ben, "Yes")
-        wait_until_done(ben, "Yes")  # leaving the page earlier would interrupt the request
+        press_button(ben, "I agree")
+        wait_until_done(ben, "I agree")  # leaving the page earlier would interrupt the request
         with warm_moot.clock.hurrying():
             house.until(lambda: ben.goto(shares) is not None and ben.get_by_text("All together: 1,000").count() == 1)
 

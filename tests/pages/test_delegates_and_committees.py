@@ -46,7 +46,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     pia.get_by_role("button", name="Ask the others").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     pia.get_by_role("button", name="Withdraw my agreement").click()
-    pia.get_by_role("button", name="Yes", exact=True).click()
+    pia.get_by_role("button", name="I agree", exact=True).click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     agree_at_terminal(hall, "Reed Lane", RAE, pia)
     pia.goto(parent_url)

@@ -129,11 +129,11 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     expect(lea.get_by_text("Once 2 of us have confirmed it, the new phone acts for Noa")).to_be_visible()
     assert find_barriers(lea) == []
     lea.get_by_role("button", name="Yes, it’s Noa").click()
-    expect(lea.get_by_role("heading", name="Should Noa get new keys?")).to_be_visible()
+    expect(lea.get_by_role("heading", name="Give Noa new recovery words?")).to_be_visible()
     old, max_ = phones.of(NOA, council="Fir Lane"), phones.of(MAX, council="Fir Lane")
     max_.goto(lea.url)
     expect(max_.get_by_text("Only say yes if Noa has told you so")).to_be_visible()
-    max_.get_by_role("button", name="Yes", exact=True).click()
+    max_.get_by_role("button", name="I agree", exact=True).click()
     expect(new.get_by_role("link", name="Noa", exact=True)).to_be_visible()
     old.reload()
     expect(old.get_by_role("heading", name="This page is for members.")).to_be_visible()

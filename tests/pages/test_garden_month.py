@@ -35,10 +35,10 @@ def open_to_guests(ana: Page, ben: Page, home: str) -> None:
     ana.get_by_role("link", name="Only members can read").click()
     ana.get_by_label("Anyone can read what we write").check()
     press(ana, "Propose and agree")
-    expect(ana.get_by_text("Ana is asking us to agree")).to_be_visible()
+    expect(ana.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
     ben.goto(ana.url)
-    press(ben, "Yes")
-    expect(ben.get_by_text("Our rules were changed.").first).to_be_visible()
+    press(ben, "I agree")
+    expect(ben.get_by_text("We decided this")).to_be_visible()
 
 
 def test_a_rewrite_never_takes_the_place_of_the_text(

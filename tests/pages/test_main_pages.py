@@ -29,10 +29,10 @@ def test_objection_and_reply_appear_in_the_discussion(phones: Phones, hall: Runn
     ben, cleo = phones.of(BEN), phones.of(CLEO)
     ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
     cleo.goto(ben.url)
-    cleo.get_by_text("Not as it stands", exact=True).click()
+    cleo.get_by_text("I disagree", exact=True).click()
     cleo.get_by_label("Why not?").fill("It shines into my bed.")
     cleo.get_by_role("button", name="Send").first.click()
-    expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_in_viewport()
+    expect(cleo.get_by_role("heading", name="You disagree.")).to_be_in_viewport()
     assert find_barriers(cleo) == []
     expect(ben.locator("#answer")).to_contain_text("Cleo disagrees")
     expect(ben.locator("#talk")).to_contain_text("It shines into my bed.")
@@ -49,7 +49,7 @@ def test_objection_and_reply_appear_in_the_discussion(phones: Phones, hall: Runn
     expect(answered.get_by_text("agrees")).to_be_visible()
     expect(ben.locator("#talk")).to_contain_text("I do.")
     expect(ben.get_by_text("agrees", exact=True)).to_have_count(0)  # the page must not say "You agrees"
-    expect(cleo.get_by_role("heading", name="You said: not as it stands.")).to_be_visible()
+    expect(cleo.get_by_role("heading", name="You disagree.")).to_be_visible()
 
 
 @pytest.mark.long

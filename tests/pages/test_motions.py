@@ -45,7 +45,7 @@ def pass_motion(phone: Page, address: str, question: str) -> None:
     """Open the motion at `address`, check its question, agree, and check that this decides it."""
     phone.goto(address)
     expect(phone.get_by_role("heading", level=1)).to_have_text(question)
-    phone.get_by_role("button", name="Yes", exact=True).click()
+    phone.get_by_role("button", name="I agree", exact=True).click()
     expect(phone.get_by_text("We decided this")).to_be_visible()
 
 
@@ -61,7 +61,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("checkbox", name="Jon").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
-    pass_motion(jon, ida.url, "Should Jon be our treasurer?")
+    pass_motion(jon, ida.url, "Give the role treasurer to Jon?")
 
     open_tasks(ida)
     # A name that almost matches an existing task is refused, so that the task is not duplicated by mistake.
@@ -73,7 +73,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("link", name="Treasurer Jon Change").click()
     ida.get_by_role("checkbox", name="Kim").check()
     ida.get_by_role("button", name="Ask the others").click()
-    expect(ida.get_by_role("heading", name="Should Kim be our treasurer?")).to_be_visible()
+    expect(ida.get_by_role("heading", name="Give the role treasurer to Kim?")).to_be_visible()
     open_rules_page(ida)
     ida.get_by_role("link", name="Letting someone in").click()
     ida.get_by_label("Other", exact=True).check()
@@ -84,13 +84,13 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_role("button", name="Propose and agree").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
     kim.goto(ida.url)
-    kim.get_by_text("Not as it stands", exact=True).click()
+    kim.get_by_text("I disagree", exact=True).click()
     kim.get_by_label("Why?").fill("One day is short.")
-    kim.get_by_role("button", name="Say no").click()
-    expect(kim.get_by_role("heading", name="You said no. Now it is up to the others.")).to_be_visible()
-    expect(ida.locator("#answer")).to_contain_text("Not as it stands: Kim")
+    kim.locator("#answer").get_by_role("button", name="Send").click()
+    expect(kim.get_by_role("heading", name="You disagree. Now it is up to the others.")).to_be_visible()
+    expect(ida.locator("#answer")).to_contain_text("Kim disagrees")
     assert find_barriers(kim) == []
-    pass_motion(jon, ida.url, "Should we approve these rules?")
+    pass_motion(jon, ida.url, "Change how we decide?")
     # The adopted rules can be read afterwards, without the previous ones.
     expect(jon.get_by_text("Needed to let someone in: all of us (currently 3).", exact=True)).to_be_visible()
 
@@ -108,7 +108,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     kim.get_by_role("button", name="Send").click()
     expect(ida.locator("#talk")).to_contain_text("I play the flute.")
     assert find_barriers(kim) == []
-    pass_motion(jon, ida.url, "Should we ask Kim to leave?")
+    pass_motion(jon, ida.url, "Remove Kim from Ash Lane?")
     kim.reload()
     expect(kim.get_by_role("heading", name="Kim, you are no longer a member")).to_be_visible()
     # No one was asked to admit her again, and the page does not claim so.
@@ -162,7 +162,7 @@ def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     for _ in range(3):
         lea.keyboard.press("Tab")
     lea.keyboard.press("Enter")
-    expect(lea.get_by_role("heading", name="Should Max take on the role “Waters the fir”?")).to_be_visible()
+    expect(lea.get_by_role("heading", name="Give the role “Waters the fir” to Max?")).to_be_visible()
     lea.goto(f"{lea.url.partition('/m/')[0]}/paper")
     lea.get_by_text("Someone new").press("Enter")
     lea.keyboard.press("Tab")

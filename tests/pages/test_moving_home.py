@@ -107,8 +107,8 @@ def test_hosted_council_moves_to_its_own_computer(
             expect(ada.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
             late = move.phone(CLEO).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
             ben.goto(url)
-            open_pending_item(ben, "do the counting for us")
-            ben.get_by_role("button", name="Yes", exact=True).click()
+            open_pending_item(ben, "Change the counting computers")
+            ben.get_by_role("button", name="I agree", exact=True).click()
             # All phones keep working at the same address.
             move.until(lambda: "Hosted by" not in move.see(CLEO, "/computers"))
             ada.goto(url)
@@ -130,10 +130,10 @@ def test_hosted_council_moves_to_its_own_computer(
             cleo.wait_for_url("**/m/*")
             ben.goto(cleo.url)
             # His phone first signs in at the new computer, and then loads the page again.
-            expect(ben.get_by_role("button", name="Yes", exact=True)).to_be_enabled()
+            expect(ben.get_by_role("button", name="I agree", exact=True)).to_be_enabled()
             assert find_barriers(ben) == []
-            ben.get_by_role("button", name="Yes", exact=True).click()
-            wait_until_done(ben, "Yes")
+            ben.get_by_role("button", name="I agree", exact=True).click()
+            wait_until_done(ben, "I agree")
             cleo.goto(f"{garden}/computers")
             expect(cleo.get_by_role("listitem").filter(has_text="The server")).to_contain_text("It is on.")
             cleo.goto(f"{garden}/us")

@@ -30,8 +30,8 @@ def test_laptop_and_phone_sign_again_after_a_new_key(
         for who in (MAX, UMA):
             other = hill.of(who)
             follow_links(other, "Take a look")
-            expect(other.get_by_text(f"Code: {moved.err.split()[-1]}")).to_be_visible()
-            press_button(other, "Yes")
+            expect(other.get_by_text(moved.err.split()[-1])).to_be_visible()
+            press_button(other, "I agree")
         home.client().wait(None, lambda: "no open motions" in home.moot("motion", "list").out or None, 60)
 
         phone.goto(f"{address}/phone")

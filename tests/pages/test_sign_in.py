@@ -190,9 +190,9 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     for who in (FINN, GUL):
         phone = phones.of(who, council="Kiln Lane")
         open_pending_item(phone, "Kofi wants to join")
-        expect(phone.get_by_role("heading", name="Kofi wants to join us.")).to_be_visible()
+        expect(phone.get_by_role("heading", name="Let Kofi join?")).to_be_visible()
         assert find_barriers(phone) == []
-        phone.get_by_role("button", name="Yes").click()
+        phone.get_by_role("button", name="I agree").click()
         agreed = phone.get_by_text("You agree. Now it is up to the others.", exact=True)
         expect(agreed.or_(phone.get_by_text("We decided this"))).to_be_visible()
     expect(new.get_by_role("heading", name="Welcome, Kofi.")).to_be_visible()

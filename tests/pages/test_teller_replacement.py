@@ -77,10 +77,10 @@ def test_teller_is_replaced_after_its_commune_leaves(
         press_button(otto, "Use it for counting")
         expect(otto.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
         kim = elder.of(KIM)
-        open_pending_item(kim, "do the counting for us")
+        open_pending_item(kim, "Change the counting computers")
         expect(kim.get_by_text("The previous one has been offline for a long time")).to_be_visible()
-        press_button(kim, "Yes")
-        wait_until_done(kim, "Yes")
+        press_button(kim, "I agree")
+        wait_until_done(kim, "I agree")
 
         # The valley can decide again.
         otto = dock.of(OTTO, "Long Valley")

@@ -51,9 +51,9 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
         expect(cleo.get_by_text("Bo and Cleo asked for the same thing, and are counted together.")).to_be_visible()
         assert find_barriers(cleo) == []
         press_button(cleo, "Withdraw my agreement")
-        expect(cleo.get_by_text("1 of us agrees.")).to_be_visible()
-        press_button(cleo, "Yes")
-        expect(cleo.get_by_text("2 of us agree.")).to_be_visible()
+        expect(cleo.get_by_text("1 agrees.")).to_be_visible()
+        press_button(cleo, "I agree")
+        expect(cleo.get_by_text("2 agree.")).to_be_visible()
 
         cleo.goto(f"{place}/us")
         press_button(cleo, "Say yes to them all")

@@ -171,6 +171,11 @@ class MotionAnswer(Answer, frozen=True):
     """The title of the change for people, such as `Let Ana join`. Its words may change."""
     effect_rows: list[EffectRow] = msgspec.field(default_factory=list)
     """What the change replaces, and with what. A decided change is compared with the state of its own time."""
+    carried_over: dict[str, Any] | None = None
+    """For a rule change that another has overtaken: the effect that makes the same change to the present charter.
+
+    Null if the two conflict, and for all other motions. Members have to agree to it in a new motion.
+    """
 
 
 class AgreeingAnswer(Answer, frozen=True):

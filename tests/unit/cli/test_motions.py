@@ -329,6 +329,18 @@ def test_the_charter_is_changed(hall: Hall) -> None:
     assert charter["charter"]["purpose"] == "Bread"
     assert "adoption" in hall.look("council", "charter").out
 
+    (overtaken,) = (
+        one for one in hall.look("motion", "list", "--all", "--json").json["motions"] if one["carried_over"]
+    )
+    assert "Do you still agree" in " ".join(hall.look().out.split())
+    refused = hall.moot("ben", "assent", overtaken["motion"])
+    assert (refused.code, "--again" in refused.err) == (1, True)
+    assert hall.moot("ben", "assent", moved["motion"], "--again").code == 1
+    assert hall.sign("ben", "assent", overtaken["motion"], "--again", "--json").json["yes"] == 1
+    hall.sign("ana", "assent", overtaken["motion"], "--again", *WAIT)
+    merged = hall.look("council", "charter", "--json").json["charter"]
+    assert (merged["purpose"], merged["ballots"]["openers"]) == ("Bread", "Chair")
+
 
 @pytest.mark.slow
 def test_voters_decide_only_in_councils_that_are_founded_so(hall: Hall) -> None:

@@ -36,6 +36,9 @@ _CONSEQUENCES: Final = {
     "take-back": gettext_noop("What %(parent)s decides on this subject no longer applies to %(council)s."),
 }  # fmt: skip
 """A variant of a waiting effect -> what it means for the communes, beyond its rows."""
+_COPY_NOTE: Final = gettext_noop(
+    "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our common council passed on."
+)
 
 
 def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
@@ -59,13 +62,18 @@ def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: 
     else:
         lines += [fill_in(_CONSEQUENCES[variant], sheet, language)] if variant in _CONSEQUENCES else []
         lines += [*_list_warnings(sheet, language), *list_row_lines(word_asked_effect(asked, language).rows, language)]
-    if asked.is_copy:
-        lines.append(
-            language.gettext(
-                "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our common council passed on."
-            )
-        )
+    lines += [language.gettext(_COPY_NOTE)] if asked.is_copy else []
     return "\n\n".join(" ".join(line.split()) for line in lines)
+
+
+def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:
+    """List what `describe_asked_effect` says apart from the rows."""
+    consequence = _CONSEQUENCES.get(get_variant(asked.sheet.effect.data()))
+    return [
+        *([fill_in(consequence, asked.sheet, language)] if consequence else []),
+        *_list_warnings(asked.sheet, language),
+        *([language.gettext(_COPY_NOTE)] if asked.is_copy else []),
+    ]
 
 
 def _list_warnings(sheet: EffectSheet, language: Language) -> Iterator[str]:

@@ -12,6 +12,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.comments import list_comments
 from node.api.queries.motions.decision_status import describe_not_in_force, find_end_reason
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
+from node.api.queries.motions.overtaken_rules import find_overtaken_change
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas import Assent, MotionAnswer, Twin
 from node.councils.visitor_view import CouncilSource
@@ -120,6 +121,8 @@ def build_motion_answer(
         lacking_classes=[] if pending is None else list(council.count(pending).lacking_classes),
         unaware=sorted(map(format_operation_id, unaware)),
     )
+    if answer.state == "lapsed" and (change := find_overtaken_change(council, fact.id)) and change.merged:
+        answer = replace(answer, carried_over=effect_data(change.merged.data()))
     referral = None if settled is None else find_entry_referral(council, settled[1])
     return answer if referral is None else _follow_referral(service, council, names, answer, referral)
 

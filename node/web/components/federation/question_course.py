@@ -5,8 +5,7 @@ from typing import Any, Literal, NamedTuple
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.parent_council import describe_seat_vote
-from node.api.messages.federation.waiting_details import describe_asked_effect
-from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet
+from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, find_asked_effect
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.text_changes import compare_in_thread
 from node.api.queries.federation.councils_above import shares_debate
@@ -25,6 +24,7 @@ from node.web.components.ballots.voted_texts import make_foreign
 from node.web.components.discussion.change import ChangeView, build_change
 from node.web.components.federation.commune_questions import describe_question
 from node.web.components.federation.question_rows import Mark, describe_stage, find_own_seat, list_marks
+from node.web.federation_terms import view_asked_effect
 from node.web.visits import Visit
 from protocol.council.council import Council
 
@@ -55,7 +55,8 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
         "steps": list_steps(visit, parent, question),
         "text": endorsement,
         "marks": list_marks(visit, endorsement.councils) if endorsement and question.asking else [],
-        "consequences": _describe_effect(visit, parent, question) if endorsement is None else endorsement.text,
+        "consequences": None if endorsement is None else endorsement.text,
+        "effect": view_asked_effect(visit, _find_effect(visit, parent, question)),
         "failure": None if failure is None else describe_failure(failure, language),
         "delegate_marks": _list_delegate_marks(visit, parent, question) if is_readable else [],
         "assent": find_delegate_assent(service, parent, visit.council, question),
@@ -86,11 +87,14 @@ def _find_endorsement(visit: Visit, parent: Council, question: FederationQuestio
     return get_endorsement(visit.service, parent, question.id) if question.id in parent.head.waiting() else None
 
 
-def _describe_effect(visit: Visit, parent: Council, question: FederationQuestion) -> str | None:
+def _find_effect(visit: Visit, parent: Council, question: FederationQuestion) -> AskedEffect | None:
+    if question.asking is not None:
+        return find_asked_effect(visit.service, parent, question.asking)
     if question.proposal is not None or question.effect is None or not question.needs_communes:
         return None
     sheet = build_sheet(visit.service, parent, question.effect.data())
-    return describe_asked_effect(AskedEffect(sheet), visit.names.language)
+    id = question.referral.reason if question.referral else None
+    return AskedEffect(sheet, source=(visit.service, parent, id))
 
 
 async def build_question_text(visit: Visit, parent: Council, question: FederationQuestion) -> ChangeView:

@@ -2,11 +2,10 @@
 
 from typing import cast
 
-from node.api.messages.motions.motion_details import format_motion_question
+from node.api.messages.motions.effect_wording import word_effect
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.councils.council_service import CouncilService
-from node.i18n.languages import load_language
 from protocol.council.operations.kinds import Office
 from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
@@ -18,19 +17,17 @@ from tests.unit.api.queries.test_ballots import ADA, BEN
 @for_each_row(
     ("office", "holders", "asked", "does"),
     [
-        ("treasurer", [BEN], "Should Ben be our treasurer?", "make Ben our treasurer"),
-        ("treasurer", [ADA, BEN], "Should Ada and Ben be our treasurers?", "make Ada and Ben our treasurers"),
-        ("treasurer", [], "Should we have no treasurer any more?", "have no treasurer"),
-        ("keys", [BEN], "Should Ben take on the role “keys”?", "give the role 'keys' to Ben"),
-        ("keys", [], "Should no one have the role “keys” any more?", "give the role 'keys' to no one"),
+        ("treasurer", [BEN], "Give the role treasurer to Ben", "make Ben our treasurer"),
+        ("treasurer", [ADA, BEN], "Give the role treasurer to Ada and Ben", "make Ada and Ben our treasurers"),
+        ("treasurer", [], "Give the role treasurer to no one", "have no treasurer"),
+        ("keys", [BEN], "Give the role “keys” to Ben", "give the role 'keys' to Ben"),
+        ("keys", [], "Give the role “keys” to no one", "give the role 'keys' to no one"),
     ],
 )
-def test_a_motion_for_an_office_is_worded_as_a_question(
-    office: str, holders: list[Person], asked: str, does: str
-) -> None:
+def test_a_motion_for_an_office_names_its_holders(office: str, holders: list[Person], asked: str, does: str) -> None:
     world = World(named=True)
     admit_member(world, BEN, [ADA])
     shelf, members = cast(CouncilService, MemoryService(world)), world.council.head.persons()
     names, effect = PeopleNames(shelf, world.council), Office(office, [members[one.key] for one in holders])
-    assert format_motion_question(world.council, names, effect, load_language()) == asked
+    assert word_effect(shelf, world.council, names, effect).title == asked
     assert describe_motion(shelf, world.council, names, effect) == does

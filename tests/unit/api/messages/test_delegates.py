@@ -1,11 +1,10 @@
 """Tests of messages about a council's delegates in its federation, and about a federation whose founders have left."""
 
 from node.api.messages import status
-from node.api.messages.motions.motion_details import format_motion_question, list_motion_consequences
+from node.api.messages.motions.effect_wording import word_effect
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.pending.inbox import list_inbox_items
-from node.i18n.languages import load_language
 from protocol.council.epoch.transition import leave_message
 from protocol.council.operations.seats import Mandated
 from protocol.keys import LEAVE_DOMAIN, sign
@@ -81,20 +80,15 @@ def test_members_are_told_that_they_cannot_instruct_on_hidden_votes() -> None:
 def test_the_question_says_whether_a_delegate_continues_or_changes_keys() -> None:
     sitting = FederationBallot(until=20 * DAY)
     council, above = sitting.child.council, sitting.parent.council.id
-    names, current = PeopleNames(MemoryService(sitting.child, sitting.parent), council), council.head.mandates[above]
+    service, current = MemoryService(sitting.child, sitting.parent), council.head.mandates[above]
 
-    def describe_mandate(until: int, device: int = 5, since: int = current.since) -> tuple[str, list[str]]:
+    def list_rows(until: int, device: int = 5, since: int = current.since):
         effect = Mandated(above, [make_delegate(sitting.ben, council.id, above, device)], since, until)
-        return format_motion_question(council, names, effect, load_language()) or "", list_motion_consequences(
-            council, names, effect, load_language()
-        )
+        return word_effect(service, council, PeopleNames(service, council), effect).rows
 
-    question, consequences = describe_mandate(current.until + 365 * DAY, since=current.until)
-    assert "continue to represent us in The valley?" in question
-    assert "This applies for 365 days." in consequences
-    assert "lost from acting for us in The valley?" in describe_mandate(current.until, device=6)[0]
-    assert "represent us in The valley?" in describe_mandate(current.until + 9, since=current.until + 1)[0]
-    assert "continue" not in describe_mandate(current.until + 9, since=current.until + 1)[0], "that time was over"
+    assert [row.before for row in list_rows(current.until + 365 * DAY, since=current.until)] == [""] * 3
+    assert "Only the new device" in list_rows(current.until, device=6)[-1].after
+    assert list_rows(current.until + 9, since=current.until + 1)[0].before == "no one", "that time was over"
 
 
 def test_an_application_does_not_wait_for_a_supporter_who_has_left() -> None:

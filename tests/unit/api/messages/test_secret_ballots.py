@@ -16,11 +16,7 @@ from node.api.messages.ballots.secret_ballots import (
     list_main_secrecy_notes,
     list_secrecy_notes,
 )
-from node.api.messages.motions.motion_details import (
-    format_motion_question,
-    format_short_question,
-    list_motion_consequences,
-)
+from node.api.messages.motions.motion_details import list_motion_consequences
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.queries.ballots.ballot_results import build_ballot_result, build_result_line
@@ -173,15 +169,9 @@ def test_a_motion_for_secret_votes_names_who_could_read_them(tmp_path: Path) -> 
     names = PeopleNames(CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32)), world.council)
     charter = world.council.charter
     asked = CharterChange(small_charter(rules=RULES).data(), charter.digest())
-    assert format_motion_question(world.council, names, asked, LANGUAGE) == "Should we allow secret votes?"
-    assert list_motion_consequences(world.council, names, asked, LANGUAGE)[1:] == [
+    assert list_motion_consequences(world.council, names, asked, LANGUAGE) == [
         "Who can see how we voted? Only the administrator of the counting computer."
     ]
-    roof = CharterChange({**charter.data(), "name": "Roof"}, charter.digest())
-    assert (
-        format_short_question(world.council, names, roof, LANGUAGE)
-        == "Should we approve these rules? Our name: “Roof”."
-    )
 
 
 def test_refusal_of_a_secret_vote_says_what_to_change() -> None:

@@ -95,7 +95,7 @@ async def test_belief_is_offered_exactly_if_it_can_pass(tmp_path: Path, size, re
         valley.vote(beliefs[0], everyone)
         valley.endorse(everyone)
     else:
-        press(valley, page, "Put it to a vote" if size == 2 else "Yes", everyone)
+        press(valley, page, "Put it to a vote" if size == 2 else "I agree", everyone)
     assert any(map(valley.is_heard, range(rescued))) != is_locked
 
 
@@ -157,14 +157,14 @@ async def test_members_are_warned_before_a_rescue_locks_and_told_afterwards(tmp_
         assert get_path(valley) not in await home.page(member)
         valley.rescue(1)
         page = await read_page(hall, valley) + await read_page(hall, valley, "/unheard")
-        assert {"Yes", "Propose to remove Commune 3", "Propose 14 days"} <= find_offers(page).keys()
+        assert {"I agree", "Propose to remove Commune 3", "Propose 14 days"} <= find_offers(page).keys()
         assert "unless others come back" in page
         assert "Too few communes are heard" in page
         assert get_path(valley) in await home.page(member)
         page = await home.page(member, get_path(valley))
         assert "Call people in Commune 3. The others are too few" in page
         assert f"/continue/{format_operation_id(valley.council.id)}" in page
-        press(valley, await read_page(hall, valley, "/unheard", by=3), "Yes", range(4))
+        press(valley, await read_page(hall, valley, "/unheard", by=3), "I agree", range(4))
     assert valley.is_heard(1)
 
 

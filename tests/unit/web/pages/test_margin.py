@@ -155,7 +155,7 @@ async def test_any_signature_of_a_quiet_member_stops_the_search_for_assents(tmp_
         world.assent(NINA, motion)
         await pages.hears()
         assert "Hugo is still here" not in await pages.page(NINA)
-        assert "Should we ask Hugo to leave?" in await pages.page(LENA)
+        assert "Remove Hugo from Cedar?" in await pages.page(LENA)
         assert link not in await pages.page(LENA, answered)
     pending = world.council.pending().motions[motion]
     assert not list_outdated_signers(world.council, pending, world.clock + 184 * DAY)

@@ -107,8 +107,8 @@ async def test_requests_are_asked_as_questions_with_their_consequences(tmp_path:
     async with open_commune_pages(tmp_path, valley) as hall:
         for path, part in (("", "turns"), ("/matters", "above1-requests")):
             page = read_part(await hall.page(second, path), part)
-            assert "Should we let The valley decide on “roads” for us?" in page
-            assert "Should we take “heat” back from The valley, and decide on it ourselves?" in page
+            assert "Let The valley decide “roads”?" in page
+            assert "Take “heat” back from The valley?" in page
         assert "Take this subject back" not in await hall.page(second, "/matters")
         page = read_part(await hall.page(second, f"/m/{format_operation_id(back)}"))
         assert "will no longer apply to us" in page

@@ -181,14 +181,14 @@ async def test_a_decided_motion_is_no_longer_a_question(tmp_path: Path) -> None:
     motion = world.move(ADA, {"kind": "office", "office": "keys to the hall", "members": [own]})
     async with open_pages(tmp_path / "home", world) as hall:
         page = await hall.page(ADA, f"/m/{format_operation_id(motion)}")
-        assert "Ada is asking us to agree" in page
-        assert '<h1 class="long" dir="auto">Should Ben take on the role “keys to the hall”?</h1>' in page
-        assert "1 of us agrees. It is decided once 2 agree." in page
+        assert "By Ada" in page
+        assert '<h1 id="ask">Give the role “keys to the hall” to Ben?</h1>' in page
+        assert "1 agrees.</b> 2 are needed." in page
         world.assent(BEN, motion)
         assert world.epoch(world.clock) is not None
         await hall.hears()
         page = await hall.page(ADA, f"/m/{format_operation_id(motion)}")
-        assert "is asking us to agree" not in page
+        assert "to Ben?" not in page
         assert "Ben takes on the role “keys to the hall”.</h1>" in page
 
 

@@ -78,7 +78,7 @@ async def test_a_card_loses_its_buttons_when_another_version_slips_in(garden: Ga
 async def test_no_one_agrees_to_a_missing_file_but_can_object(garden: Garden) -> None:
     body = {"proposal": garden.first, "replaces": garden.first, "text": 0, "files": [1]}
     garden.world.say(CLEO, "proposal.amend", body, (garden.first,), texts=(FEE, "x" * 70_000))
-    assert "once all files have arrived. Not as it stands" in await garden.read(JO, "answer")
+    assert "once all files have arrived. I disagree" in await garden.read(JO, "answer")
     assert 'data-act="agree' not in await garden.html(JO) + await read_now(garden, JO)
 
 

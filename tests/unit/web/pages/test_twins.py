@@ -40,7 +40,7 @@ async def test_twins_are_shown_and_withdrawn_as_one_motion(tmp_path: Path) -> No
         council = service.councils[cases.council.id]
         for id in (first, second):
             page = read_part(await hall.page(DAN, f"/m/{format_operation_id(id)}"))
-            assert all(text in page for text in (TOGETHER, "2 of us agree.", "Her soup is good.", "And her bread."))
+            assert all(text in page for text in (TOGETHER, "2 agree.", "Her soup is good.", "And her bread."))
             assert len(build_assent_plan(service, council, id, cases.membership(DAN)).assent) == 1
         (listed,) = [motion for motion in list_motions(service, council) if motion.state == "open"]
         assert (listed.yes, len(listed.twins), [assent.counts for assent in listed.assents]) == (2, 1, [True, True])
@@ -52,7 +52,7 @@ async def test_twins_are_shown_and_withdrawn_as_one_motion(tmp_path: Path) -> No
         cases.say(BEN, "motion.withdraw", {"assent": first}, (first,))
         await hall.hears()
         page = read_part(await hall.page(BEN, f"/m/{format_operation_id(first)}"))
-        assert ("1 of us agrees." in page, TOGETHER in page, "Do you agree?" in page) == (True, False, True)
+        assert ("1 agrees." in page, TOGETHER in page, "I agree" in page) == (True, False, True)
 
         cases.assent(DAN, second)
         cases.move(EVA, effect)
@@ -77,8 +77,11 @@ async def test_backdated_twins_hide_no_reason(tmp_path: Path) -> None:
         service = hall.hall.service
         council = service.councils[cases.council.id]
         ben, cyd, eva = (PeopleNames(service, council).person(cases.membership(who)).name for who in (BEN, CYD, EVA))
-        supporters = sorted([f"{ben} She took the till.", f"{cyd} She never cooks."], key=str.casefold)
-        expected = [*supporters, f"{eva} A joke 1.", f"{eva} A joke 2."]
+        supporters = sorted(
+            [f"{ben} gives this reason She took the till.", f"{cyd} gives this reason She never cooks."],
+            key=str.casefold,
+        )
+        expected = [*supporters, f"{eva} gives this reason A joke 1.", f"{eva} gives this reason A joke 2."]
         page = read_part(await hall.page(DAN, f"/m/{format_operation_id(own[0])}"))
         assert (eva in page.partition(TOGETHER)[0], " ".join(expected) in page) == (False, True), page
         (item,) = [item for item in list_pending_items(service, council, None) if item.needed]
@@ -133,8 +136,8 @@ async def test_another_spelling_does_not_keep_a_holder_in_office(tmp_path: Path)
         service = hall.hall.service
         council = service.councils[cases.council.id]
         assert build_assent_plan(service, council, real, dan).assent == [format_operation_id(real)]
-        assert "Do you agree?" in await hall.page(DAN, f"/m/{format_operation_id(real)}")
-        assert "Do you agree?" in await hall.page(DAN, f"/m/{format_operation_id(of_fund)}")
+        assert "I agree" in await hall.page(DAN, f"/m/{format_operation_id(real)}")
+        assert "I agree" in await hall.page(DAN, f"/m/{format_operation_id(of_fund)}")
         assert "in another spelling" in await hall.page(DAN, f"/m/{format_operation_id(decoy)}")
 
 
@@ -232,7 +235,7 @@ async def test_older_rules_ask_for_each_equal_motion(tmp_path: Path) -> None:
         council = service.councils[cases.council.id]
         asking = [item.id for item in list_pending_items(service, council, None) for one in item.requests if ben in one.members]  # fmt: skip
         assert sorted(asking) == sorted(map(format_operation_id, motions[1:]))
-        assert "Do you agree?" in await hall.page(BEN, f"/m/{asking[0]}")
+        assert "I agree" in await hall.page(BEN, f"/m/{asking[0]}")
         assert sorted(build_assent_plan(service, council, motions[0], ben).assent) == sorted(asking)
 
 
@@ -274,7 +277,7 @@ async def test_pages_say_when_shares_are_missing(tmp_path: Path) -> None:
         page = read_part(await hall.page(BEN, f"/m/{format_operation_id(rekey)}"))
         assert all(text in page for text in ("This needs more shares, or a vote.", "400 of 1000", "Put it to a vote"))
         page = read_part(await hall.page(ADA, f"/m/{format_operation_id(motion)}"))
-        assert ("this needs more shares." in page, "Do you agree?" in page, "Put it to a vote" in page) == (True, True, False)  # fmt: skip
+        assert ("this needs more shares." in page, "I agree" in page, "Put it to a vote" in page) == (True, True, False)  # fmt: skip
         for path in ("/proposals", "/us"):
             page = read_part(await hall.page(EVA, path))
             assert ("this needs more shares." in page, "more needed" in page, "of 4 needed" in page) == (
