@@ -209,3 +209,12 @@ async def test_a_delegate_names_a_reviewer_and_members_read_it(tmp_path):
         assert "In force since" in await hall.page(member, f"{path}?section=history")
         for page in (path, get_path(valley, "/margin")):
             assert "Any commune can block a decision alone." in await hall.page(member, page)
+
+
+@pytest.mark.slow
+async def test_a_question_says_that_one_commune_can_block_it(tmp_path):
+    valley = DelegateFederation("Barn", "Dock", named=True)
+    ballot = valley.ask(valley.adopt()[1])
+    async with open_first_commune(tmp_path, valley) as hall:
+        for page in ("", f"/question/{format_operation_id(ballot)}"):
+            assert "Any commune can block a decision alone." in await hall.page(valley.below[0].people[1], page)
