@@ -7,9 +7,8 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node.api.messages.members.contact_details import find_contact_details
-from node.api.messages.motions.motions import describe_motion
+from node.api.messages.motions.effect_wording import word_line
 from node.api.messages.operations import own_action_text
-from node.api.messages.reader_context import capitalize
 from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.members.signed_operations import build_signed_operations
 from node.api.queries.motions.redundant_actions import list_absent_members
@@ -232,9 +231,7 @@ def _build_signed_operation(visit: Visit, operation: DeedAnswer, is_here: bool) 
     motion = visit.council.motions.get(subject) if isinstance(subject, bytes) else None
     if motion is None or not isinstance(motion.body, Move):
         return _SignedOperation(action, operation.time, is_here, None, None)
-    description = capitalize(
-        describe_motion(visit.service, visit.council, visit.names, motion.body.effect), visit.names.language
-    )
+    description = word_line(visit.service, visit.council, visit.names, motion.body.effect, motion.id)
     return _SignedOperation(action, operation.time, is_here, description, visit.get_page_path(motion.id))
 
 
