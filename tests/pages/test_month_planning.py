@@ -61,7 +61,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
             roy.get_by_role("group", name="Which days?").get_by_role("checkbox", name=day).check()
         press_button(roy, "Add it")
         expect(roy.get_by_role("group", name="Cooking")).to_be_visible()
-        follow_links(roy, "Who does what", "Plan a month: first, each of us says how many hours they can give")
+        follow_links(roy, "Back", "Plan a month")
         assert find_barriers(roy) == []
         expect(roy.get_by_label("What shall we call it?")).to_have_value(re.compile("^Kitchen rota for "))
         needed = int(roy.get_by_label("How many hours do we need?").input_value())
@@ -86,7 +86,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
 
         for who in SIX[1:4]:
             phone = open_small_phone(farm, who)
-            follow_links(phone, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
+            follow_links(phone, "Us", "Rota", "Plan a month")
             expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
             assert find_barriers(phone) == []
             follow_links(phone, "Look at the rota")
@@ -95,7 +95,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
         ted = open_small_phone(farm, TED)
-        follow_links(ted, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
+        follow_links(ted, "Us", "Rota", "Plan a month")
         expect(ted.get_by_role("heading", name="What you did")).to_be_visible()
         assert find_barriers(ted) == []
         drafts = ted.get_by_role("button", name="Record it: Cooking")
@@ -105,7 +105,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         expect(drafts).to_have_count(count - 1)
 
         sue = open_small_phone(farm, SUE)
-        follow_links(sue, "Us", "Rota", "Plan a month: first, each of us says how many hours they can give")
+        follow_links(sue, "Us", "Rota", "Plan a month")
         expect(sue.get_by_text("Ted did this for all of us: 2 hours.")).to_be_visible()
         assert find_barriers(sue) == []
         press_button(sue, "Yes: Ted did this for all of us: 2 hours.")

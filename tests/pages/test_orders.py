@@ -17,6 +17,9 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     bea = phones.of(BEA, council="Birch Lane")
     bea.goto(f"{hall.place(hall.others['Birch Lane'])}/orders")
     assert find_barriers(bea) == []
+    bea.get_by_role("link", name="New order").click()
+    expect(bea.get_by_role("heading", name="New order")).to_be_visible()
+    assert find_barriers(bea) == []
     bea.get_by_label("What is the order called?").fill("Flour for the winter")
     for field, typed in (
         ("What is it?", "Flour"),

@@ -21,6 +21,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     expect(ben.get_by_text("Saved for the next rota.")).to_be_visible()
 
     ada.goto(f"{hall.path}/rota/tasks")
+    ada.get_by_text("Is there a day when you can never do it?").click()
     never = ada.get_by_role("form", name="Is there a day when you can never do it?")
     never.get_by_role("checkbox", name="Tuesday").check()
     never.get_by_role("button").click()
@@ -32,7 +33,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
         expect(ada.get_by_label("Your share of all tasks")).to_have_value(str(quarters))
         expect(never.get_by_role("checkbox", name="Tuesday")).to_be_checked(checked=days == [1])
     expect(never.get_by_role("status")).to_have_text("Saved for the next rota.")
-    ada.get_by_role("link", name="Who does what").click()
+    ada.get_by_role("link", name="Back", exact=True).click()
     assert find_barriers(ada) == []
     ada.get_by_role("link", name="Make the next rota").click()
     ada.get_by_role("link", name="2", exact=True).click()

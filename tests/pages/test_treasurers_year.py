@@ -232,5 +232,6 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     assert find_barriers(page) == []
     page.get_by_role("link", name="A summary of each month, to print").click()
     house.goes("/year")
+    page.get_by_text("Close the year").click()
     press_button(page, "Ask for approval")
     expect(page.locator(".doc").get_by_text(f"There is {balance} now.")).to_be_visible()

@@ -66,26 +66,38 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
 
 
 @get("/c/{council:str}/orders", sync_to_thread=False)
-def show_orders(visit: VisitDependency, like: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show the list of group orders, and the form for a new one.
+def show_orders(
+    visit: VisitDependency, *, like: FromQuery[str] = "", after: FromQuery[int] = 0, new: FromQuery[bool] = False
+) -> Response[str]:
+    """Show the list of group orders, or with `new` or `like` the form for a new one.
 
     like: the id of an earlier order whose articles prefill the form.
     after: how many orders to skip, for paging.
     """
-    reader = get_reader(visit)
-    deadlines, default_deadline = suggest_deadlines(reader.now, 0, reader.language.zone)
+    if new or like:
+        return _show_new_order(visit, like)
     offset = max(0, after)
     orders = queries.list_orders(visit.service, visit.council, offset, _PAGE_SIZE + 1)
-    earlier_id = next((order.id for order in visit.council.orders.all() if format_operation_id(order.id) == like), None)
-    earlier = None if earlier_id is None else queries.get_order(visit.service, visit.council, earlier_id)
-    unit = earlier.money if earlier else find_usual_currency(visit.council)
     return render_page(
         visit,
         "orders.html",
         "us",
         found=orders[:_PAGE_SIZE],
         next=offset + _PAGE_SIZE if len(orders) > _PAGE_SIZE else None,
-        when=partial(told.describe_order_deadline, reader=reader),
+        when=partial(told.describe_order_deadline, reader=get_reader(visit)),
+    )
+
+
+def _show_new_order(visit: Visit, like: str) -> Response[str]:
+    reader = get_reader(visit)
+    deadlines, default_deadline = suggest_deadlines(reader.now, 0, reader.language.zone)
+    earlier_id = next((order.id for order in visit.council.orders.all() if format_operation_id(order.id) == like), None)
+    earlier = None if earlier_id is None else queries.get_order(visit.service, visit.council, earlier_id)
+    unit = earlier.money if earlier else find_usual_currency(visit.council)
+    return render_page(
+        visit,
+        "new_order.html",
+        "us",
         again=earlier,
         rows=[ArticleInput("", "")]
         if earlier is None

@@ -23,6 +23,8 @@ from node.web.visits import Visit, VisitDependency
 
 _LEADING_ZEROS: Final = re.compile(r"^0+(?=[0-9])")
 """Browsers allow these in a number field, and msgspec does not."""
+_HEADING: Final = re.compile(r"\s*(?:<!--[^>]*-->\s*)?<h1[^>]*>(.*?)</h1>", re.DOTALL)
+"""The heading with which a plug-in's page begins. It is shown in the bar."""
 
 
 class FilledForm(msgspec.Struct, frozen=True):
@@ -73,8 +75,20 @@ def show_plugin_page(visit: VisitDependency, page: FromPath[str]) -> Response[st
         status = 500 if html is None else 200
     except interface.NotFound:
         html, status = None, 404
-    back = f"plugins/{domain}" if "/" in plugin.declarations.pages else "us"
-    response = render_page(visit, "plugin_page.html", "us", title=plugin.title, html=html, failure=status, back=back)
+    has_first_page = "/" in plugin.declarations.pages and bool(rest or request.query)
+    heading = _HEADING.match(html or "")
+    content = html[heading.end() :] if html and heading else html
+    response = render_page(
+        visit,
+        "plugin_page.html",
+        "us",
+        title=plugin.title,
+        heading=heading and Markup(heading[1]),
+        has_heading="<h1" in (content or ""),
+        html=content,
+        failure=status,
+        back=f"{visit.path}/plugins/{domain}" if has_first_page else f"{visit.path}/us?show=tools",
+    )
     response.status_code = status
     return response
 

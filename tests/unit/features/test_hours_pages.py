@@ -48,7 +48,7 @@ async def test_confirmation_request_addresses_its_reader_and_names_the_author(ha
     write_entry(hall.world, BEN, (BEN, 120), (ADA, -120))
     write_entry(hall.world, CLEO, (BEN, 45), (ADA, -45))
     page = await fetch_page_text(hall)
-    assert f"Is this correct? Ben helped you for 45 minutes. Cleo recorded this. 1 March 2027 {OBJECT} Yes No" in page
+    assert f"Is this correct? B Ben helped you for 45 minutes. Cleo recorded this. 1 March 2027 {OBJECT} Yes No" in page
     assert f"Ben helped you for 2 hours. 1 March 2027 {OBJECT} Yes No" in page
     assert "You have given as much time as you have received. An hour here is a promise among us." in page
     assert "to give back" not in page
@@ -185,7 +185,7 @@ async def test_reply_notification_links_to_the_entrys_discussion(hall: PageClien
         BEN, f"/w/{format_operation_id(comment)}"
     )
     page = await fetch_page_text(hall, BEN, path)
-    assert "Time bank You helped Ada for 2 hours. 1 March 2027 wood It counts in three days" in page
+    assert "You helped Ada for 2 hours. B Ben wood It counts in three days" in page
     assert "It counts in three days, unless someone objects. Undo" in page
     assert "It was one hour." in page
     assert "Delete what I wrote" in page

@@ -96,7 +96,7 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
         assert "One press creates the rota" not in await hall.page(opener)
         assert "It applies once enough of us agree." in await hall.page(BEN, "/month")
         page = await hall.page(BEN, "/rota")
-        assert "This computer has checked it: no other rota would be fairer." in page
+        assert "The server has checked it: no other rota would be fairer." in page
         assert re.search(r'href="[^"]+/month" dir="auto">Kitchen rota for October</a>', page)
 
         world.assent(BEN, motion)
