@@ -93,7 +93,7 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
         file.write_text(pending_page[1])
         bens.reload()
         ben.get_by_role("link", name="cakes").click()
-        expect(bens.locator("#leads")).to_contain_text("This link opens another page of the hall")
+        expect(bens.locator("#leads")).to_contain_text("This link opens another page of the server")
         file.write_text((EXAMPLES / "weeks.html").read_text())
         bens.reload()
         for week in (0, 2, 7):

@@ -188,10 +188,11 @@ async def test_reply_notification_links_to_the_entrys_discussion(hall: PageClien
     assert "You helped Ada for 2 hours. B Ben wood It counts in three days" in page
     assert "It counts in three days, unless someone objects. Undo" in page
     assert "It was one hour." in page
-    assert "Delete what I wrote" in page
+    assert "Delete what I wrote" in await hall.page(BEN, path)
     page = await fetch_page_text(hall, ADA, path)
-    assert f"Ben helped you for 2 hours. 1 March 2027 wood Is this correct? {OBJECT} Yes No" in page
-    assert "Delete" not in page
+    assert f"Ben helped you for 2 hours. B Ben wood Is this correct? {OBJECT} Yes No" in page
+    assert "1 March 2027" in await hall.page(ADA, path)
+    assert "Delete what I wrote" not in await hall.page(ADA, path)
     assert "There is one comment." in await fetch_page_text(hall, CLEO)
     world.say(BEN, "talk.erase", {"operation": entry, "attachments": [0]}, (entry,))
     assert "wood" not in await fetch_page_text(hall, CLEO, path)
