@@ -10,6 +10,7 @@ from node.api.schemas import CouncilLine, MemberAnswer
 from node.features.month.schemas import MonthPlanAnswer
 from node.parsing.dates import day_start
 from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.tabs import open_us_row
 from tests.pages.test_pledge_rounds import PEOPLE, QUICK, ROY, SUE, TED, wait_for_count
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.pages.votes import expect_sent
@@ -53,9 +54,8 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
     moot = warm_moot
     with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:
         roy = open_small_phone(farm, ROY)
-        follow_links(roy, "Us")
-        roy.get_by_text("Add a tool").click()
-        follow_links(roy, "Rota", "See what needs doing")
+        open_us_row(roy, "Tools", "Rota")
+        follow_links(roy, "See what needs doing")
         roy.get_by_label("What needs doing?").fill("Cooking")
         for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
             roy.get_by_role("group", name="Which days?").get_by_role("checkbox", name=day).check()
@@ -86,7 +86,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
 
         for who in SIX[1:4]:
             phone = open_small_phone(farm, who)
-            follow_links(phone, "Us", "Rota", "Plan a month")
+            open_us_row(phone, "Tools", "Rota", "Plan a month")
             expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
             assert find_barriers(phone) == []
             follow_links(phone, "Look at the rota")
@@ -95,7 +95,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
         ted = open_small_phone(farm, TED)
-        follow_links(ted, "Us", "Rota", "Plan a month")
+        open_us_row(ted, "Tools", "Rota", "Plan a month")
         expect(ted.get_by_role("heading", name="What you did")).to_be_visible()
         assert find_barriers(ted) == []
         drafts = ted.get_by_role("button", name="Record it: Cooking")
@@ -105,7 +105,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         expect(drafts).to_have_count(count - 1)
 
         sue = open_small_phone(farm, SUE)
-        follow_links(sue, "Us", "Rota", "Plan a month")
+        open_us_row(sue, "Tools", "Rota", "Plan a month")
         expect(sue.get_by_text("Ted did this for all of us: 2 hours.")).to_be_visible()
         assert find_barriers(sue) == []
         press_button(sue, "Yes: Ted did this for all of us: 2 hours.")

@@ -169,7 +169,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ben.locator("[aria-pressed=true]")).to_have_text("Soup")
         ben.evaluate(STORE_OLDER_PAGE, cakes)
         ben.goto(cakes)
-        expect(ben.get_by_text("The hall cannot be reached, so this app is closed.")).to_be_visible()
+        expect(ben.get_by_text("The server cannot be reached, so this app is closed.")).to_be_visible()
         expect(ben.locator("#app")).to_be_hidden()
         assert not any("/page?" in address for address in ben.evaluate(KEPT)), "an app is never shown as it was"
         restart_node(own)
