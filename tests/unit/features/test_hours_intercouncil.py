@@ -134,9 +134,7 @@ async def test_a_delegate_is_asked_about_entries_missing_in_her_council(tmp_path
 async def test_a_council_without_neighbours_is_offered_no_shared_hours(tmp_path: Path) -> None:
     mill = found_commune("Mill Street")
     async with open_pages(tmp_path, mill.world) as hall:
-        assert "We are not in a federation yet." in page_text(
-            await hall.page(mill.people[0], "/hours/others")
-        )
+        assert "We are not in a federation yet." in page_text(await hall.page(mill.people[0], "/hours/others"))
         assert re.search("optgroup|hours/others", await hall.page(mill.people[0], "/hours")) is None
 
 
