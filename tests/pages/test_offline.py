@@ -263,6 +263,7 @@ def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall:
     ben.goto(f"{hall.path}/begin")
     ben.get_by_role("button", name="Ask", exact=True).click()
     expect(ben.get_by_role("heading", name="Who has a ladder?")).to_be_visible()
+    ben.locator("#rarely > summary").click()
     ben.get_by_role("button", name="Withdraw").click()  # other tests use the same first page
     ben.wait_for_url(hall.path)
 
