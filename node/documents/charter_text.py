@@ -9,22 +9,6 @@ from node.parsing.durations import format_duration
 from protocol.council.rules import get_rules
 
 
-def list_newer_behaviours(rules: Sequence[str]) -> list[str]:
-    """Describe what members notice most about newer versions of the rules, in sentences without full stops.
-
-    rules: the names that the charter lists.
-    """
-    behaviour = get_rules(rules)
-    texts = {
-        "decisions take effect at once, and members who have left are not counted": behaviour.ballots_follow_roll,
-        "if the tellers were off when a vote ended, it is extended once and then counted, a text that its author deleted cannot be adopted, and something that a member received counts after three days unless someone objects": behaviour.timely_votes_always_count,
-        "members who propose the same thing separately are counted together": behaviour.twins_count_together,
-        "a vote only counts if it asked more than half of today's members, and a winner with too few votes does not take office": behaviour.one_door,
-        "where member councils have the last word, their delegates only propose": behaviour.delegates_only_propose,
-    }
-    return [text for text, applies in texts.items() if applies]
-
-
 def describe_absentee_rule(rules: Sequence[str]) -> str:
     """Say whether members who are away count towards the majority for decisions on members, keys, charter and tellers.
 

@@ -207,7 +207,7 @@ def exchange_teller(lost, others):
         commune.answer("do the counting", "Put it to the communes")
     for commune in (lost, *others):
         for member in (0, 1):
-            commune.answer("do the counting for Valley", "Yes", member)
+            commune.answer("In Valley: Change the counting computers", "Yes", member)
 
 
 @pytest.mark.parametrize("name", repetitions(["Alder", "Dale"], quick=0, long=1))

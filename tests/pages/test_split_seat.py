@@ -30,7 +30,7 @@ def test_one_press_agrees_to_the_whole_repair(browser, tmp_path, real_time_moot)
         cyd.goto(hall.place(mill))
         expect(cyd.get_by_text("Mill Lane’s decisions do not count in The valley.")).to_be_visible()
         cyd.locator('main a[href$="/unheard"]').first.click()
-        expect(cyd.get_by_text("no longer represents us in The valley")).to_be_visible()
+        expect(cyd.get_by_text("Decided: Recall")).to_be_visible()
         assert find_barriers(cyd) == []
         cyd.get_by_role("button", name="Yes").click()
         expect(cyd.get_by_text("Now it is up to the others.")).to_be_visible()

@@ -176,6 +176,8 @@ class MotionAnswer(Answer, frozen=True):
 
     Null if the two conflict, and for all other motions. Members have to agree to it in a new motion.
     """
+    effect_notes: list[str] = msgspec.field(default_factory=list)
+    """Warnings and consequences for those who are about to agree. Empty once the change is decided."""
 
 
 class AgreeingAnswer(Answer, frozen=True):

@@ -3,12 +3,17 @@
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
+from node.api.messages.motions.effect_sentences import word_rows
 from node.api.schemas import MotionAnswer, OperationAnswer
 from node.api.schemas.news import EffectAsked, EffectWords
+from node.cli.actions.motions.charter_prices import fetch_effect_warnings
 from node.cli.actions.operation_fields import FieldReader
 from node.cli.terminal.consent import ShownEffect, Summary
+from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.field_values import format_field
 from node.client.signer import MemberSigner
+from node.i18n.english import TERMINAL_LANGUAGE
+from node.serialization.effect_code import format_effect_code
 from protocol.codec import encode
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.base import Body
@@ -34,7 +39,10 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
     if kind == "motion.withdraw":
         id = format_operation_id(body.data()["assent"])
         assent = signer.client.get(f"{signer.path}/operations/{id}", OperationAnswer)
-        return {"Withdraw": "your agreement", "Proposal": _fetch_motion_words(signer, assent.fields.get("motion", id))}
+        return {
+            "Withdraw": "your agreement",
+            "Proposal": _fetch_motion_words(signer, assent.fields.get("motion", id))._replace(notes=()),
+        }
     fields = FieldReader(signer.client, signer.council.council, signer.roll).describe(body, contents)
     effect: Summary = {}
     if isinstance(body, OpenBallot):
@@ -51,13 +59,25 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
 def fetch_effect_words(signer: MemberSigner, effect: Mapping[str, Any]) -> ShownEffect:
     """Return the title and rows of an effect that no one has proposed yet."""
     answer = signer.client.post(f"{signer.path}/effect-words", EffectAsked(effect=encode(effect)), EffectWords)
-    return get_shown_effect(answer)
+    return build_shown_effect(signer, answer, effect)
 
 
-def get_shown_effect(answer: EffectWords | MotionAnswer) -> ShownEffect:
-    """Return an answer's title and rows. A node that still runs an older release sends only a phrase."""
-    return ShownEffect(answer.effect_title or answer.words, answer.effect_rows)
+def word_joining(parent: bytes, name: str) -> ShownEffect:
+    """Return the title and rows for joining a parent, with the name from its invitation."""
+    values = {"parent": name, "code": format_effect_code({"kind": "join", "parent": parent})}
+    return ShownEffect(format_title("join", **values), [*word_rows("join", values.get, TERMINAL_LANGUAGE)])
 
 
-def _fetch_motion_words(signer: MemberSigner, motion: str) -> ShownEffect:
-    return get_shown_effect(signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer))
+def build_shown_effect(
+    signer: MemberSigner, answer: EffectWords | MotionAnswer, effect: Mapping[str, Any]
+) -> ShownEffect:
+    """Return an answer's wording, without the warnings that commands print anyway, since scripts get those too."""
+    printed = answer.effect_notes if effect["kind"] in ("remove", "tellers") else fetch_effect_warnings(signer, effect)
+    notes = [note for note in answer.effect_notes if note not in printed]
+    # A node that still runs an older release sends only a phrase.
+    return ShownEffect(answer.effect_title or answer.words, answer.effect_rows, notes)
+
+
+def _fetch_motion_words(signer: MemberSigner, id: str) -> ShownEffect:
+    motion = signer.client.get(f"{signer.path}/motions/{id}", MotionAnswer)
+    return build_shown_effect(signer, motion, motion.effect)

@@ -19,10 +19,11 @@ _DECIDING_KINDS: Final = frozenset({"member.absent", "member.leave", "proposal.w
 
 
 class ShownEffect(NamedTuple):
-    """An effect in a summary. Its title follows the label, and its rows follow the summary."""
+    """An effect in a summary. Its title follows the label, and its rows and notes follow the summary."""
 
     title: str
     rows: "Sequence[EffectRow]"
+    notes: Sequence[str] = ()
 
 
 Summary = Mapping[str, str | ShownEffect]

@@ -10,7 +10,7 @@ from node.cli.terminal.formatting import clean_text, reveal_text, style_text, te
 from node.i18n.english import TERMINAL_LANGUAGE
 from node.support.text_width import wrap_text
 
-_COLOURS = {"- ": "red", "+ ": "green"}
+_COLOURS = {"- ": "red", "+ ": "green", "! ": "yellow"}
 
 
 def list_marked_lines(rows: Iterable[EffectRow]) -> Iterator[tuple[str, str]]:
@@ -26,10 +26,10 @@ def list_marked_lines(rows: Iterable[EffectRow]) -> Iterator[tuple[str, str]]:
         yield from ((mark, text) for mark, text in (("- ", row.before), ("+ ", row.after)) if text)
 
 
-def print_rows(rows: Iterable[EffectRow], *, err: bool = False) -> None:
-    """Print rows below their title. Long lines are wrapped and indented further, so that none can pose as a row."""
+def print_rows(rows: Iterable[EffectRow], notes: Iterable[str] = (), *, err: bool = False) -> None:
+    """Print rows and notes below their title. Wrapped lines are indented further, so that none can pose as a row."""
     stream = sys.stderr if err else sys.stdout
-    for mark, text in list_marked_lines(rows):
+    for mark, text in (*list_marked_lines(rows), *(("! ", note) for note in notes)):
         for line in wrap_text(f"  {mark}{clean_text(reveal_text(text))}", terminal_width(stream), "    "):
             click.echo(style_text(line, stream, fg=_COLOURS[mark]) if mark else line, err=err)
 

@@ -221,7 +221,7 @@ def test_the_charter_names_the_reviewing_councils(valley: ReviewScenario) -> Non
     wait_until(
         valley.mill, lambda: valley.mill.moot("council", "charter", "-c", "mill", "--json").json["reviewer"] == "Civic"
     )
-    assert 'No longer: "Civic" reviews our' in charter("--reviewer", "none")
+    assert "No other council reviews our texts" in charter("--reviewer", "none")
 
 
 # --- finding a question by its text ---------------------------------------------------------------------

@@ -3,14 +3,13 @@
 A seat is the place of a member council in its parent council, where a delegate votes for it.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from node.api.messages.people import PeopleNames
-from node.api.messages.phrases import format_term
 from protocol.council.council import Council
 from protocol.council.operations.base import Body
-from protocol.council.operations.seats import Apply, Bring, Carry, Mandated, Tell
+from protocol.council.operations.seats import Apply, Bring, Carry, Tell
 
 
 def _get_council_name(names: PeopleNames, seat: bytes) -> str:
@@ -41,25 +40,3 @@ def describe_carried(names: PeopleNames, entry: Mapping[str, Any]) -> str:
     if entry["left"]:
         return names.language.gettext("%(council)s left", council=name)
     return names.language.gettext("news arrived from %(council)s", council=name)
-
-
-SeatEffect = Mandated
-
-
-def _join_delegates(persons: Iterable[bytes], names: PeopleNames) -> str:
-    """Join the names of a delegate and the substitutes: `Ana, then Ben`."""
-    text = ""
-    for person in persons:
-        name = names.key_holder(person)
-        text = names.language.gettext("%(before)s, then %(after)s", before=text, after=name) if text else name
-    return text
-
-
-def describe_seat_motion(council: Council, names: PeopleNames, effect: SeatEffect) -> str:
-    """Describe a mandate in the small print of a form."""
-    return names.language.gettext(
-        "let %(people)s represent us in %(council)s %(time)s",
-        people=_join_delegates([one.person for one in effect.delegates], names),
-        council=names.council(effect.parent),
-        time=format_term(effect.since, effect.until, names.language),
-    )

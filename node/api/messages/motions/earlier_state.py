@@ -16,7 +16,7 @@ def find_signed_effect(council: Council, id: bytes | None) -> dict[str, Any] | N
     """Return the effect of the motion or ballot `id`, as plain data, or None."""
     if id in council.box.ballots:
         return council.box.ballots[id].body.effect
-    body = council.motions[id].body if id in council.motions else None
+    body = council.motions[id].body if id is not None and id in council.motions else None
     return body.effect.data() if isinstance(body, Move) else None
 
 

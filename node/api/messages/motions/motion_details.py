@@ -27,9 +27,7 @@ def describe_open_motion(council: Council, names: PeopleNames, id: bytes) -> lis
     return [] if motion is None else list_motion_consequences(council, names, motion.effect, names.language)
 
 
-def list_motion_consequences(
-    council: Council, names: PeopleNames, effect: Effect | None, language: Language
-) -> list[str]:
+def list_motion_consequences(council: Council, names: PeopleNames, effect: object, language: Language) -> list[str]:
     """Return the warnings and consequences that go below the rows of an effect, and do not repeat them.
 
     effect: the change that the motion proposes.

@@ -7,6 +7,7 @@ from node.api.messages.effects import describe_effect, find_unendorsed_subject
 from node.api.messages.federation.referrals import Referral, find_entry_referral, needs_endorsement
 from node.api.messages.json_data import effect_data
 from node.api.messages.motions.effect_wording import word_effect
+from node.api.messages.motions.motion_details import describe_open_motion
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.comments import list_comments
@@ -92,6 +93,7 @@ def build_motion_answer(
         effect=effect_data(effect.data()),
         effect_title=wording.title,
         effect_rows=wording.rows,
+        effect_notes=[] if obsolete_reason else describe_open_motion(council, names, fact.id),
         mover=names.person(fact.membership),
         time=fact.time,
         reason=attachment_text(service, council, fact.id, body.reason),

@@ -360,6 +360,7 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
         f"at most {durations['extensions']} times.",
         *(f"{line[:1].upper()}{line[1:]}." for line in describe_secret_votes(charter["rules"])),
         *(f"{line[:1].upper()}{line[1:]}." for line in describe_assemblies(charter.get("assembly"))),
+        *(_list_assembly_turnouts(charter) if charter.get("assembly") else ()),
         *([f"Only someone with the role '{ballots['openers']}' can start votes."] if "openers" in ballots else []),
         *(f"{line[:1].upper()}{line[1:]}." for line in describe_mandate_limits(charter.get("mandates"))),
         *(f"{line[:1].upper()}{line[1:]}." for line in describe_endorsement(charter.get("endorsement"))),
@@ -391,3 +392,14 @@ def _parse_share_option(text: str, option: str) -> list[str | int]:
             f"{text!r} is not a threshold. Write it like this: {option} at_least:2/3 or {option} more_than:1/2",
         )
     return share
+
+
+def _list_assembly_turnouts(charter: Mapping[str, Any]) -> list[str]:
+    """Return the sentences on how many have to take part in an assembly's first and second vote."""
+    from node.api.messages.motions.charter_sentences import word_charter
+    from node.i18n.english import TERMINAL_LANGUAGE
+    from protocol.council.charter import parse_charter
+
+    fields = ("assembly.quorum", "assembly.of", "assembly.second.")
+    sentences = word_charter(parse_charter(charter), TERMINAL_LANGUAGE)
+    return [sentence for (field, _), sentence in sentences.items() if field.startswith(fields)]
