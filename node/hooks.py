@@ -183,6 +183,18 @@ class FormDefaults(NamedTuple):
     sources: tuple[str, ...] = ()
 
 
+class FoundingKinds(NamedTuple):
+    """The kinds of councils with assemblies that a founder can choose.
+
+    kinds, countries: a value in the form -> its label, marked with `gettext_noop`.
+    build_section: returns the charter's `assembly` for a kind and any country.
+    """
+
+    kinds: Mapping[str, str]
+    countries: Mapping[str, str]
+    build_section: Callable[[str, str], dict[str, Any]]
+
+
 class PastEvent(NamedTuple):
     """A past event, such as an assembly, as one line in a list of news or decisions.
 
@@ -341,6 +353,8 @@ page_routes: Final[ValueHook[Sequence[ControllerRouterHandler]]] = ValueHook("pa
 """Pages, and the calls that their scripts make."""
 page_parts: Final = ValueHook[Mapping[PartPlace, str]]("pages", "PARTS")
 """For places on pages of the core, the name of the template to include there."""
+founding_kinds: Final = ValueHook[FoundingKinds]("pages", "FOUNDING_KINDS")
+"""What the page that founds a council offers besides one without assemblies."""
 pending_items: Final[ValueHook[Feature]] = ValueHook("pending", "FEATURE")
 """The pending items, whom they wait for, and what each member can do about them."""
 operation_texts: Final = ValueHook[Mapping[str, OperationTexts]]("messages", "SIGNED")
@@ -444,7 +458,7 @@ def list_latest_events(visit: Visit, since: int, /) -> Iterable[PastEvent]:
 
 @list_hook("pages")
 def list_question_results(visit: Visit, since: int, only: QuestionFilter | None, /) -> Iterable[PastEvent]:
-    """List the results of questions that ended after `since`, for the pages "Now" and "All decisions by date"."""
+    """List the results of questions that ended after `since`, for the pages "Now" and "Decided", and the search."""
 
 
 @list_hook("pages")
@@ -464,7 +478,7 @@ def list_beginnings(visit: Visit, /) -> Iterable[Beginning]:
 
 @list_hook("pages")
 def list_past_events(visit: Visit, /) -> Iterable[PastEvent]:
-    """List lines under "All decisions by date", the latest first."""
+    """List lines under "Decided", the latest first."""
 
 
 @list_hook("pages")

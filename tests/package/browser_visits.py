@@ -20,9 +20,9 @@ def decide(phones: Phones) -> None:
     """Let three neighbours found a council on the computer's pages and make a decision."""
     ana = phones.new()
     ana.goto(f"{URL}/keeper")  # as the desktop menu does
-    ana.get_by_label("Your group’s name").fill("Mill Street")
-    ana.get_by_label("How many people have agreed to take part?").fill("3")
-    ana.locator("#begin").get_by_label("Your own name").fill("Ana")
+    ana.get_by_label("Council’s name").fill("Mill Street")
+    ana.get_by_label("How many people?").fill("3")
+    ana.locator("#begin").get_by_label("Your name").fill("Ana")
     ana.get_by_role("button", name="Start", exact=True).click()
     words = ana.locator("#words li")
     expect(words).to_have_count(24)
@@ -69,6 +69,7 @@ def bring(phones: Phones, file: str) -> None:
     """Restore the backup `file` on a new computer."""
     ana = phones.new()
     ana.goto(URL)
+    ana.get_by_role("link", name="Join or restore").click()
     ana.get_by_role("link", name="I have a backup").click()
     assert find_barriers(ana) == []
     ana.get_by_label("The backup").set_input_files(

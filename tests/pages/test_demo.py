@@ -86,7 +86,7 @@ def test_demo_visitor_starts_a_group_and_sees_another_come_back(tmp_path: Path, 
         wait_until(phone, "() => caches.match('/rescue')")
 
         phone.goto(links["start"])
-        phone.get_by_label("Your group’s name").fill("Barn")
+        phone.get_by_label("Council’s name").fill("Barn")
         phone.get_by_label("Your name").fill("Zoe")
         phone.get_by_role("button", name="Start").click()
         phone.get_by_role("button", name="Let them in").click()

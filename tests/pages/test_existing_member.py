@@ -21,6 +21,7 @@ def test_a_member_adds_and_offers_her_laptop_without_sending_her_words(browser: 
         phone, laptop, requests = hall.of(ANA, council="Mill Street"), own.new(), []
         laptop.on("request", lambda request: requests.append(request))
         laptop.goto(own.url)
+        laptop.get_by_role("link", name="Join or restore").click()
         laptop.get_by_text("I am already a member").click()
         for address, who, sentence in (
             ("ftp://localhost", ANA, "Type the address as your phone shows it"),

@@ -39,9 +39,9 @@ def evening(browser: Browser, tmp_path: Path) -> Iterator[Phones]:
 
 def submit_founding_form(page: Page, name: str) -> None:
     """Fill in the form that founds a council, with `name` as the founder, and press "Start"."""
-    page.get_by_label("Your group’s name").fill("Mill Street")
-    page.get_by_label("How many people have agreed to take part?").fill("3")
-    page.locator("#begin").get_by_label("Your own name").fill(name)
+    page.get_by_label("Council’s name").fill("Mill Street")
+    page.get_by_label("How many people?").fill("3")
+    page.locator("#begin").get_by_label("Your name").fill(name)
     page.get_by_role("button", name="Start", exact=True).click()
 
 
@@ -86,11 +86,17 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     expect(ana.locator("#words li")).to_have_count(24)
     ana.goto(f"{evening.url}/keeper")
     assert find_barriers(ana) == []
+    ana.locator("#anew > summary").click()
     ana.get_by_role("button", name="Start again").click()
-    ana.get_by_label("How many people have agreed to take part?").fill("12")
+    ana.get_by_label("How many people?").fill("12")
     expect(ana.get_by_text("You can decide once 6 people have joined.")).to_be_visible()
     expect(ana.get_by_label("The usual rules")).to_be_checked()
     expect(ana.get_by_label("If only 3 of 12 vote")).to_be_visible()
+    expect(ana.locator("#rules .rule:visible")).to_have_text(["Votes can be secret.", "Assemblies cannot decide."])
+    ana.get_by_label("Co-op").check()
+    expect(ana.get_by_text("An item counts if half take part.")).to_be_visible()
+    ana.get_by_label("Country").select_option(label="Germany")
+    expect(ana.locator("#rules b:visible")).to_contain_text("An item counts however few take part.")
     assert find_barriers(ana) == []
     intercept_next(ana, "**/begin?*", drop_response)
     submit_founding_form(ana, "Ana")
@@ -175,9 +181,10 @@ def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Brow
     with open_browsers(browser, tmp_path / "mill") as mill:
         ben = mill.new()
         ben.goto(mill.url)
+        ben.get_by_role("link", name="Join or restore").click()
         ben.get_by_text("I have an invitation").click()
         form = ben.locator("#join")
-        form.get_by_label("Your own name").fill("Ben")
+        form.get_by_label("Your name").fill("Ben")
         form.get_by_label("The invitation").fill(invitation[:-9])
         form.get_by_role("button", name="Ask to join").click()
         expect(form.get_by_text("or part of it is missing")).to_be_visible()

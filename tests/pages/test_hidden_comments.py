@@ -19,11 +19,12 @@ def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: Ru
     ben.goto(address)
     open_more(ben, "is a fool")
     assert find_barriers(ben) == []
+    ben.get_by_text("Hide this for everyone").click()
     ben.get_by_label("Why?").fill(f"It calls names. {HOSTILE[:200]}")
     ben.get_by_role("button", name="Hide it", exact=True).click()
     expect(ben.get_by_role("heading", name="This is hidden")).to_be_visible()
     assert find_barriers(ben) == []
-    ben.get_by_role("link", name="Back to the discussion").click()
+    ben.get_by_role("link", name="Back", exact=True).click()
     expect(ben.get_by_text("Whoever wants this is a fool.")).to_be_hidden()
     expect(ben.locator("#talk")).to_contain_text("Hidden: “It calls names. <script>".replace("“", ""))
     ben.get_by_text("It calls names").click()
@@ -55,6 +56,7 @@ def test_person_is_muted_on_one_phone_only(phones: Phones, hall: RunningHall) ->
     send_message(ada, "I sing loudest of all.")
     ben.goto(ada.url)
     open_more(ben, "I sing loudest")
+    ben.get_by_text("Mute Ada for a while?").click()
     ben.get_by_role("button", name="Mute").click()
     expect(ben.get_by_role("button", name="Unmute")).to_be_visible()
     ben.goto(ada.url)

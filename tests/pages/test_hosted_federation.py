@@ -138,6 +138,7 @@ def propose_on_subject(hill: Commune, dock: Commune) -> None:
     for commune, who, other in ((hill, MAX, LEA), (dock, NIA, TOM)):
         phone = commune.of(who)
         phone.goto(f"{phone.url}/matters")
+        phone.get_by_text("Hand a subject over to").click()
         phone.get_by_label("Which subject?").fill("meadows")
         press_button(phone, "Ask the others")
         expect(phone.get_by_role("heading", name="Let Valley decide “meadows”?")).to_be_visible()

@@ -67,9 +67,9 @@ def write_down_words(phone: Page) -> PhoneOwner:
 def found_in_browser(phones: Phones) -> list[PhoneOwner]:
     lea = phones.new()
     lea.goto(phones.url)
-    lea.get_by_label("Your group’s name").fill("Hill")
-    lea.get_by_label("How many people have agreed to take part?").fill("3")
-    lea.locator("#begin").get_by_label("Your own name").fill("Lea")
+    lea.get_by_label("Council’s name").fill("Hill")
+    lea.get_by_label("How many people?").fill("3")
+    lea.locator("#begin").get_by_label("Your name").fill("Lea")
     press_button(lea, "Start")
     members = [write_down_words(lea)]
     follow_links(lea, "Create an invitation")

@@ -211,6 +211,7 @@ def hide_and_restore_comment(street: MonthScenario, people: MemberPhones, bench:
     street.alike()
     open_page(cleo, bench)
     open_more(cleo, "Only fools")
+    cleo.get_by_text("Hide this for everyone").click()
     cleo.get_by_label("Why?").fill("It calls names.")
     press_button(cleo, "Hide it")
     expect_text(cleo, "This is hidden")

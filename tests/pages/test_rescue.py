@@ -110,6 +110,7 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             node.ready()
             screen = phones.new()
             screen.goto(hall.url)
+            screen.get_by_role("link", name="Join or restore").click()
             screen.get_by_role("link", name="Bring our council back").click()
             screen.get_by_role("button", name="Begin").click()
             link = screen.locator("#rescue-link").get_attribute("href")

@@ -77,6 +77,7 @@ def restore_backup(phones: Phones, file: Path, passphrase: str | None = None) ->
     """Restore the backup `file` on a new computer, and return the page in that computer's browser."""
     new = phones.new()
     new.goto(phones.url)
+    new.get_by_role("link", name="Join or restore").click()
     new.get_by_role("link", name="I have a backup").click()
     new.get_by_label("The backup").set_input_files(file)
     if passphrase is not None:
@@ -206,9 +207,10 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             invitation = ana.locator("#invitation").inner_text()
             ben = phones.new()
             ben.goto(f"http://localhost:{bens.port}")
+            ben.get_by_role("link", name="Join or restore").click()
             ben.get_by_text("I have an invitation").click()
             form = ben.locator("#join")
-            form.get_by_label("Your own name").fill("Ben")
+            form.get_by_label("Your name").fill("Ben")
             form.get_by_label("The invitation").fill(invitation)
             form.get_by_role("button", name="Ask to join").click()
             expect(ben.locator("#words li")).to_have_count(24)

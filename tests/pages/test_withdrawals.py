@@ -35,7 +35,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ben.get_by_role("button", name="Keep it hidden").click()
     ben.get_by_role("button", name="Show it after all").click()
     wait_until_done(ben, "Show it after all")
-    ben.get_by_role("link", name="Back to the discussion").click()
+    ben.get_by_role("link", name="Back", exact=True).click()
     ben.locator("#rarely > summary").click()
     ben.get_by_role("button", name="Withdraw my proposal").click()
     expect(ben.get_by_text("Ben withdrew this")).to_be_visible()

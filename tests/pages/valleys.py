@@ -145,7 +145,7 @@ def found_on_phone(commune: Commune, name: str = "Valley") -> tuple[Page, str]:
     who = PEOPLE[commune.name][0]
     phone = commune.of(who)
     follow_links(phone, "Us", "Decide with other communes")
-    phone.get_by_text("No one has started such a council yet").click()
+    follow_links(phone, "Start a federation")
     phone.get_by_label("What is this council called?").fill(name)
     phone.get_by_label("What is this council for?").fill("What the river and the road bring us all.")
     phone.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))

@@ -8,6 +8,7 @@ from typing import Final
 
 import msgspec
 from litestar import Response, get
+from litestar.params import FromQuery
 from litestar.response import Redirect
 
 from node.api.messages.motions.motion_details import preview_assent_count
@@ -17,6 +18,7 @@ from node.api.queries.federation.seats import is_common_council
 from node.councils.founding_rules import is_founding_charter
 from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
 from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request
+from node.web.admin.founding_choices import describe_quorum_of_one, find_founding_kinds, list_founding_sentences
 from node.web.admin.start_over import is_founder_alone
 from node.web.components.first_evening import find_rules_vote
 from node.web.cookies import BrowserRequest
@@ -33,10 +35,14 @@ _COUNCIL_PATH: Final = re.compile(r"(\w+)(?:/\w+)*", re.ASCII)
 
 
 @get("/", sync_to_thread=False)
-def open_start_page(hall: HallDependency, request: BrowserRequest) -> Response[str] | Redirect:
+def open_start_page(
+    hall: HallDependency, request: BrowserRequest, existing: FromQuery[bool] = False
+) -> Response[str] | Redirect:
     """Redirect to the reader's council, or to the page with which they can start.
 
     The icon on the home screen opens this address.
+
+    existing: on a computer without a council, whether to show the ways to join or restore one.
     """
     council_ids = [
         format_operation_id(council.id) for council, _ in hall.list_device_memberships(hall.find_device(request))
@@ -55,9 +61,19 @@ def open_start_page(hall: HallDependency, request: BrowserRequest) -> Response[s
         if has_join_request(hall):
             sent = [decode_envelope(join.raw).operation.kind for join in hall.service.list_pending_joins() if join.raw]
             return render_public_page(hall, request, "join_pending.html", is_member="node.enrol" in sent)
-        prices = describe_founding_prices(hall.get_language(request))
+        if existing:
+            return render_public_page(hall, request, "existing_council.html")
+        language = hall.get_language(request)
         return render_public_page(
-            hall, request, "new_council.html", fewest=MIN_MEMBERS, most=MAX_MEMBERS, least=minimum_sizes, prices=prices
+            hall,
+            request,
+            "new_council.html",
+            fewest=MIN_MEMBERS,
+            most=MAX_MEMBERS,
+            least=minimum_sizes,
+            prices=describe_founding_prices(language),
+            offer=find_founding_kinds(),
+            sentences=list_founding_sentences(language),
         )
     raise AccessDenied
 
@@ -117,6 +133,7 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
         rules_vote=None if vote is None else vote.get_end(vote.current, hall.local.clock()),
         line=councils.build_council_line(hall.service, council),
         letter=code,
+        quorum_of_one=describe_quorum_of_one(charter, hall.get_language(request)),
         invitation=summary,
         communes=is_common_council(council),
         depth=envelope.operation.depth,

@@ -221,9 +221,7 @@ async def test_minutes_are_generated_and_show_later_additions(tmp_path: Path) ->
         await hall.hears()
         more = f"/w/{format_operation_id(note)}"
         assert "Your note in the minutes" in await hall.page(CYD, more)
-        assert re.search(
-            "Back to the meeting.*A note by .* in the minutes", plain_page_text(await hall.page(BEN, more))
-        )
+        assert re.search("A note by .* in the minutes", plain_page_text(await hall.page(BEN, more)))
         page_text = plain_page_text(await hall.page(BEN, path))
         assert "was there and confirms the minutes." not in page_text
         assert "confirmed the minutes before something was added." in page_text

@@ -100,7 +100,7 @@ async def test_question_whether_to_join_includes_the_resume(tmp_path):
         f"/together/{format_operation_id(parent)}",
     )
     async with open_pages(tmp_path, world) as hall:
-        assert 'name="resume"' in await hall.page(people[1], "/together")
+        assert 'name="resume"' in await hall.page(people[1], "/together?start=true")
         assert "Propose to confirm them" in await hall.page(people[1], path)
         resume = world.move(people[0], {"kind": "resume", "after": world.council.id})
         await hall.hears()

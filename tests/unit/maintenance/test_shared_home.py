@@ -62,7 +62,8 @@ def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Adminis
         assert "Folkmoot has been running here since" in run_moot("node", "status").out
         assert "Backed up to" in run_moot("backup", str(tmp_path / "hall.backup")).out
         assert (
-            "Start a council." in send_request(SimpleNamespace(url=url), "GET", "/", accept="text/html").said.decode()
+            "How you will decide"
+            in send_request(SimpleNamespace(url=url), "GET", "/", accept="text/html").said.decode()
         )
         # No one has a key in a hall's home, and none is asked for.
         shown = hall.home.moot("hall", "--json")

@@ -1,20 +1,25 @@
 """Tests of founding a council at the node's own computer: who may do it, with how many members, and only once."""
 
 import os
+import re
 import socket
 import threading
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
+from html import unescape
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from node.api.messages.motions.charter_sentences import word_charter
+from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from node.i18n.languages import load_language
 from node.serialization.invitation_ticket import Ticket, format_ticket
 from node.web.auth.local_users import is_administrator
 from protocol.codec import decode
-from protocol.council.charter import parse_charter
+from protocol.council.charter import SECRET_RULES, parse_charter
 from protocol.council.operations.kinds import Found, parse_body
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
@@ -39,7 +44,7 @@ def test_a_person_at_the_computer_founds_its_only_council(tmp_path: Path) -> Non
     with run_in_thread(tmp_path / "home") as node:
         browser = Browser.at(node.home.config)
         status, page = browser.ask("GET", "/")
-        assert (status, "Start a council." in page) == (200, True)
+        assert (status, "How you will decide" in page) == (200, True)
         signed = [sign_founding(who, browser.ask("POST", "/begin/draft", ASKED).said) for who in (ANA, BEN)]
         results: list[tuple[int, int, HttpResponse]] = []
 
@@ -71,6 +76,34 @@ def test_voters_decide_only_if_the_founder_chooses_it(
     drafted = empty[1].ask("POST", "/begin/draft", {"name": "Mill Street", "people": 30, **choice})
     body = decode(bytes.fromhex(drafted.said["body"]), MAX_ENVELOPE)
     assert parse_charter(body["charter"]).ballots.quorum.needed(30) == quorum
+
+
+@pytest.mark.parametrize(
+    ("kind", "country", "preset"),
+    [("", "", None), ("", "de", None), ("owners", "es", "other"), ("other", "", "other")]
+    + [(*name.split("-"), name) for name in SUGGESTED_RULES if name != "other"],
+)
+def test_the_founder_signs_the_rules_that_the_page_shows(
+    empty: tuple[RunningNode, Browser], kind: str, country: str, preset: str | None
+) -> None:
+    rules = re.findall(r'<p class="rule"(?: data-choices="(.*?)")?[^>]*>(.*?)</p>', empty[1].ask("GET", "/").said)
+    for voters in ("", "decide"):
+        choices = {"kind": kind, "country": country, "voters_decide": bool(voters)}
+        drafted = empty[1].ask("POST", "/begin/draft", ASKED | choices).said
+        data = decode(bytes.fromhex(drafted["body"]), MAX_ENVELOPE)["charter"]
+        assert SECRET_RULES in data["rules"]
+        assert data.get("assembly") == (preset and build_assembly_rules(SUGGESTED_RULES[preset]))
+        shown = {unescape(text) for keys, text in rules if not keys or f"{kind}/{country}/{voters}" in keys.split()}
+        assert shown == {
+            f"<b>{text} Even one member alone can then decide.</b>" if "however few" in text else text
+            for (field, _), text in word_charter(parse_charter(data), load_language()).items()
+            if not field.startswith(("name", "purpose", "size."))
+        }
+
+
+def test_an_unknown_kind_of_council_is_refused(empty: tuple[RunningNode, Browser]) -> None:
+    status, reply = empty[1].ask("POST", "/begin/draft", ASKED | {"kind": "guild"})
+    assert (status, reply["rule"]) == (400, "kind")
 
 
 @pytest.mark.parametrize(("people", "least"), [(3, 3), (6, 3), (12, 6), (50, 7)])
@@ -165,7 +198,7 @@ def test_an_applicant_cannot_found_a_second_council(empty: tuple[RunningNode, Br
     assert 'id="begin"' not in page
     assert browser.begins(ANA).said["rule"] == "joining"
     assert browser.ask("POST", "/begin/taken-back", {}).status == 200
-    assert "Start a council." in browser.ask("GET", "/").said
+    assert "How you will decide" in browser.ask("GET", "/").said
 
 
 @needs_root

@@ -29,7 +29,7 @@ def test_starting_over_keeps_the_old_home_and_creates_new_node_keys(tmp_path: Pa
             assert browser._replace(user=STRANGER).ask("POST", "/keeper/again", {}).status == 403
         assert browser.ask("POST", "/keeper/again", {}).status == 200
         node.ready()  # Wait for the restart.
-        assert "Start a council." in browser.ask("GET", "/").said
+        assert "How you will decide" in browser.ask("GET", "/").said
         assert read_node_key(config.home / "before-1/node.key") == first != read_node_key(config.node_key_path)
         assert load_config(node.home).settings.hall_help == "Ana"
         assert Keystore(config.keys_dir).names() == ["ana"]
