@@ -9,7 +9,7 @@ from array import array
 from bisect import bisect_right
 from collections.abc import Callable, Container, Iterator, Sequence
 from heapq import merge
-from itertools import accumulate
+from itertools import accumulate, repeat
 from typing import Final, NamedTuple
 
 from node import hooks
@@ -69,13 +69,21 @@ class SearchIndex:
     def __init__(self) -> None:
         self._texts: dict[bytes, _CouncilTexts] = {}
 
-    def search(self, service: CouncilSource, councils: list[Council], query: str) -> list[SearchResult]:
-        """Return up to `MAX_RESULTS` texts in these councils that contain all terms of `query`, the newest first."""
+    def search(
+        self, service: CouncilSource, councils: list[Council], query: str, *, only_decided: bool = False
+    ) -> list[SearchResult]:
+        """Return up to `MAX_RESULTS` texts in these councils that contain all terms of `query`, the newest first.
+
+        only_decided: whether to search only the texts in force and those of counted ballots.
+        """
         words = parse_query(query)
         texts = [(council, self._get_current_texts(service, council)) for council in councils]
         if not words:
             return []  # An empty search only loads the index, while the user is still typing.
-        hits = merge(*(_find_hits(council, indexed, words) for council, indexed in texts), key=lambda hit: hit[0])
+        find = _CouncilTexts.find_decided if only_decided else _CouncilTexts.find_hits
+        hits = merge(
+            *(zip(find(indexed, words), repeat(council)) for council, indexed in texts), key=lambda hit: hit[0]
+        )
         results, repetitions = list[SearchResult](), _Repetitions(service, words)
         for (negated_time, (id, index)), council in hits:
             if not is_shown(council, id):
@@ -113,8 +121,10 @@ class SearchIndex:
 _Hit = tuple[int, TextKey]  # The time is negated, so that the newest text sorts first.
 
 
-def _find_hits(council: Council, texts: "_CouncilTexts", words: Sequence[str]) -> Iterator[tuple[_Hit, Council]]:
-    return ((hit, council) for hit in texts.find_hits(words))
+def is_in_force(council: Council, id: bytes) -> bool:
+    """Return whether an operation is the version of a text that is in force."""
+    text = council.head.in_force(council.talk.proposal_of[id]) if id in council.talk.proposal_of else None
+    return text is not None and text.version == id
 
 
 class _CouncilTexts:
@@ -127,6 +137,7 @@ class _CouncilTexts:
         self._limbo = frozenset[int]()
         self._blocks: list[_Block] = []
         self._new: list[tuple[_Hit, str]] = []
+        self._proposed: list[tuple[_Hit, str]] = []  # The texts of versions and ballots, a second time.
         self._missing: dict[TextKey, int] = {}
 
     def update(self, service: CouncilSource) -> bool:
@@ -164,6 +175,15 @@ class _CouncilTexts:
         text = read_text(service, self.council, key, loaded)
         if text is not None:
             self._new.append(((-self._missing.pop(key), key), normalize_for_search(text)))
+            if key[0] in self.council.talk.proposal_of or key[0] in self.council.box.ballots:
+                self._proposed.append(self._new[-1])
+
+    def find_decided(self, words: Sequence[str]) -> Iterator[_Hit]:
+        """Yield those results of `find_hits` that are in force or belong to a counted ballot."""
+        for hit, text in sorted(entry for entry in self._proposed if words[0] in entry[1]):
+            ballot = self.council.box.ballots.get(id := hit[1][0])
+            if _has_terms(text, words) and (is_in_force(self.council, id) if ballot is None else ballot.final):
+                yield hit
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield the texts that contain all these words, the newest first.
@@ -190,6 +210,7 @@ class _CouncilTexts:
             return key[0] not in ids or index not in (None, key[1])
 
         self._new = [entry for entry in self._new if should_keep(entry[0][1])]
+        self._proposed = [entry for entry in self._proposed if should_keep(entry[0][1])]
         for block in self._blocks:
             block.keep_only(should_keep)
 

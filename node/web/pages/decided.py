@@ -1,19 +1,17 @@
-"""The page "Decided": the latest decisions, our rules, what is to be done, and who has which role.
-
-All decisions by date are on a page of their own, with minutes and answered questions. They can be searched there by
-title and month.
-"""
+"""The page "Decided": all decisions, minutes and answered questions by date, beside texts in force, tasks and roles."""
 
 from collections.abc import Sequence
 from datetime import date
 from typing import Any, Final, NamedTuple
+from urllib.parse import urlencode
 
 from litestar import Response, get
 from litestar.params import FromQuery
+from litestar.response import Redirect
 
 from node import hooks
 from node.api.messages import status
-from node.api.messages.discussion.attachments import attachment_text, load_title, proposal_title, signed_at
+from node.api.messages.discussion.attachments import attachment_text, proposal_title, signed_at
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
@@ -25,18 +23,17 @@ from node.api.queries.motions.decisions import list_decisions
 from node.api.queries.motions.rules_and_tasks import list_open_tasks, list_rules
 from node.api.schemas.annotations import UndertakingAnswer
 from node.api.schemas.news import DecidedAnswer
-from node.hooks import QuestionFilter
 from node.web.components.motions.decision_rows import DecisionRow, add_changes, build_decision_row, find_adopted
 from node.web.rendering import get_reader, render_page
-from node.web.search_text import normalize_for_search, parse_query
 from node.web.visits import Visit, VisitDependency
 from protocol.ids import format_operation_id
 
+_FIRST_ROWS: Final = 8
+"""The number of decisions on the first page, where a phone shows tasks and roles below them."""
 _PAGE_ROWS: Final = 50
-"""The number of rows on one page of the list with all decisions."""
 _MAX_RULES: Final = 7
 _MAX_TASKS: Final = 5
-_MAX_LATEST: Final = 3
+_MAX_EXCERPTS: Final = 3
 _FIRST_SPAN_MS: Final = 30 * 86_400_000
 """How far back a list first looks for answered questions, in ms."""
 
@@ -71,13 +68,42 @@ class _Task(NamedTuple):
 
 
 @get("/c/{council:str}/decided", sync_to_thread=False)
-def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show the page "Decided": the council's latest decisions, rules in force, open tasks and office holders.
+def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str] | Redirect:
+    """Show the page "Decided". Only its first page has the texts in force, the open tasks and the office holders.
 
-    With a search (`q`) or an offset (`after`), as in old links, show the list of all decisions by date instead.
+    q: words from an old link, which leads to the search.
+    after: how many rows to skip, for paging.
     """
-    if q or after:
-        return _render_list(visit, q, after)
+    if q:
+        return Redirect(f"{visit.path}/search?{urlencode({'q': q})}")
+    start, end = (after, after + _PAGE_ROWS) if after > 0 else (0, _FIRST_ROWS)
+    listed = _list_rows(visit, end + 1)
+    quoted = [row for row in listed[:_FIRST_ROWS] if _is_valid(row.decision)][:_MAX_EXCERPTS]
+    rows = visit.service.faults.build_each(
+        "features",
+        "a line under Decided",
+        listed[start:end],
+        lambda row: _add_text(visit, row, is_quoted=row in quoted),
+    )
+    return render_page(
+        visit,
+        "decided.html",
+        "decided",
+        rows=rows,
+        next=end if len(listed) > end else None,
+        present=None if start else _build_present(visit),
+    )
+
+
+@get("/c/{council:str}/decided/all", sync_to_thread=False)
+def open_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Redirect:
+    """Lead old links to the page "Decided"."""
+    query = urlencode({name: value for name, value in (("q", q), ("after", after)) if value})
+    return Redirect(f"{visit.path}/decided?{query}".removesuffix("?"))
+
+
+def _build_present(visit: Visit) -> dict[str, Sequence[Any]]:
+    """Return the lists of what holds today: `rules`, `tasks` and `roles`."""
     faults = visit.service.faults
     rules = faults.build_each(
         "features", "a rule", list_rules(visit.council), lambda decision: _build_decision(visit, decision)
@@ -85,40 +111,17 @@ def show_decided(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuer
     tasks = faults.build_each(
         "features", "something to do", list_open_tasks(visit.council), lambda decision: _build_task(visit, decision)
     )
-    latest = _list_latest(visit)
-    return render_page(
-        visit,
-        "decided.html",
-        "decided",
-        rules=_split_rows(sorted(rules, key=lambda rule: rule.time, reverse=True), _MAX_RULES),
-        tasks=_split_rows(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
-        roles=_list_roles(visit),
-        latest=latest,
-        has_more=bool(latest or _list_rows(visit, 1)),
-    )
+    return {
+        "rules": _split_rows(sorted(rules, key=lambda rule: rule.time, reverse=True), _MAX_RULES),
+        "tasks": _split_rows(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
+        "roles": _list_roles(visit),
+    }
 
 
-def _list_latest(visit: Visit) -> list[DecisionRow]:
-    """List the latest decisions that still hold, each with the text that it adopted."""
-    limit = _MAX_LATEST
-    while True:
-        decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
-        valid = list(filter(_is_valid, decisions))[:_MAX_LATEST]
-        if len(valid) == _MAX_LATEST or len(decisions) < limit or limit >= _PAGE_ROWS:
-            break
-        limit *= 3
-    return visit.service.faults.build_each(
-        "features",
-        "a line under Decided",
-        valid,
-        lambda decision: add_changes(visit, build_decision_row(visit, decision))._replace(
-            text=_read_adopted_text(visit, decision)
-        ),
-    )
-
-
-def _is_valid(decision: DecidedAnswer) -> bool:
+def _is_valid(decision: DecidedAnswer | None) -> bool:
     """Return whether an entry of `list_decisions` is a decision that holds, and not a vote that came to nothing."""
+    if decision is None:
+        return False
     result = decision.brief
     if result is not None and (
         result.outcome != "decided" or result.withdrawn or result.lapsed or result.only_by_weights
@@ -129,11 +132,17 @@ def _is_valid(decision: DecidedAnswer) -> bool:
     return decision.ended is None
 
 
-def _read_adopted_text(visit: Visit, decision: DecidedAnswer) -> str | None:
-    if (adopted := find_adopted(visit, decision)) is None:
-        return None
+def _add_text(visit: Visit, row: DecisionRow, *, is_quoted: bool) -> DecisionRow:
+    """Return the row of an adopted text with its changes, and with its words if `is_quoted`. Others stay as they are."""
+    if row.decision is None or (adopted := find_adopted(visit, row.decision)) is None:
+        return row
     _, version = adopted
-    return attachment_text(visit.service, visit.council, version.id, version.body.text)
+    if row.decision.ended is not None:
+        note = visit.names.language.gettext("This version is not in force.")
+        row = row._replace(words=f"{row.words} {note}")
+    elif is_quoted:
+        row = row._replace(text=attachment_text(visit.service, visit.council, version.id, version.body.text))
+    return add_changes(visit, row)
 
 
 def _split_rows(rows: Sequence[Any], limit: int) -> tuple[Sequence[Any], Sequence[Any]]:
@@ -227,29 +236,19 @@ def _list_roles(visit: Visit) -> list[tuple[str, str, str]]:
     return roles
 
 
-@get("/c/{council:str}/decided/all", sync_to_thread=False)
-def show_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: FromQuery[int] = 0) -> Response[str]:
-    """Show the list of all decisions, the newest first.
-
-    q: words to search for in the title or the month.
-    after: how many rows to skip, for paging.
-    """
-    return _render_list(visit, q, after)
-
-
-def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = None) -> list[DecisionRow]:
-    """List decisions, minutes and answered questions, the newest first. limit: how many; None for all."""
+def _list_rows(visit: Visit, limit: int) -> list[DecisionRow]:
+    """List the latest `limit` decisions, minutes and answered questions, the newest first."""
     faults, reader = visit.service.faults, get_reader(visit)
     decisions = list_decisions(visit.service, visit.council, most=limit, above=True)
     rows = faults.build_each("features", "a line under Decided", decisions, lambda one: build_decision_row(visit, one))
     rows += [DecisionRow(*event) for event in hooks.list_past_events.collect_first(faults, limit, visit)]
     # Features select questions by time, so look further back until the list is full.
-    span = reader.now if limit is None else _FIRST_SPAN_MS
+    span = _FIRST_SPAN_MS
     while True:
         since = max(reader.now - span, 0)
-        results = hooks.list_question_results.collect(faults, visit, since, only)
+        results = hooks.list_question_results.collect(faults, visit, since, None)
         times = [*(row.time for row in rows), *(result.time for result in results)]
-        if limit is None or since == 0 or sum(time > since for time in times) >= limit:
+        if since == 0 or sum(time > since for time in times) >= limit:
             break
         span *= 3
     rows += [
@@ -259,31 +258,4 @@ def _list_rows(visit: Visit, limit: int | None, only: QuestionFilter | None = No
     return sorted(rows, key=lambda row: -row.time)[:limit]
 
 
-def _render_list(visit: Visit, q: str, after: int) -> Response[str]:
-    reader, start = get_reader(visit), max(after, 0)
-    format_month = reader.language.format_month_of_time
-    terms = parse_query(q)
-
-    def matches(*parts: str) -> bool:
-        words = normalize_for_search(" ".join(parts))
-        return all(term in words for term in terms)
-
-    def may_match(id: bytes, index: int, until: int) -> bool:
-        """Spare the count of a question that cannot match. It may have ended early, in the month when it began."""
-        title = load_title(visit.service, visit.council, id, index) or ""
-        return matches(title, format_month(visit.council.time_of(id)), format_month(until))
-
-    listed = _list_rows(visit, None, may_match) if terms else _list_rows(visit, start + _PAGE_ROWS + 1)
-    rows = [(row, month) for row in listed if matches(row.title, month := format_month(row.time))]
-    return render_page(
-        visit,
-        "decisions_by_date.html",
-        "decided",
-        rows=[(add_changes(visit, row), month) for row, month in rows[start : start + _PAGE_ROWS]],
-        q=q,
-        month=reader.language.format_month_of_time(reader.now),
-        next=start + _PAGE_ROWS if len(rows) > start + _PAGE_ROWS else None,
-    )
-
-
-ROUTES = [show_all_decisions, show_decided]
+ROUTES = [open_all_decisions, show_decided]

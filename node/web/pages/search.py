@@ -1,56 +1,65 @@
-"""The page for searching everything that was written in the reader's councils."""
+"""The page for searching the people, rules, decisions and texts of the reader's councils."""
 
-from collections.abc import Iterator
+import unicodedata
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import chain
 
 from litestar import Response, get
 from litestar.params import FromQuery
 
-from node.api.messages.people import PeopleNames
-from node.api.queries.councils import list_join_requests
-from node.api.queries.federation.seats import list_applications
-from node.councils.visitor_view import CouncilSource
+from node.web.components import search_rows
+from node.web.components.search_rows import DECIDED, IN_FORCE, PEOPLE, TOPICS, SearchRow
 from node.web.rendering import render_page
-from node.web.search_index import MAX_RESULTS, find_excerpt
-from node.web.search_text import parse_query
-from node.web.text_sources import describe_source
+from node.web.search_index import MAX_RESULTS
+from node.web.search_text import find_word, parse_query
 from node.web.visits import VisitDependency
-from protocol.council.council import Council
-from protocol.ids import format_operation_id
 
 _MAX_QUERY_LENGTH = 200
 
 
 @get("/c/{council:str}/search", sync_to_thread=False)
 def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]:
-    """Show all people and texts in the reader's councils that contain the words `q`, the newest first."""
-    councils = [council for council, _ in visit.hall.list_device_memberships(visit.device)]
-    results = visit.hall.search_index.search(visit.service, councils, q[:_MAX_QUERY_LENGTH])
-    names = {council.id: PeopleNames(visit.service, council) for council in councils}
-    rows = [
-        (one, describe_source(visit, one.council, names[one.council.id], (one.id, one.attachment), one.time))
-        for one in results
-    ]
-    terms = parse_query(q[:_MAX_QUERY_LENGTH])
-    people = [
-        (name, f"/c/{format_operation_id(council.id)}/{page}", excerpt if letter else None, council)
-        for council in (councils if terms else ())
-        for name, page, letter in _list_people(visit.service, council, names[council.id])
-        if (excerpt := find_excerpt(f"{name}: {letter}" if letter else name, terms))
-    ][:MAX_RESULTS]
+    """Show everything in the reader's councils that contains the words `q`, in sections with the newest first."""
+    visits = [replace(visit, council=one, me=me) for one, me in visit.hall.list_device_memberships(visit.device)]
+    query = q[:_MAX_QUERY_LENGTH]
+    search = partial(visit.hall.search_index.search, visit.service, [one.council for one in visits], query)
+    terms, results = parse_query(query), search()
+    if has_more := len(results) == MAX_RESULTS:  # Many new comments must not hide an old decision.
+        ids = {one.id for one in results}
+        results += [one for one in search(only_decided=True) if one.id not in ids]
+    sections = {name: list[tuple[SearchRow, str]]() for name in (PEOPLE, IN_FORCE, DECIDED, TOPICS)}
+    decided = set[str]()
+    for one in visits:
+        for row in chain(
+            search_rows.list_people_rows(one, terms),
+            search_rows.list_rule_rows(one, terms),
+            search_rows.list_effect_rows(one, terms),
+            search_rows.list_text_rows(one, [result for result in results if result.council is one.council]),
+        ):
+            if row.outcome and row.address in decided:
+                continue  # A vote can be found by its effect, its question and its text.
+            decided.update([row.address] if row.outcome else [])
+            sections.setdefault(row.section, []).append((row, one.council.charter.name if len(visits) > 1 else ""))
     return render_page(
-        visit, "search.html", "proposals", matches=people, rows=rows, q=q, several=len(councils) > 1, most=MAX_RESULTS
+        visit,
+        "search.html",
+        None,
+        sections={
+            name: sorted(rows, key=lambda row: -row[0].time)[:MAX_RESULTS] for name, rows in sections.items() if rows
+        },
+        has_more=has_more or any(len(rows) >= MAX_RESULTS for rows in sections.values()),
+        split=partial(_split_at_match, terms),
+        q=q,
     )
 
 
-def _list_people(service: CouncilSource, council: Council, names: PeopleNames) -> Iterator[tuple[str, str, str | None]]:
-    """Yield the name, the page and the letter of each member, and of each person and council that asks to join."""
-    for id, member in council.head.members.items():
-        yield names.person(id).name, "us" if member.seat else f"us/{format_operation_id(id)}", None
-    for request in list_join_requests(service, council):
-        yield request.name, f"m/{request.request}", request.letter
-    for application in list_applications(service, council, names):
-        if application.belongs:
-            yield application.name, "communes", application.letter
+def _split_at_match(terms: Sequence[str], title: str) -> tuple[str, str, str]:
+    """Return a whole title in three parts, of which the second is the first term that it has, if any."""
+    title = unicodedata.normalize("NFC", title)
+    start, end = next(filter(None, (find_word(title, term) for term in terms)), (0, 0))
+    return title[:start], title[start:end], title[end:]
 
 
 ROUTES = [show_search]

@@ -7,6 +7,7 @@ from node.api.messages.ballots.ballot_outcomes import describe_lot
 from node.api.messages.ballots.elections import describe_candidates
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.motions.assignments import describe_assignment
+from node.api.messages.motions.effect_wording import read_entry_effect, word_line
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.discussion.text_changes import compare_versions
 from node.api.schemas.news import DecidedAnswer
@@ -59,6 +60,19 @@ def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Versi
     return proposal, proposal.versions[version]
 
 
+def _word_effect(visit: Visit, decision: DecidedAnswer) -> str | None:
+    """Return the line for what a decision of this council changed. None for a text, or if it changed nothing."""
+    if decision.epoch is None or decision.kind in (None, "adopt") or decision.above or decision.by:
+        return None
+    council, id = visit.council, parse_operation_id(decision.id)
+    reasons = council.box.ballots[id].certificates if id in council.box.ballots else [id]
+    for entry in council.branch.links[decision.epoch].effects:
+        if entry["kind"] == decision.kind and entry.get("reason") in reasons:
+            effect = read_entry_effect(council, entry)
+            return None if effect is None else word_line(visit.service, council, visit.names, effect, entry["reason"])
+    return None
+
+
 def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
     """Build the row of a decision. An adopted text has its own title, whatever the vote on it was called."""
     reader, title = get_reader(visit), decision.title
@@ -70,6 +84,11 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
         words = " ".join([words, *describe_lot(decision.brief, reader.language)])
     if decision.brief and decision.brief.candidates:
         words = f"{words} {describe_candidates(decision.brief.candidates, reader.language)}."
+    is_told = decision.kind == "instruct" or (decision.brief and (decision.brief.elected or decision.brief.candidates))
+    if not title:
+        title = _word_effect(visit, decision)
+    elif not is_told and (line := _word_effect(visit, decision)) and line != title.removesuffix("?"):
+        words = f"{words} {line}."  # A member wrote the vote's title, which need not say what it changes.
     return DecisionRow(
         decision.time,
         title or f"{status.format_decision_title(decision)}.",

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from protocol.council.charter import SECRET_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.pages.counted_ballots import hold_vote
@@ -60,12 +61,14 @@ async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, 
     assert world.epoch(world.clock) is not None
     async with open_pages(tmp_path / "home", world) as hall:
         decided = "Decided today: 2 of us agreed."
-        assert await read_texts(hall) == [
-            "Decided",
-            *("Latest decisions", "Ada is now our treasurer.", decided),
+        texts = await read_texts(hall)
+        assert texts[2:10] == [
+            *("Give the role “treasurer” to Ada", decided),
             *("We like trees", "Buy a stove.", decided, "A bike stand", "Buy a stove.", decided),
-            "All decisions by date",
-            *("Our rules", "Guests stay for a week", "Quiet from 10 pm"),
+        ]
+        assert texts[10:16:2] == ["Repair the light", "Guests stay for a week", "Quiet from 10 pm"]
+        assert texts[16:] == [
+            *("In force", "Guests stay for a week", "Quiet from 10 pm"),
             *("To do", "A bike stand", "No one yet", "I’ll do it"),
             *("Repair the light", "You, by 20 January 2099", "Done"),
             *("Roles", "Ada", "Treasurer"),
@@ -73,8 +76,7 @@ async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, 
         world.say(BEN, "talk.deed", {"on": light, "stands": "done"}, (light,))
         world.say(ADA, "talk.deed", {"on": stand, "does": True}, (stand,))
         await hall.hears()
-        assert (await read_texts(hall))[14:17] == ["To do", "A bike stand", "Ada"]
-        assert "We like trees" in await read_texts(hall, "/decided/all")
+        assert (await read_texts(hall))[19:22] == ["To do", "A bike stand", "Ada"]
 
 
 async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World) -> None:
@@ -104,7 +106,7 @@ async def test_a_decision_says_whether_it_is_a_rule(tmp_path: Path, world: World
         assert (await hall.page(ADA, "")).count("has listed this as a rule") == 1
         assert "has listed this" not in await hall.page(BEN, "")
         assert await section(other, BEN) == (ours, {"Save the date", "This is not a rule"})
-        assert "Trees" in (texts := await read_texts(hall))[texts.index("Our rules") :][1:3]
+        assert "Trees" in (texts := await read_texts(hall))[texts.index("In force") :][1:3]
 
 
 async def test_an_empty_page_suggests_a_first_rule(tmp_path: Path, world: World) -> None:
@@ -159,12 +161,12 @@ async def test_latest_decisions_include_votes_and_show_the_adopted_version(tmp_p
         hold_vote(world, f"No one voted {number}", yes_or_no, (), [])
     async with open_pages(tmp_path / "home", world) as hall:
         texts = await read_texts(hall)
-        assert texts[2:-2] == [
+        assert texts[8:-3] == [
             *("A high fee", "400 euros.", "Approved, 2 to 0."),
             *("Who takes the chair?", "Ada is elected."),
             *("Dogs", "Buy a stove."),
         ]
-        assert {"Too early", "No one voted 0", "A high fee"} <= set(await read_texts(hall, "/decided/all"))
+        assert {"Too early", "No one voted 0", "A high fee"} <= set(texts)
 
 
 async def test_pages_of_all_decisions_have_each_old_question_once(tmp_path: Path, world: World) -> None:
@@ -172,7 +174,24 @@ async def test_pages_of_all_decisions_have_each_old_question_once(tmp_path: Path
         world.say(ADA, "quick.ask", {"title": 0, "until": world.clock + 60_000}, texts=(f"Question {number}",))
         world.clock += 10 * 86_400_000
     async with open_pages(tmp_path / "home", world) as hall:
-        texts = [*await read_texts(hall, "/decided/all"), *await read_texts(hall, "/decided/all?after=50")]
+        texts = [*await read_texts(hall, "/decided"), *await read_texts(hall, "/decided?after=8")]
         assert [text for text in texts if text.startswith("Question")] == [f"Question {n}" for n in range(54, -1, -1)]
-        texts = await read_texts(hall, "/decided/all?q=question+13")
-        assert [text for text in texts if text.startswith("Question")] == ["Question 13"]
+        assert texts.count("Show older ones") == 1
+        for old, new in (
+            ("/decided/all", "/decided"),
+            ("/decided/all?after=50", "/decided?after=50"),
+            ("/decided/all?q=a+b", "/decided?q=a+b"),
+            ("/decided?q=a+b", "/search?q=a+b"),
+        ):
+            await hall.asks(BEN, old)
+            assert hall.headers["location"] == f"/c/{format_operation_id(world.council.id)}{new}"
+        assert (await hall.page(BEN, "/search?q=question+13")).count("Not binding.") == 1
+
+
+async def test_a_rule_change_is_listed_by_its_first_new_sentence(tmp_path: Path, world: World) -> None:
+    old = world.council.charter
+    new = {**old.data(), "rules": [*old.rules, SECRET_RULES], "name": "Elm", "purpose": "Shade"}
+    world.assent(BEN, world.move(ADA, {"kind": "charter", "charter": new, "replaces": old.digest()}))
+    assert world.epoch(world.clock) is not None
+    async with open_pages(tmp_path, world) as hall:
+        assert "Votes can be secret, and 2 more changes" in await read_texts(hall)

@@ -1,4 +1,4 @@
-"""Tests of the search page: which texts of proposals, suggestions and talks it lists, and what it says about them."""
+"""Tests of the search page: which people, rules, decisions and texts it lists, and what it says about them."""
 
 import re
 from html import unescape
@@ -6,10 +6,14 @@ from html import unescape
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.web.search_index import MAX_RESULTS
+from protocol.council.charter import SECRET_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
-from tests.pages.halls import request_to_join
-from tests.support.councils.small_councils import Person, World
+from tests.pages.counted_ballots import hold_vote
+from tests.pages.halls import admit_member, request_to_join
+from tests.support.councils.small_councils import Person, World, small_charter, wire
+from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 
@@ -31,7 +35,9 @@ async def search(hall, query):
     """Return the address below the council's and the visible text of each result."""
     await hall.hears()
     rows = re.findall(
-        r'<li><a href="/c/\w+/([^"]+)" dir="auto">(.*?)</li>', await hall.page(ADA, f"/search?q={query}"), re.S
+        r'<li><a class="voice" href="/c/\w+/([^"]+)">.*?(<strong.*?)</li>',
+        await hall.page(ADA, f"/search?q={query}"),
+        re.S,
     )
     return [(address, unescape(" ".join(re.sub("<[^>]+>", "", row).split()))) for address, row in rows]
 
@@ -151,3 +157,107 @@ async def test_a_title_of_invisible_characters_from_another_node_gives_no_empty_
             page = await hall.page(ADA, path)
             assert (blank in page, "[U+3164]" in page) == (False, True), path
             assert re.findall(r"<(?:a|h\d)\b[^>]*>\s*</(?:a|h\d)>", page) == [], path
+
+
+def decide(world, effect, *needs, others=(BEN, CLEO)):
+    motion = world.move(ADA, effect, needs)
+    for member in others:
+        world.assent(member, motion)
+    assert world.epoch(world.clock)
+    return f"m/{format_operation_id(motion)}"
+
+
+async def test_a_rule_is_found_with_its_change_before_and_after_the_decision(tmp_path, world):
+    old = world.council.charter
+    new = {**old.data(), "rules": [*old.rules, SECRET_RULES]}
+    motion = world.move(ADA, {"kind": "charter", "charter": new, "replaces": old.digest()})
+    async with open_pages(tmp_path, world) as hall:
+        (rule, sentence), (page, change) = await search(hall, "secret")
+        assert (sentence, page) == ("Votes cannot be secret. How we decide · Votes", f"m/{format_operation_id(motion)}")
+        assert change == "Change how we decide? Votes can be secret. Not decided yet"
+        for member in (BEN, CLEO):
+            world.assent(member, motion)
+        assert world.epoch(world.clock)
+        assert await search(hall, "secret") == [
+            (rule, "Votes can be secret. How we decide · Votes"),
+            (page, "Votes can be secret today"),
+        ]
+        ((rule, sentence),) = await search(hall, "assembly")
+        for text in (sentence, re.sub("<[^>]+>", "", await hall.page(ADA, f"/{rule}"))):
+            assert "Assemblies cannot decide." in text
+
+
+async def test_a_removed_person_is_found_until_the_name_is_erased(tmp_path, world):
+    admit_member(world, finn := Person("Finn"), [ADA, BEN, CLEO])
+    membership = world.council.head.persons()[finn.key]
+    removal = decide(world, {"kind": "remove", "membership": membership})
+    async with open_pages(tmp_path, world) as hall:
+        rows = dict(await search(hall, "finn"))
+        assert rows[removal].startswith("Remove Finn from Mill Lane")
+        assert rows[f"m/{format_operation_id(membership)}"].startswith("Let Finn join")
+        decide(world, {"kind": "erase", "operation": membership, "attachment": 0}, membership)
+        assert await search(hall, "finn") == []
+        assert "Finn" not in dict(await search(hall, "remove"))[removal]
+
+
+@pytest.mark.parametrize("way", ["erased", "hidden"])
+async def test_an_effect_gives_away_no_title_that_is_gone(tmp_path, world, way):
+    talk = world.say(BEN, "talk.open", {"title": 0}, texts=("The oven",))
+    comment = world.say(BEN, "comment.write", {"on": talk, "text": 0}, (talk,), texts=("Sweep the flue.",))
+    page = decide(world, {"kind": "erase", "operation": comment, "attachment": 0}, comment)
+    async with open_pages(tmp_path, world) as hall:
+        assert page in dict(await search(hall, "oven"))
+        if way == "erased":
+            erase(world, BEN, talk, 0)
+        else:
+            world.say(CLEO, "talk.hide", {"on": talk, "hidden": True, "reason": 0}, (talk,), texts=("Rude.",))
+        assert [await search(hall, word) for word in ("oven", "flue")] == [[], []]
+
+
+async def test_nothing_is_found_in_a_council_without_the_reader(tmp_path, world):
+    other = World(founder=BEN, charter=small_charter(purpose="Orchids"))
+    other.proposal(BEN, "Orchids")
+    other.move(BEN, {"kind": "office", "office": "orchids", "members": [other.council.id]})
+    assert other.epoch()
+    async with open_pages(tmp_path, world) as hall:
+        await hall.node.service.submit([wire(one) for one in other.said])
+        assert (await hall.page(BEN, "/search?q=orchids")).count('<li><a class="voice"') == 3
+        assert await search(hall, "orchids") == []
+
+
+async def test_many_comments_hide_neither_a_result_nor_a_text_in_force(tmp_path):
+    world = World(named=True, charter=small_charter(durations={"notice": 0, "discussion": 0}))
+    admit_member(world, BEN, [ADA])
+    text = world.proposal(ADA, "House rules", "No sauna at night.")
+    decide(world, {"kind": "adopt", "proposal": text, "version": text, "replaces": None}, text, others=[BEN])
+    hold_vote(world, "A second sauna?", "majority-simple/1", (), [(ADA, "no"), (BEN, "no")])
+    world.clock += 86_400_000
+    for number in range(MAX_RESULTS):
+        world.say(BEN, "comment.write", {"on": text, "text": 0}, (text,), texts=(f"Sauna {number}",))
+    async with open_pages(tmp_path, world) as hall:
+        (_, rule), (_, result), *comments = await search(hall, "sauna")
+    assert rule.startswith("House rules No sauna at night.")
+    assert re.match(r"A second sauna\? Rejected, \d to \d", result)
+    assert len(comments) == MAX_RESULTS
+
+
+@pytest.mark.slow
+async def test_old_decisions_hardly_add_to_the_cost_of_a_search_or_of_decided(tmp_path, world):
+    steps = {"/search?q=larch": [], "/decided": []}
+
+    def give_role(number):
+        decide(world, {"kind": "office", "office": "cook", "members": [[world.council.id], []][number % 2]})
+
+    async with open_pages(tmp_path, world) as hall:
+        for decisions in (10, 100):
+            for number in range(decisions):
+                give_role(number)
+            for number, (path, counts) in enumerate(steps.items()):
+                await hall.hears()
+                await hall.page(ADA, path)
+                give_role(number)
+                await hall.hears()
+                with count_instructions() as count:
+                    await hall.page(ADA, path)
+                counts.append(count.steps)
+    assert all(old < 1.2 * young for young, old in steps.values()), steps
