@@ -117,7 +117,7 @@ def _time_pages(street: MillStreet, url: str, busy: bytes, times: int) -> list[d
             "now": "",
             "proposals": "/proposals",
             "decided": "/decided",
-            "a search": "/decided?q=number+7",
+            "a search": "/search?q=number+7",
             "a search in all texts": "/search?q=saturday+4999",
             "a busy proposal": f"/p/{format_operation_id(busy)}",
             "new": "/new",

@@ -168,7 +168,7 @@ class _PageReader:
         adopted = {
             effect["version"] for link in c.council.branch.links for effect in link.effects if effect["kind"] == "adopt"
         }
-        for link in page.select("#parts")[0].select("a"):
+        for link in page.select("main")[0].select("a"):
             match, row = _PROPOSAL_LINK.search(link.attributes["href"]), link.closest("li")
             if match is None or row is None:
                 continue

@@ -33,7 +33,6 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     quin.get_by_role("button", name="It’s me").click()
     expect(quin.get_by_role("navigation", name="The Glen")).to_be_visible()
     open_tab(quin, "Decided")
-    quin.get_by_role("link", name="All decisions by date").click()
     quin.get_by_role("link", name="A ferry").click()
     quin.get_by_label("Your comment").fill("From Reed Lane: gladly.")
     quin.get_by_role("button", name="Send").last.click()

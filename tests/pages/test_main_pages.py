@@ -190,7 +190,6 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
         "",
         "/proposals",
         "/decided",
-        "/decided/all",
         "/us",
         "/list/shopping",
         "/away",

@@ -123,7 +123,6 @@ def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: P
 def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones) -> None:
     hal = phones.of(HAL, council="Mill Row")
     open_tab(hal, "Decided")
-    hal.get_by_role("link", name="All decisions by date").click()
     expect(hal.locator("#rows")).to_contain_text("For: Elm End and Quay. Against: Mill Row (“It is loud.”).")
     hal.get_by_role("link", name="A mower", exact=True).click()
     expect(hal.locator("#head")).to_contain_text(", here too.")

@@ -14,20 +14,17 @@ from tests.pages.votes import expect_sent
 def test_decision_is_found_by_its_title(phones: Phones) -> None:
     phone = phones.of(BEN)
     open_tab(phone, "Decided")
-    phone.get_by_role("link", name="All decisions by date").click()
-    expect(phone.get_by_role("heading", name="All decisions by date")).to_be_visible()
+    expect(phone.locator("#rows > ul > li").nth(5)).to_be_visible()
     assert find_barriers(phone) == []
-    phone.get_by_label("Search by title").fill("BENCH old")
+    phone.get_by_role("link", name="Search").click()
+    phone.get_by_role("textbox", name="Search").fill("BENCH old")
     phone.get_by_role("button", name="Search").click()
-    expect(phone.locator("#rows > li")).to_have_count(1)
-    expect(phone.get_by_role("link", name="Do we keep the old bench?")).to_be_visible()
-    phone.get_by_label("Search by title").fill("a word of nobody's")
+    expect(phone.locator("#rows li")).to_have_count(1)
+    expect(phone.get_by_role("link", name="Do we keep the old bench?")).to_contain_text("Approved, 2 to 1")
+    phone.get_by_role("textbox", name="Search").fill("a word of nobody's")
     phone.keyboard.press("Enter")
-    expect(phone.get_by_text("No title matches your search.")).to_be_visible()
+    expect(phone.get_by_text("Nothing found.")).to_be_visible()
     assert find_barriers(phone) == []
-    phone.get_by_label("Search by title").fill("")
-    phone.get_by_role("button", name="Search").click()
-    expect(phone.locator("#rows > li").nth(5)).to_be_visible()
 
 
 @pytest.mark.long

@@ -32,7 +32,7 @@ def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> N
     send_message(ada, f"The dowser says: twelve metres. {HOSTILE}")
     ben.get_by_role("link", name="Search", exact=True).click()
     assert find_barriers(ben) == []
-    ben.get_by_label("Search all texts").fill("DOWSER metres")
+    ben.get_by_role("textbox", name="Search").fill("DOWSER metres")
     ben.get_by_role("button", name="Search").press("Enter")
     expect(ben.locator("mark")).to_have_text("dowser")
     expect(ben.locator("#rows")).to_contain_text("<script>")

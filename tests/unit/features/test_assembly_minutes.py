@@ -63,7 +63,7 @@ async def test_all_papers_give_the_minimum_that_applied_and_no_winner_without_ef
     us.world.say(ADA, "ballot.withdraw", {"ballot": withdrawn}, (withdrawn,))
     us.wait(3 * MINUTE)
     async with open_pages(tmp_path / "hall", us.world) as hall:
-        papers, decided = await read_papers(hall, tmp_path, call), await read(hall, ADA, "/decided/all")
+        papers, decided = await read_papers(hall, tmp_path, call), await read(hall, ADA, "/decided")
         service, council = hall.node.service, hall.node.service.councils[us.world.council.id]
         point = build_current_point(
             service, council, thin, [], list_decisions(service, council), Reader(us.world.clock)
@@ -100,7 +100,7 @@ async def test_all_papers_give_the_shares_that_a_further_round_needed(tmp_path: 
             cast_in_ballot(us.world, vote, who, "no" if who is DOV else "yes")
         us.wait(3 * MINUTE)
     async with open_pages(tmp_path / "hall", us.world) as hall:
-        papers, decided = await read_papers(hall, tmp_path, call), await read(hall, ADA, "/decided/all")
+        papers, decided = await read_papers(hall, tmp_path, call), await read(hall, ADA, "/decided")
     assert find_numbers(r"shares took part\. Needed: (\d+)", papers.sheet) == [250, 750, 250]
     for report in (papers.page, papers.command):
         assert find_numbers(r"Shares that had to take part: (\d+) of 1000", report) == [250, 750, 250]

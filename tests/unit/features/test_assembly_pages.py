@@ -99,7 +99,7 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         )
         us.wait(2 * DAY)
         assert "There was no vote on this item." in plain_page_text(await hall.page(DOV, address))
-        assert "Minutes of the assembly" in plain_page_text(await hall.page(DOV, "/decided/all"))
+        assert "Minutes of the assembly" in plain_page_text(await hall.page(DOV, "/decided"))
         assert "/assembly/new" in await hall.page(DOV, "/meet")
 
 

@@ -81,9 +81,9 @@ async def test_run_off_needs_most_of_the_first_turnout_and_is_in_the_minutes(tmp
         assert "too few people took part" in await read(hall, DOV, f"{address}/wall")
         elect(us, call, [DOV], 1, [0], [], [0])
         sheet = await read(hall, DOV, f"{address}/sheet")
-        assert "Cyd is elected. Cyd: 3 yes" in await read(hall, DOV, "/decided/all"), "a run-off does not undo it"
+        assert "Cyd is elected. Cyd: 3 yes" in await read(hall, DOV, "/decided"), "a run-off does not undo it"
         decide(us.world, EVERYONE, {"kind": "office", "office": "board", "members": [us.member(DOV)]})
-        decided = await read(hall, DOV, "/decided/all")
+        decided = await read(hall, DOV, "/decided")
         assert ("Cyd is elected." in decided, "Dov is elected." in decided) == (False, True)
     assert "Round 1: Cyd is elected. Cyd: 3 yes, 1 no. Dov: 2 yes, 2 no. Ben: 1 yes, 3 no." in sheet
     assert re.search(
@@ -165,7 +165,7 @@ async def test_pages_and_proofs_say_that_a_winner_who_has_left_did_not_get_the_r
     leave(us.world, DOV)
     us.wait(3 * MINUTE)
     async with open_pages(tmp_path / "hall", us.world) as hall:
-        for path in (f"{build_assembly_path(call)}/sheet", f"/b/{format_operation_id(vote)}", "/decided/all"):
+        for path in (f"{build_assembly_path(call)}/sheet", f"/b/{format_operation_id(vote)}", "/decided"):
             assert "are elected. Dov had left by then, and did not get the role." in await read(hall, ADA, path)
     council, envelopes = us.world.council, {one.operation.id: one for one in us.world.said}
     data = build_assembly_file(

@@ -225,7 +225,7 @@ async def test_minutes_are_generated_and_show_later_additions(tmp_path: Path) ->
         page_text = plain_page_text(await hall.page(BEN, path))
         assert "was there and confirms the minutes." not in page_text
         assert "confirmed the minutes before something was added." in page_text
-        assert "Minutes of our meeting on" in plain_page_text(await hall.page(CYD, "/decided/all"))
+        assert "Minutes of our meeting on" in plain_page_text(await hall.page(CYD, "/decided"))
         sheet = plain_page_text(await hall.page(CYD, f"{path}/sheet"))
         assert re.search(r"Decided on \d+ \w+ 20\d\d: 2 of us agreed", sheet), (
             "whoever reads it years later knows the day"

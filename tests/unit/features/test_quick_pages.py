@@ -40,8 +40,7 @@ async def test_one_press_on_the_first_page_answers_a_question_and_shows_the_resu
         page = await hall.page(BEN, path)
         assert "Change my answer" in page
         assert "To make it binding for all of us:" in plain_page_text(page)
-        assert "Pizza or soup? Not binding. Soup: 2 of 3" in plain_page_text(await hall.page(BEN, "/decided/all"))
-        assert "/decided/all" in await hall.page(BEN, "/decided")
+        assert "Pizza or soup? Not binding. Soup: 2 of 3" in plain_page_text(await hall.page(BEN, "/decided"))
         asked = await hall.page(BEN, f"/new?what=vote&quick={format_operation_id(ask)}")
         assert "Pizza or soup?</textarea>" in asked
         assert "Pizza\nSoup</textarea>" in asked

@@ -63,7 +63,7 @@ def _list_start_pages(ids: Set[str], hall: PageClient, c: Commune) -> list[str]:
         for ask in one.requests
     ]
     pages = {page.format(id=id).partition("#")[0] for id, page in asked if id in ids and page}
-    return ["", "/us", "/proposals", "/decided", "/decided/all", *ACTIVITY_PAGES, *(f"/{one}" for one in sorted(pages))]
+    return ["", "/us", "/proposals", "/decided", *ACTIVITY_PAGES, *(f"/{one}" for one in sorted(pages))]
 
 
 async def _crawl_pages(hall: PageClient, c: Commune, name: str, ids: Set[str]) -> _PageActions:

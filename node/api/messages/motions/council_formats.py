@@ -211,9 +211,11 @@ class CouncilFormats(EffectFormats):
         return self.format_member(self._council.membership_of(id) or id)
 
     def format_topic(self, id: bytes) -> str | None:
-        """Quote the title under which something was written, unless that title is what would be erased."""
+        """Quote the title under which something was written, unless it is hidden or is what would be erased."""
         while id in self._council.talk.remarks:
             id = self._council.talk.remarks[id].on
+        if self._council.beside.folding(id, self._council.membership_of(id), self._council.head.members)[1]:
+            return None
         title = None if self.format_is_title(self.effect["attachment"]) else self._find_title(self._council, id)
         return title and self.quote(title)
 

@@ -7,6 +7,7 @@ from node.api.messages.ballots.ballot_outcomes import describe_lot
 from node.api.messages.ballots.elections import describe_candidates
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.motions.assignments import describe_assignment
+from node.api.messages.motions.effect_sentences import format_question
 from node.api.messages.motions.effect_wording import read_entry_effect, word_line
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.discussion.text_changes import compare_versions
@@ -68,8 +69,11 @@ def _word_effect(visit: Visit, decision: DecidedAnswer) -> str | None:
     reasons = council.box.ballots[id].certificates if id in council.box.ballots else [id]
     for entry in council.branch.links[decision.epoch].effects:
         if entry["kind"] == decision.kind and entry.get("reason") in reasons:
-            effect = read_entry_effect(council, entry)
-            return None if effect is None else word_line(visit.service, council, visit.names, effect, entry["reason"])
+            if (effect := read_entry_effect(council, entry)) is None:
+                return None
+            line = word_line(visit.service, council, visit.names, effect, entry["reason"])
+            is_asked = decision.waits or decision.kind == "referred"
+            return format_question(line, visit.names.language) if is_asked else line
     return None
 
 
@@ -84,7 +88,9 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
         words = " ".join([words, *describe_lot(decision.brief, reader.language)])
     if decision.brief and decision.brief.candidates:
         words = f"{words} {describe_candidates(decision.brief.candidates, reader.language)}."
-    is_told = decision.kind == "instruct" or (decision.brief and (decision.brief.elected or decision.brief.candidates))
+    is_told = decision.kind in ("instruct", "referred") or (
+        decision.brief and (decision.brief.elected or decision.brief.candidates)
+    )
     if not title:
         title = _word_effect(visit, decision)
     elif not is_told and (line := _word_effect(visit, decision)) and line != title.removesuffix("?"):

@@ -176,7 +176,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
     top.answer(0, asked, "yes")
     top.count(asked)
     async with open_pages(tmp_path / "hall", top.world) as hall:
-        listed = await hall.page(VALLEY[0], "/decided/all")
+        listed = await hall.page(VALLEY[0], "/decided")
         assert "did not come into force: too few of our member councils agreed" in listed
         assert "Not approved" not in listed
         assert "but it is not in force" in await hall.page(VALLEY[0], "/proposals")
@@ -185,7 +185,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
             top.answer(place, again, "yes")
         top.count(again)
         await hall.hears()
-        assert "is now in force: enough of our member councils agreed" in await hall.page(VALLEY[0], "/decided/all")
+        assert "is now in force: enough of our member councils agreed" in await hall.page(VALLEY[0], "/decided")
         assert "but it is not in force" not in await hall.page(VALLEY[0], "/proposals")
 
 

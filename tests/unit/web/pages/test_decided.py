@@ -63,7 +63,7 @@ async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, 
         decided = "Decided today: 2 of us agreed."
         texts = await read_texts(hall)
         assert texts[2:10] == [
-            *("Give the role “treasurer” to Ada", decided),
+            *("Give the role treasurer to Ada", decided),
             *("We like trees", "Buy a stove.", decided, "A bike stand", "Buy a stove.", decided),
         ]
         assert texts[10:16:2] == ["Repair the light", "Guests stay for a week", "Quiet from 10 pm"]

@@ -67,20 +67,12 @@ async def test_election_is_only_counted_until_its_epoch_drops_a_winner(tmp_path,
         us.vote(ballot, us.people[:4], [0])
         us.vote(ballot, us.people[4:], [1])
         run_tellers(us.world, us.tellers, 2 * DAY // 1000, "teller.certify")
-        for text in (
-            await read_ballot(hall, ballot),
-            await read(hall, "/decided/all"),
-            print_ballot(hall, ballot, capsys),
-        ):
+        for text in (await read_ballot(hall, ballot), await read(hall, "/decided"), print_ballot(hall, ballot, capsys)):
             assert "Counted, but not confirmed yet." in text
             assert not re.search("elected|adopted|final", text, re.IGNORECASE)
         us.world.epoch()
         other = build_ballot_answer(*locate(hall, ballot)).question.options[1]
-        for text in (
-            await read_ballot(hall, ballot),
-            await read(hall, "/decided/all"),
-            print_ballot(hall, ballot, capsys),
-        ):
+        for text in (await read_ballot(hall, ballot), await read(hall, "/decided"), print_ballot(hall, ballot, capsys)):
             assert f"Ada is elected. {other} does not get the role: too few votes were for them." in text
             assert "had left" not in text
         result = build_ballot_answer(*locate(hall, ballot)).result

@@ -85,7 +85,7 @@ async def test_winner_gets_the_role_and_is_listed_with_figures(
         assert 'value="abstain" checked' in await hall.page(DOV, f"{path}/again")
         us.wait(11 * MINUTE)
         await hall.hears()
-        assert words in plain_page_text(await hall.page(ADA, "/decided/all"))
+        assert words in plain_page_text(await hall.page(ADA, "/decided"))
         assert ("Ben Treasurer" in plain_page_text(await hall.page(ADA, "/decided"))) is is_elected
         result = plain_page_text(await hall.page(ADA, path))
         assert "Cyd 1 of 3" in result

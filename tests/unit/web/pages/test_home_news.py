@@ -34,8 +34,7 @@ async def test_returning_member_learns_what_changed_until_it_is_opened(tmp_path)
         assert re.fullmatch(r"Slugs .* Ben: Ducks\. 2 new messages", talked)
         assert "400 days ago." in await cleo.open()
         assert await Phone(house, CLEO).news() == [decided, said, talked], "a new phone starts from her talk"
-        for path in ("/decided", "/decided/all"):
-            assert decided in list_lines(await cleo.open(path))
+        assert decided in list_lines(await cleo.open("/decided"))
         await cleo.open(f"/p/{text_id(rules)}")
         await cleo.open(f"/t/{text_id(talk)}")
         assert await cleo.news() == [talked]

@@ -194,7 +194,7 @@ async def test_a_removed_person_is_found_until_the_name_is_erased(tmp_path, worl
     async with open_pages(tmp_path, world) as hall:
         rows = dict(await search(hall, "finn"))
         assert rows[removal].startswith("Remove Finn from Mill Lane")
-        assert rows[f"m/{format_operation_id(membership)}"].startswith("Let Finn join")
+        assert [row.startswith("Let Finn join") for row in rows.values()] == [False, True]
         decide(world, {"kind": "erase", "operation": membership, "attachment": 0}, membership)
         assert await search(hall, "finn") == []
         assert "Finn" not in dict(await search(hall, "remove"))[removal]
@@ -215,7 +215,7 @@ async def test_an_effect_gives_away_no_title_that_is_gone(tmp_path, world, way):
 
 
 async def test_nothing_is_found_in_a_council_without_the_reader(tmp_path, world):
-    other = World(founder=BEN, charter=small_charter(purpose="Orchids"))
+    other = World(founder=BEN, charter={**small_charter(), "purpose": "Orchids"})
     other.proposal(BEN, "Orchids")
     other.move(BEN, {"kind": "office", "office": "orchids", "members": [other.council.id]})
     assert other.epoch()
@@ -237,7 +237,7 @@ async def test_many_comments_hide_neither_a_result_nor_a_text_in_force(tmp_path)
     async with open_pages(tmp_path, world) as hall:
         (_, rule), (_, result), *comments = await search(hall, "sauna")
     assert rule.startswith("House rules No sauna at night.")
-    assert re.match(r"A second sauna\? Rejected, \d to \d", result)
+    assert re.match(r"A second sauna\? (Rejected|Not approved): 0 for, 2 against", result)
     assert len(comments) == MAX_RESULTS
 
 
