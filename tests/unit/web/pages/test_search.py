@@ -7,7 +7,7 @@ import pytest
 
 from node.api.messages.people import PeopleNames
 from node.web.search_index import MAX_RESULTS
-from protocol.council.charter import SECRET_RULES
+from protocol.council.charter import SECRET_RULES, parse_charter
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.pages.counted_ballots import hold_vote
@@ -215,7 +215,7 @@ async def test_an_effect_gives_away_no_title_that_is_gone(tmp_path, world, way):
 
 
 async def test_nothing_is_found_in_a_council_without_the_reader(tmp_path, world):
-    other = World(founder=BEN, charter={**small_charter(), "purpose": "Orchids"})
+    other = World(founder=BEN, charter=parse_charter({**small_charter().data(), "purpose": "Orchids"}))
     other.proposal(BEN, "Orchids")
     other.move(BEN, {"kind": "office", "office": "orchids", "members": [other.council.id]})
     assert other.epoch()
