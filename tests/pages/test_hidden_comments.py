@@ -56,7 +56,7 @@ def test_person_is_muted_on_one_phone_only(phones: Phones, hall: RunningHall) ->
     send_message(ada, "I sing loudest of all.")
     ben.goto(ada.url)
     open_more(ben, "I sing loudest")
-    ben.get_by_text("Mute Ada for a while?").click()
+    ben.get_by_text("for a while?").click()
     ben.get_by_role("button", name="Mute").click()
     expect(ben.get_by_role("button", name="Unmute")).to_be_visible()
     ben.goto(ada.url)

@@ -23,6 +23,7 @@ _MAX_QUERY_LENGTH = 200
 def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]:
     """Show everything in the reader's councils that contains the words `q`, in sections with the newest first."""
     visits = [replace(visit, council=one, me=me) for one, me in visit.hall.list_device_memberships(visit.device)]
+    visits.sort(key=lambda one: one.council is not visit.council)
     query = q[:_MAX_QUERY_LENGTH]
     search = partial(visit.hall.search_index.search, visit.service, [one.council for one in visits], query)
     terms, results = parse_query(query), search()
