@@ -7,8 +7,7 @@ from node.api.messages.ballots.ballot_outcomes import describe_lot
 from node.api.messages.ballots.elections import describe_candidates
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.motions.assignments import describe_assignment
-from node.api.messages.motions.effect_sentences import format_question
-from node.api.messages.motions.effect_wording import read_entry_effect, word_line
+from node.api.messages.motions.effect_sentences import format_question, summarize_effect
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.discussion.text_changes import compare_versions
 from node.api.schemas.news import DecidedAnswer
@@ -62,19 +61,12 @@ def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Versi
 
 
 def _word_effect(visit: Visit, decision: DecidedAnswer) -> str | None:
-    """Return the line for what a decision of this council changed. None for a text, or if it changed nothing."""
-    if decision.epoch is None or decision.kind in (None, "adopt") or decision.above or decision.by:
+    """Return the line for what a decision changed. None for a text, or if it changed nothing."""
+    if decision.effect_title is None or decision.kind == "adopt":
         return None
-    council, id = visit.council, parse_operation_id(decision.id)
-    reasons = council.box.ballots[id].certificates if id in council.box.ballots else [id]
-    for entry in council.branch.links[decision.epoch].effects:
-        if entry["kind"] == decision.kind and entry.get("reason") in reasons:
-            if (effect := read_entry_effect(council, entry)) is None:
-                return None
-            line = word_line(visit.service, council, visit.names, effect, entry["reason"])
-            is_asked = decision.waits or decision.kind == "referred"
-            return format_question(line, visit.names.language) if is_asked else line
-    return None
+    language = visit.names.language
+    line = summarize_effect(decision.effect_title, decision.effect_rows, language)
+    return format_question(line, language) if decision.waits or decision.kind == "referred" else line
 
 
 def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:

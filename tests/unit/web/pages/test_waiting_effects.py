@@ -153,8 +153,11 @@ async def test_both_councils_follow_an_effect_whatever_its_ballot_is_called(
         assert above in await hall.page(delegate, f"{top}/question/{motion}")
         for path in (f"/question/{id}", "/decided"):
             assert below in await hall.page(member, path)
-        for path in (f"/m/{motion}", "/decided"):
-            assert ("Decided: Suspend the right of Quay" in await hall.page(delegate, top + path)) == (answer == "yes")
+        for path, words in (
+            (f"/m/{motion}", "Decided: Suspend the right of Quay"),
+            ("/decided", ">Suspend the right of Quay to vote<"),
+        ):
+            assert (words in await hall.page(delegate, top + path)) == (answer == "yes")
 
 
 def test_each_motion_keeps_its_own_outcome(valley, tmp_path):
