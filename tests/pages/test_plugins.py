@@ -14,6 +14,8 @@ from tests.support.nodes.installed_plugins import ROOT, SEED_LIBRARY, install_wi
 def open_library(phone: Page) -> None:
     open_us_row(phone, "Tools", "Seed library")
     expect(phone.get_by_role("button", name="Offer it")).to_be_enabled()
+    expect(phone.locator("#bar h1")).to_have_text("Seed library")
+    expect(phone.locator("h1")).to_have_count(1)
 
 
 @pytest.mark.long
