@@ -187,13 +187,13 @@ def accept_new_computer(lost, others):
     expect(phone.get_by_text("Our report has arrived there")).to_be_visible()
     code = phone.get_by_text("Code: ").inner_text()
     for page in (phone, delegate):
-        expect(page.get_by_text(code, exact=True)).to_be_visible()
+        expect(page.get_by_text(code.split()[1])).to_be_visible()
         expect(page.get_by_text(re.compile("a week.*impostor"))).to_be_visible()
         assert find_barriers(page) == []
     lost.browsers.aside(phone)
-    others[0].press(delegate, "Yes")
+    others[0].press(delegate, "I agree")
     for commune in others[1:]:
-        commune.answer(code.split()[1], "Put it to the communes")
+        commune.answer("Accept the new counting computers", "Put it to the communes")
     for commune in others:
         for member in (0, 1):
             commune.answer("Accept the new counting computers", "Yes", member)
@@ -204,7 +204,7 @@ def exchange_teller(lost, others):
     delegate.get_by_role("link", name="Change the counting computers").click()
     others[0].press(delegate, "Propose this change")
     for commune in (lost, others[1]):
-        commune.answer("do the counting", "Put it to the communes")
+        commune.answer("Change the counting computers", "Put it to the communes")
     for commune in (lost, *others):
         for member in (0, 1):
             commune.answer("In Valley: Change the counting computers", "Yes", member)

@@ -45,6 +45,7 @@ def pass_motion(phone: Page, address: str, question: str) -> None:
     """Open the motion at `address`, check its question, agree, and check that this decides it."""
     phone.goto(address)
     expect(phone.get_by_role("heading", level=1)).to_have_text(question)
+    expect(phone.get_by_text("I disagree", exact=True)).to_be_in_viewport()
     phone.get_by_role("button", name="I agree", exact=True).click()
     expect(phone.get_by_text("We decided this")).to_be_visible()
 
@@ -91,8 +92,8 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(ida.locator("#answer")).to_contain_text("Kim disagrees")
     assert find_barriers(kim) == []
     pass_motion(jon, ida.url, "Change how we decide?")
-    # The adopted rules can be read afterwards, without the previous ones.
-    expect(jon.get_by_text("Needed to let someone in: all of us (currently 3).", exact=True)).to_be_visible()
+    # The adopted rules can be read afterwards.
+    expect(jon.locator(".effect")).to_contain_text("Letting someone in")
 
     open_us_page(ida)
     ida.get_by_role("link", name="Kim", exact=True).click()

@@ -32,9 +32,9 @@ def test_one_press_agrees_to_the_whole_repair(browser, tmp_path, real_time_moot)
         cyd.locator('main a[href$="/unheard"]').first.click()
         expect(cyd.get_by_text("Decided: Recall")).to_be_visible()
         assert find_barriers(cyd) == []
-        cyd.get_by_role("button", name="Yes").click()
+        cyd.get_by_role("button", name="I agree").click()
         expect(cyd.get_by_text("Now it is up to the others.")).to_be_visible()
-        expect(cyd.get_by_role("listitem").filter(has_text="Go on without")).to_contain_text("1 of us agrees.")
+        expect(cyd.locator(".effect:has-text('Go on without') + p")).to_contain_text("1 of us agrees.")
 
 
 def test_delegates_tell_the_new_teller_from_an_impostor_by_its_code(browser, tmp_path, real_time_moot):
@@ -54,10 +54,10 @@ def test_delegates_tell_the_new_teller_from_an_impostor_by_its_code(browser, tmp
         page = phones.of(VALLEY[1], council="Mill Lane")
         page.goto(hall.place(valley.parent))
         page.locator('main a[href$="/unheard"]').first.click()
-        expect(page.get_by_role("button", name="Yes")).to_have_count(2)
+        expect(page.get_by_role("button", name="I agree")).to_have_count(2)
         assert find_barriers(page) == []
-        page.get_by_role("group", name=code).get_by_role("button", name="Yes").click()
-        expect(page.get_by_role("heading", level=1)).to_contain_text(code)
+        page.get_by_role("group", name=code).get_by_role("button", name="I agree").click()
+        expect(page.locator("#answer")).to_contain_text(code)
 
 
 def test_rescued_commune_reports_by_a_file_and_takes_a_new_invitation(browser, tmp_path, real_time_moot):

@@ -27,6 +27,8 @@ from node.web.components.federation.question_rows import Mark, describe_stage, f
 from node.web.federation_terms import view_asked_effect
 from node.web.visits import Visit
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import CharterChange
 
 
 class Step(NamedTuple):
@@ -90,9 +92,11 @@ def _find_endorsement(visit: Visit, parent: Council, question: FederationQuestio
 def _find_effect(visit: Visit, parent: Council, question: FederationQuestion) -> AskedEffect | None:
     if question.asking is not None:
         return find_asked_effect(visit.service, parent, question.asking)
-    if question.proposal is not None or question.effect is None or not question.needs_communes:
+    voted = None if question.vote is None else read_effect(question.vote.body.effect)
+    effect = voted if isinstance(voted, CharterChange) else question.effect if question.needs_communes else None
+    if question.proposal is not None or effect is None:
         return None
-    sheet = build_sheet(visit.service, parent, question.effect.data())
+    sheet = build_sheet(visit.service, parent, effect.data())
     id = question.referral.reason if question.referral else None
     return AskedEffect(sheet, source=(visit.service, parent, id))
 

@@ -20,8 +20,8 @@ from tests.unit.api.queries.test_ballots import ADA, BEN
         ("treasurer", [BEN], "Give the role treasurer to Ben", "make Ben our treasurer"),
         ("treasurer", [ADA, BEN], "Give the role treasurer to Ada and Ben", "make Ada and Ben our treasurers"),
         ("treasurer", [], "Give the role treasurer to no one", "have no treasurer"),
-        ("keys", [BEN], "Give the role “keys” to Ben", "give the role 'keys' to Ben"),
-        ("keys", [], "Give the role “keys” to no one", "give the role 'keys' to no one"),
+        ("keys", [BEN], 'Give the role "keys" to Ben', "give the role 'keys' to Ben"),
+        ("keys", [], 'Give the role "keys" to no one', "give the role 'keys' to no one"),
     ],
 )
 def test_a_motion_for_an_office_names_its_holders(office: str, holders: list[Person], asked: str, does: str) -> None:

@@ -86,7 +86,7 @@ def test_the_question_says_whether_a_delegate_continues_or_changes_keys() -> Non
         effect = Mandated(above, [make_delegate(sitting.ben, council.id, above, device)], since, until)
         return word_effect(service, council, PeopleNames(service, council), effect).rows
 
-    assert [row.before for row in list_rows(current.until + 365 * DAY, since=current.until)] == [""] * 3
+    assert list_rows(current.until + 365 * DAY, since=current.until)[0].before == "", "the delegate stays"
     assert "Only the new device" in list_rows(current.until, device=6)[-1].after
     assert list_rows(current.until + 9, since=current.until + 1)[0].before == "no one", "that time was over"
 

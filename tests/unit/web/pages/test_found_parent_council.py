@@ -155,8 +155,8 @@ async def test_a_commune_without_a_delegate_is_told_that_it_needs_one(tmp_path: 
         path = f"/m/{format_operation_id(world.move(people[1], recall))}"
         await hall.hears()
         question_page = await hall.page(people[2], path)
-        assert "stop representing us in" in question_page
-        assert "will then represent us there straight away." in question_page
+        assert re.search(r"<h1[^>]*>Recall ", question_page)
+        assert re.search(r">Delegate</p>\s*<p.*<del>.*<ins>(?!no one)", question_page)
 
 
 async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_over(tmp_path: Path) -> None:
@@ -209,14 +209,16 @@ async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, l
         other = child.move(tom, build_mandate(child, parent, otto, tom, since=since, until=since + 10**10))
         await hall.hears()
         question_page = await hall.page(tom, f"/m/{format_operation_id(moved)}")
-        assert re.search("Should .+ stand in if Otto cannot represent us in Long Valley", question_page)
-        assert "Otto continues to represent us for as long as we decided." in question_page
-        assert re.search("If Otto cannot, .+ stands in.", question_page)
+        assert re.search(r'>Delegate</p>\s*<p class="rule">Otto</p>', question_page)
+        assert re.search(r"Substitutes, in order</p>\s*<p.*<ins>", question_page)
         child.assent(otto, moved)
         assert child.epoch() is not None
         assert _sync_mandate(parent, child, at) == before, "nothing has changed for Otto"
         await hall.hears()
-        assert " would no longer stand in." in await hall.page(otto, f"/m/{format_operation_id(other)}")
+        assert re.search(
+            r"Substitutes, in order</p>\s*<p.*<del>(?!no one)",
+            await hall.page(otto, f"/m/{format_operation_id(other)}"),
+        )
         assert "I’d stand in" not in await hall.page(nia, place)
 
 

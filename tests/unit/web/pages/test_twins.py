@@ -83,7 +83,8 @@ async def test_backdated_twins_hide_no_reason(tmp_path: Path) -> None:
         )
         expected = [*supporters, f"{eva} gives this reason A joke 1.", f"{eva} gives this reason A joke 2."]
         page = read_part(await hall.page(DAN, f"/m/{format_operation_id(own[0])}"))
-        assert (eva in page.partition(TOGETHER)[0], " ".join(expected) in page) == (False, True), page
+        assert eva not in page.partition(TOGETHER)[0].partition("?")[2]
+        assert sorted(expected, key=page.index) == expected
         (item,) = [item for item in list_pending_items(service, council, None) if item.needed]
         assert (item.id, item.requests[0].by) == (format_operation_id(real), cases.membership(BEN))
 
@@ -93,7 +94,10 @@ async def test_backdated_twins_hide_no_reason(tmp_path: Path) -> None:
         cases.assent(DAN, other)  # This opens the twin again.
         await hall.hears()
         page = read_part(await hall.page(DAN, f"/m/{format_operation_id(real)}"))
-        assert ("We decided this" in page, all(text in page for text in expected)) == (True, True), page
+        assert ("We decided this" in page, all(text.replace("gives", "gave") in page for text in expected)) == (
+            True,
+            True,
+        ), page
 
 
 @pytest.mark.parametrize("rules", ["folkmoot/5", "folkmoot/6"])
@@ -286,8 +290,8 @@ async def test_pages_say_when_shares_are_missing(tmp_path: Path) -> None:
                 False,
             )
         page = read_part(await hall.page(DAN, f"/m/{format_operation_id(started)}"))
-        assert (SHARES_NOTE in page, "If you agree, it is decided" in page) == (True, False)
-        assert "always enough" not in page
+        assert ("and need more than half" in page, "If you agree, it is decided" in page) == (True, False)
+        assert (b"is counted too" in hall.data, b"always enough" in hall.data) == (True, False)
         assert "Everyone has answered, but this needs more shares" in await hall.page(BEN)
         for path in ("/rules?notice=3", "/assembly/shares", f"/us/{format_operation_id(cases.membership(DAN))}"):
             assert SHARES_NOTE in await hall.page(BEN, path), path
@@ -316,7 +320,7 @@ async def test_a_member_without_shares_is_not_asked_to_agree(tmp_path: Path) -> 
         assert "1 of 4 agree." in await hall.page(DAN, "/proposals")
         for path in (f"/m/{format_operation_id(motion)}", f"/p/{format_operation_id(text)}"):
             pages = [read_part(await hall.page(who, path)) for who in (DAN, EVA)]
-            assert [("Do you agree" in page, "You have no shares" in page) for page in pages] == [
+            assert [("I agree" in page, "You have no shares" in page) for page in pages] == [
                 (True, False),
                 (False, True),
             ]

@@ -16,7 +16,7 @@ from tests.vectors.council_histories import PunctualWitness, decide, run_tellers
 
 pytestmark = pytest.mark.trio
 CHEAP, DOGS = RULES.replace("30", "10"), RULES.replace("outside", "inside")
-NEW_RULES = "Elm Lane", "to sell up", "members: 17.", "limits.devices. New: 3."
+NEW_RULES = "Elm</ins>", "sell up", "<ins>17</ins>", "<ins>3</ins>"
 
 
 @pytest.fixture
@@ -101,7 +101,7 @@ async def test_meetings_and_paper_list_every_rule_that_a_motion_changes(street, 
 async def test_a_voting_paper_has_more_than_the_title_that_the_opener_chose(street, phone):
     start_vote(street, {"kind": "remove", "membership": street.member(ADA)})
     _, paper = await open_paper(phone)
-    assert [words in paper for words in ("ask Ada to leave", "It costs 9000.", "A file belongs")] == [True] * 3
+    assert [words in paper for words in ("Remove Ada from", "It costs 9000.", "A file belongs")] == [True] * 3
 
 
 @pytest.mark.slow

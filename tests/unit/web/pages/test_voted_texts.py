@@ -105,7 +105,7 @@ async def test_ballot_with_a_harmless_title_says_what_else_it_decides(paint: Pai
     async with open_pages(tmp_path, paint.world) as hall:
         assert "voteHere" not in await hall.page(BEN)
         page = await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
-        assert "If this vote passes, the decision is: ask Cyd to leave." in page
+        assert "Remove Cyd from" in page.partition("If this vote passes")[2]
 
 
 async def test_paper_has_the_whole_text_that_its_form_signs(paint: Paint, tmp_path: Path) -> None:
