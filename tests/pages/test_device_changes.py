@@ -128,6 +128,8 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     lea.goto(hall.place(hall.others["Fir Lane"]))
     expect(lea.get_by_text("Once 2 of us have confirmed it, the new phone acts for Noa")).to_be_visible()
     assert find_barriers(lea) == []
+    expect(lea.locator("#keys1")).to_contain_text(new.locator("#own-code:visible").inner_text())
+    assert find_barriers(new) == []
     lea.get_by_role("button", name="Yes, it’s Noa").click()
     expect(lea.get_by_role("heading", name="Give Noa new recovery words?")).to_be_visible()
     old, max_ = phones.of(NOA, council="Fir Lane"), phones.of(MAX, council="Fir Lane")

@@ -79,6 +79,11 @@ class KeyRenewals:
             if member is not None and member.person != renewal.person and renewal.device not in head.devices_ever
         ]
 
+    def list_undecided(self, council: Council) -> list[Rekey]:
+        """Return the key replacements that wait for the members, whether or not one of them has proposed them."""
+        proposed = [one.effect for one in council.pending().motions.values() if isinstance(one.effect, Rekey)]
+        return [*self.list_waiting(council), *proposed]
+
     def drop(self, membership: bytes, person: bytes) -> None:
         """Delete the stored replacement keys of a member, once a motion to accept them is in the council's log.
 

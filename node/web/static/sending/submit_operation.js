@@ -23,7 +23,7 @@ export const findPageChallenge = () => performance.getEntriesByType("navigation"
 export async function signIn(device, offered = null) {
   const send = async (challenge) => call("/session", { key: personText(device.publicKey), brief: Boolean(device.until), waits: true, ...(await answer(device, challenge)) });
   const reply = await send(offered).catch((error) => (offered && error.status === 403 ? send(null) : Promise.reject(error)));
-  if (reply.rule) throw Object.assign(new Error(reply.message), { status: 403, rule: reply.rule, returns: reply.returns });
+  if (reply.rule) throw Object.assign(new Error(reply.message), reply, { status: 403 });
   if (!device.until) await noteCouncils(personText(device.publicKey), reply.councils ?? []).catch(() => {});  // full storage must not lock anyone out
   return reply;
 }

@@ -105,7 +105,7 @@ async def test_invitations_show_their_recipient_author_and_outcome(tmp_path: Pat
         assert [hall.hall.find_invitation(one) is None for one in digits] == [True, False, False]
         world.clock += 2 * day
         page = await hall.page(BEN, "/letters")
-        rows = [" ".join(re.sub("<[^>]+>", " ", row).split()) for row in page.split('<li class="both">')[1:]]
+        rows = [" ".join(re.sub("<[^>]+>", " ", row).split()) for row in page.split('<div class="voice acts">')[1:]]
         assert [row.partition(" Print ")[0] for row in rows] == [
             "Yusuf &amp; Leyla From Ben, valid until 4 October",
             "Yusuf &amp; Leyla From Ben. Expired",
