@@ -60,7 +60,7 @@ QuestionFilter = Callable[[bytes, int, int], bool]
 
 
 class SharedItem(NamedTuple):
-    """A row on the page "Us" for something that members share, such as a list or the accounts.
+    """A row under "Us", "Tools" for something that members share, such as a list or the accounts.
 
     place: the sort order, the lowest first, with ties sorted by name.
     page: its path, relative to the council's address.
@@ -503,7 +503,7 @@ def list_ballot_notes(visit: Visit, ballot: bytes, /) -> Iterable[str]:
 
 @list_hook("pages")
 def list_shared_items(visit: Visit, /) -> Iterable[SharedItem]:
-    """List rows under "What we share" on the page "Us"."""
+    """List rows for the page "Us" and its screen "Tools"."""
 
 
 @list_hook("pages")
@@ -519,6 +519,11 @@ def list_own_questions(visit: Visit, /) -> Iterable[AnswerForm]:
 @list_hook("pages")
 def list_member_sections(visit: Visit, /) -> Iterable[AnswerForm]:
     """List sections below the members on the page "Us"."""
+
+
+@list_hook("pages")
+def list_role_sections(visit: Visit, /) -> Iterable[AnswerForm]:
+    """List sections under "Us", "Roles and groups"."""
 
 
 @list_hook("pages")

@@ -121,10 +121,7 @@ class _Candidate(NamedTuple):
 
 @hooks.list_member_sections.implement
 def list_member_sections(visit: Visit) -> Iterator[AnswerForm]:
-    """Yield the section about groups for the page "Us".
-
-    In a council, it lists the reader's groups. In a group, it lists the people who were invited.
-    """
+    """Yield the section of the page "Us" that says who was invited, and who else could read a group."""
     council, service = visit.council, visit.service
     invited = [
         _InvitedPerson(
@@ -137,14 +134,25 @@ def list_member_sections(visit: Visit) -> Iterator[AnswerForm]:
         for choice in queries.list_choices(service, council, with_dormant=True)
         if choice.state != "waiting"
     ]
-    is_common = is_common_council(council) or council.head.members[visit.me].seat is not None
-    is_group = council.charter.chooses and not is_common
+    is_group = council.charter.chooses and not _is_federation(visit)
     if is_group or invited:
         yield AnswerForm(
             "group_people.html", {"asked": invited, "is_group": is_group, "keeper": _find_administrator(visit)}
         )
-    if not (is_group or is_common) and len(council.head.members) > 1 and not visit.is_for_download:
+
+
+@hooks.list_role_sections.implement
+def list_role_sections(visit: Visit) -> Iterator[AnswerForm]:
+    """Yield the list of the reader's groups, unless this council is a group or a federation."""
+    council = visit.council
+    if len(council.head.members) > 1 and not (
+        council.charter.chooses or _is_federation(visit) or visit.is_for_download
+    ):
         yield AnswerForm("group_list.html", {"groups": _list_groups(visit)})
+
+
+def _is_federation(visit: Visit) -> bool:
+    return is_common_council(visit.council) or visit.council.head.members[visit.me].seat is not None
 
 
 @hooks.list_own_questions.implement

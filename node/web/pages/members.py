@@ -114,7 +114,7 @@ def _render_roles(visit: Visit) -> Response[str]:
         roles=_list_roles(visit),
         forming=visit.council.head.forming,
         committees=[one for one in list_committees(visit.service, visit.council) if not one.dissolved],
-        sections=hooks.list_member_sections.collect(visit.service.faults, visit),
+        sections=hooks.list_role_sections.collect(visit.service.faults, visit),
     )
 
 
