@@ -53,7 +53,7 @@ async def test_the_agenda_lists_open_items_and_those_not_reached_return(tmp_path
     async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN, f"/meet/{format_operation_id(first)}")
         titles = re.findall(r"<li>\s*<(?:a|b)[^>]*>([^<]+)<", page.partition('id="points"')[2])
-        assert re.fullmatch(r"Remove \S+ from Mill Lane", titles[0]), "it names whom it is about"
+        assert re.fullmatch(r"Remove \S+ from Farm", titles[0]), "it names whom it is about"
         assert titles[1:] == ["A bench", "The &lt;noise&gt;"]
         board = await hall.page(CYD, f"/meet/{format_operation_id(first)}/sheet")
         assert [*re.findall(r'<li><b dir="auto">([^<]+)<', board)] == titles, "the same on paper"
@@ -65,7 +65,7 @@ async def test_the_agenda_lists_open_items_and_those_not_reached_return(tmp_path
         second = call_meeting(world, 10 * DAY)
         await hall.hears()
         page = plain_page_text(await hall.page(BEN, f"/meet/{format_operation_id(second)}"))
-        assert "to leave?" in page
+        assert titles[0] in page
         assert "A bench" not in page, "it is decided"
         assert "noise" not in page, "it was talked about"
 

@@ -103,9 +103,17 @@ class CouncilFormats(EffectFormats):
         ballot = self._council.box.ballots.get(self._id or b"")
         return None if ballot is None else ballot.body.question.seats
 
+    def format_unfilled(self, id: bytes) -> str | None:
+        """Count the places that an election left empty. An assembly's further rounds can still fill them."""
+        ballot = self._council.box.ballots.get(id)
+        if ballot is None or ballot.assembly is not None or (ballot.body.effect or {}).get("kind") != "elect":
+            return None
+        unfilled = ballot.body.question.seats - len(self.effect["members"])
+        return self.language.number(unfilled) if unfilled > 0 else None
+
     def format_first_shares(self) -> str | None:
         """Write the shares of a new member, if the council has shares."""
-        shares = self._before.charter.shares
+        shares = None if self._council.charter.shares is None else self._before.charter.shares
         return None if shares is None else self.language.number(shares)
 
     def format_shares(self, shares: Sequence[tuple[bytes, int]]) -> Items:
@@ -171,9 +179,15 @@ class CouncilFormats(EffectFormats):
         return self._quote_found(self._find_title(self._council, id), id)
 
     def format_parent_title(self, id: bytes) -> str:
-        """Quote such a title from the parent's log."""
+        """Quote such a title from the parent's log, with its time if another open question there looks the same."""
         parent = self._service.councils.get(self.effect["parent"])
-        return self._quote_found(None if parent is None else self._find_title(parent, id), id)
+        if parent is None or not (title := self._find_title(parent, id)):
+            return self._quote_found(None, id)
+        rivals = parent.box.running if id in parent.box.ballots else parent.head.waiting()
+        others = (self._find_title(parent, one) or "" for one in rivals if one != id and id in rivals)
+        if id in parent and normalize_appearance(title) in map(normalize_appearance, others):
+            return f"{self.quote(title)} ({self.format_time(parent.time_of(id))})"
+        return self.quote(title)
 
     def format_written(self, id: bytes) -> str | None:
         """Write when an operation was signed."""
