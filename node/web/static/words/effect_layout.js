@@ -12,7 +12,7 @@ export function listRowLines({ label, before, after }) {
 export const createRows = (rows) => (rows.length ? create("ul", { className: "diff own-rows" }, ...rows.map((row) => create("li", {}, ...listRowLines(row).map((line) => createLine(...line))))) : "");
 
 const addStop = (text) => (/[.?!؟][\u2069”]*$/.test(text) ? text : `${text}.`);
-const addLabel = (label, text) => (label ? gettext("%(label)s: %(text)s", { label, text }) : text);
+export const addLabel = (label, text) => (label ? gettext("%(label)s: %(text)s", { label, text }) : text);
 
 // Return a sentence for each row, which says how things are afterwards.
 export const listRowSentences = (rows) => rows.map(({ label, before, after }) => addStop(after ? addLabel(label, after) : addLabel(gettext("No longer applies"), before)));

@@ -22,7 +22,7 @@ export async function findMembership(key, records) {
   const listed = (await records.getState()).roll?.find(([, person, , devices]) => [person, ...devices].some(isKey));
   if (listed) return listed[0];
   const id = await records.findNaming?.(key), joining = id && (await records.find(id));
-  return joining && [joining.body.person, joining.key].some(isKey) ? id : undefined;
+  return joining && [joining.body.person, joining.body.device ?? joining.key].some(isKey) ? id : undefined;
 }
 
 // A teller's key in hexadecimal -> the commune whose signed records list it, where a script has looked that up.
