@@ -36,6 +36,7 @@ class EffectView(NamedTuple):
     groups: the lines under each label, which may be empty.
     address: the page of the text, comment or vote that it concerns, if any.
     more: how many rows are left out. Never put a button that signs below such a view.
+    summary: the line for a closed card, if the title does not say what changes.
     notes: what a federation's effect means for its communes.
     """
 
@@ -45,6 +46,7 @@ class EffectView(NamedTuple):
     is_readable: bool = True
     address: str = ""
     more: int = 0
+    summary: str = ""
     notes: Sequence[str] = ()
 
 
@@ -132,4 +134,5 @@ def view_briefly(visit: Visit, effect: Mapping[str, Any], id: bytes | None = Non
     wording = word_effect(visit.service, visit.council, visit.names, effect, id)
     rows = [row for row in wording.rows if row.sort != "code"]
     view = lay_out(wording._replace(rows=rows[:_MAX_BRIEF_ROWS]), visit.names.language)
-    return view._replace(more=len(rows[_MAX_BRIEF_ROWS:]))
+    line = wording.summarize(visit.names.language)
+    return view._replace(more=len(rows[_MAX_BRIEF_ROWS:]), summary="" if line == wording.title else line)

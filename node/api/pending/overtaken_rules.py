@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.messages.motions.effect_sentences import format_question
 from node.api.messages.motions.effect_wording import word_line
 from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.api.queries.motions.overtaken_rules import list_overtaken_changes, list_supporters
@@ -28,7 +29,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         yield PendingItem(
             format_operation_id(id),
             (ActionRequest(kind, supporters, since, council.membership_of(id)),),
-            title=word_line(service, council, snapshot.names, effect),
+            title=format_question(word_line(service, council, snapshot.names, effect), snapshot.names.language),
             can={"motion.move": snapshot.voters, "comment.write": snapshot.members},
         )
 

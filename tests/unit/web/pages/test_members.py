@@ -189,7 +189,7 @@ async def test_a_decided_motion_is_no_longer_a_question(tmp_path: Path) -> None:
         await hall.hears()
         page = await hall.page(ADA, f"/m/{format_operation_id(motion)}")
         assert "to Ben?" not in page
-        assert "Ben takes on the role “keys to the hall”.</h1>" in page
+        assert "Decided: Give the role “keys to the hall” to Ben</h1>" in page
 
 
 async def test_decisions_are_grouped_and_searchable_by_month(tmp_path: Path) -> None:
