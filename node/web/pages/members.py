@@ -19,7 +19,7 @@ from node.api.queries.motions.committees import list_committees
 from node.api.schemas import MemberAnswer
 from node.home.backup_reminder import find_last_copy_time
 from node.web.components.members.applicants import list_applicants
-from node.web.components.tellers.tellers import list_leaving_warnings
+from node.web.components.tellers.tellers import list_leaving_warnings, name_teller
 from node.web.delegate_roles import list_parent_visits
 from node.web.rendering import get_reader, render_page
 from node.web.rescue_exchange import find_old_origin
@@ -179,7 +179,7 @@ def _describe_counting(visit: Visit) -> str:
         return language.gettext("Counting computers: %(number)s", number=language.number(len(others) + 1))
     if first.node == visit.service.node:
         return language.gettext("Our server counts the votes")
-    return capitalize(language.gettext("%(computer)s counts", computer=visit.names.computer(first.node)), language)
+    return capitalize(language.gettext("%(computer)s counts", computer=name_teller(visit.names, first.node)), language)
 
 
 def _lacks_backup(visit: Visit) -> bool:
