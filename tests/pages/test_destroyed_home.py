@@ -165,6 +165,7 @@ def rescue(commune):
     """Bring a commune back from its phones, and offer the new computer for counting."""
     screen = commune.browsers.new()
     screen.goto(commune.url)
+    screen.get_by_role("link", name="Join or restore").click()
     screen.get_by_role("link", name="Bring our council back").click()
     screen.get_by_role("button", name="Begin").click()
     links = screen.locator("#rescue-link").get_attribute("href"), commune.path

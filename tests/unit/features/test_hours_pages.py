@@ -181,7 +181,7 @@ async def test_reply_notification_links_to_the_entrys_discussion(hall: PageClien
     await hall.hears()
     link = (await hall.page(BEN)).partition(f'{path}#{format_operation_id(comment)}">')[2].partition("</a>")[0]
     assert "Ada has replied to you." in link
-    assert f'{path}#{format_operation_id(comment)}">Back to the discussion' in await hall.page(
+    assert f'{path}#{format_operation_id(comment)}" aria-label="Back"' in await hall.page(
         BEN, f"/w/{format_operation_id(comment)}"
     )
     page = await fetch_page_text(hall, BEN, path)

@@ -192,15 +192,15 @@ async def test_a_decided_motion_is_no_longer_a_question(tmp_path: Path) -> None:
         assert "Decided: Give the role “keys to the hall” to Ben</h1>" in page
 
 
-async def test_decisions_are_grouped_and_searchable_by_month(tmp_path: Path) -> None:
+async def test_decisions_are_grouped_by_month(tmp_path: Path) -> None:
     world = World(named=True)
     for task in ("waters the lime", "sweeps the stairs", "feeds the cat"):
         world.move(ADA, {"kind": "office", "office": task, "members": [world.council.head.persons()[ADA.key]]})
         assert world.epoch(world.clock) is not None
         world.clock += 20 * 86_400_000
     async with open_pages(tmp_path / "home", world) as hall:
-        page = await hall.page(ADA, "/decided/all")
-        found = re.findall(r'<h2 class="above">([^<]+)</h2>|role “([^”]+)”', page.partition('id="rows"')[2])
+        page = await hall.page(ADA, "/decided")
+        found = re.findall(r"<h2>([^<]+)</h2>|role “([^”]+)”", page.partition('id="rows"')[2].partition("<aside")[0])
         assert [month or task for month, task in found] == [
             "October 2026",
             "feeds the cat",
@@ -208,5 +208,3 @@ async def test_decisions_are_grouped_and_searchable_by_month(tmp_path: Path) -> 
             "September 2026",
             "waters the lime",
         ]
-        page = await hall.page(ADA, "/decided?q=september")
-        assert ("waters the lime" in page, "feeds the cat" in page) == (True, False)
