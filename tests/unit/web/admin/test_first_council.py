@@ -17,6 +17,7 @@ from node.api.messages.motions.charter_sentences import word_charter
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from node.i18n.languages import load_language
 from node.serialization.invitation_ticket import Ticket, format_ticket
+from node.web.admin.founding_choices import create_chosen_charter
 from node.web.auth.local_users import is_administrator
 from protocol.codec import decode
 from protocol.council.charter import SECRET_RULES, parse_charter
@@ -27,6 +28,7 @@ from protocol.log.operation import MAX_ENVELOPE, Draft, decode_envelope
 from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.nodes.homes import RunningNode, run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser, HttpResponse, sign_founding
+from tests.support.pages.page_client import open_pages
 
 ANA, BEN = Person("Ana"), Person("Ben")
 ASKED = {"name": "Mill Street", "people": 6}
@@ -99,6 +101,18 @@ def test_the_founder_signs_the_rules_that_the_page_shows(
             for (field, _), text in word_charter(parse_charter(data), load_language()).items()
             if not field.startswith(("name", "purpose", "size."))
         }
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize(("country", "rule"), [("de", ["An item"]), ("at", ["A second vote"]), ("es", [])])
+async def test_a_newcomer_is_told_of_a_quorum_of_one(tmp_path: Path, country: str, rule: list[str]) -> None:
+    size = {"min": 1, "max": 50, "reason": "A test"}
+    world = World(charter=create_chosen_charter("Mill Street", "coop", country, voters_decide=False, size=size))
+    request = world.request(world.invite(world.founder), BEN)
+    world.move(world.founder, {"kind": "admit", "request": request}, (request,))
+    assert world.epoch(world.clock)
+    async with open_pages(tmp_path, world) as hall:
+        assert re.findall("<b>([^<]*) counts however few", await hall.page(BEN)) == rule
 
 
 def test_an_unknown_kind_of_council_is_refused(empty: tuple[RunningNode, Browser]) -> None:
