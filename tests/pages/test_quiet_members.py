@@ -44,7 +44,7 @@ def test_one_visit_signs_the_ticked_removals_and_a_member_can_stay(browser: Brow
 
         hugo = phones.of(PEOPLE[-1], council="Cedar")
         hugo.get_by_role("button", name="I am still here").click()
-        expect(hugo.get_by_text("2 agree.")).to_be_visible()
+        expect(hugo.get_by_text("2 agree.", exact=True)).to_be_visible()
         nina.reload()
         expect(nina.get_by_role("heading", name="Hugo is still here")).to_be_visible()
         nina.locator("[data-act=disagree] button").click()
