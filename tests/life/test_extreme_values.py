@@ -285,7 +285,7 @@ async def test_a_malformed_operation_breaks_no_page_of_its_author_or_of_comments
     async with serve_pages(tmp_path, c) as pages:
         for comment in comments:
             own = f"/w/{format_operation_id(comment)}"
-            (back,) = re.findall(r'class="above"><a href="([^"#]+)', await pages.page(ada, own))
+            (back,) = re.findall(r'class="icon turned" href="([^"#]+)', await pages.page(ada, own))
             assert back.endswith(own) or (await pages.asks(ada, f"/{back}"))[0] == 200
         for path in ("/me", "/me?show=activity", f"/us/{format_operation_id(membership(c.world, ben))}"):
             assert (await pages.asks(ben, path))[0] == 200
