@@ -12,6 +12,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from node.demo.mill_street import get_next_evening
+from tests.pages.crawl import crawl
 from tests.pages.halls import PATIENCE, Phones
 from tests.pages.tabs import open_us_row
 from tests.pages.topics import find_topic
@@ -58,6 +59,9 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
             find_topic(phone, "A cargo bike?").click()
             expect(phone.get_by_text("New for you")).to_be_visible()
             expect(phone.get_by_alt_text("Photo by Ana")).to_have_js_property("naturalWidth", 512)
+            faults = crawl(phone)
+            assert {address: found for address, found in faults.items() if found} == {}
+            assert len(faults) > 60
         demonstration.send_signal(signal.SIGTERM)
         assert demonstration.wait() == 0
     assert not (tmp_path / "own").exists()

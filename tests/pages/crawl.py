@@ -1,0 +1,53 @@
+"""Follow a member's links to each kind of page, and report what no page may have."""
+
+import re
+from collections import deque
+from urllib.parse import parse_qsl, urlsplit
+
+from tests.pages.halls import find_barriers
+
+RAW_DATA = re.compile(
+    r"bafy\w{6}|z6Mk\w{4}|12D3Koo\w|did:key|\b[0-9a-f]{16,}"  # ids and keys
+    r"|\[[\[\d'\"]|\{['\"]|\b[a-z]+_[a-z_]+\b|%\(\w+\)s|\{\w+\}"  # lists, names of fields, and placeholders
+    r"|\b\d{3,}00\b|\b\d{3,} seconds"
+)
+_READ_SENTENCES = """() => {
+  for (const fold of document.querySelectorAll("main details")) fold.open = true;
+  for (const code of document.querySelectorAll("samp, code, pre, .address, .said")) code.remove();
+  return document.body.innerText;
+}"""
+_LIST_LINKS = """() => [...document.querySelectorAll("a[href]:not([download])")]
+  .filter((link) => link.origin === location.origin).map((link) => link.href.split("#")[0])"""
+_PAGES_PER_SUBJECT = 3
+"""Votes, proposals and the like look different in each state."""
+
+
+def _get_kind(address):
+    parts = urlsplit(address)
+    query = [(name, value if re.fullmatch(r"[a-z-]{1,20}", value) else "") for name, value in parse_qsl(parts.query)]
+    return re.sub(r"[\w:]{25,}|\d+", "*", parts.path), *query
+
+
+def crawl(phone):
+    """Start at the phone's page, 320 px wide. Return the addresses that were opened, each with a list of its faults."""
+    phone.set_viewport_size({"width": 320, "height": 640})
+    waiting, seen, faults = deque([phone.url]), {}, {}
+    while waiting:
+        address = waiting.popleft()
+        alike = seen.setdefault(kind := _get_kind(address), set())
+        if address in alike or len(alike) == (_PAGES_PER_SUBJECT if re.search(r"/[bmp]/\*$", kind[0]) else 1):
+            continue
+        alike.add(address)
+        status, media = phone.evaluate(
+            "(at) => fetch(at).then((r) => [r.status, r.headers.get('content-type')])", address
+        )
+        if status != 200:
+            faults[address] = [f"status {status}"]
+        elif media.startswith("text/html"):
+            phone.goto(address)
+            found = faults[address] = find_barriers(phone)
+            waiting += phone.evaluate(_LIST_LINKS)
+            if phone.evaluate("document.documentElement.scrollWidth > 320"):
+                found.append("too wide")
+            found += [line for line in phone.evaluate(_READ_SENTENCES).splitlines() if RAW_DATA.search(line)]
+    return faults
