@@ -7,6 +7,7 @@ from fractions import Fraction
 from typing import Any, Final, Literal
 
 from node.i18n.currencies import CURRENCY_SIGNS, to_decimal
+from node.i18n.terminal_texts import TERMINAL_TEXTS
 from node.support.calendar_time import to_datetime
 
 SOURCE_LANGUAGE: Final = "en"
@@ -25,17 +26,6 @@ _LTR_LETTERS: Final = ("L",)
 _RTL_LETTERS: Final = ("R", "AL")
 """The Unicode classes of letters that are read from right to left."""
 _ASCII_QUOTES: Final = str.maketrans("“”’", "'''")
-_TERMINAL_TEXTS: Final = {
-    "%(text)s was approved, and comes into force once enough of our member councils agree": "%(text)s was adopted, and holds once enough of the councils that belong to us agree",
-    "%(whose)s former stand-in": "%(whose)s former alternate",
-    "%(whose)s stand-in": "%(whose)s alternate",
-    "a computer of %(council)s": "a node of %(council)s",
-    "the counting computer %(key)s": "teller %(key)s",
-}
-"""The texts that terminals show in place of those on pages, with the words of the commands, such as `moot admit`.
-
-Add none: a new text is the same on pages and in terminals.
-"""
 
 
 def gettext_noop(message: str) -> str:
@@ -359,7 +349,7 @@ class _TerminalEnglish(Language):
     is_precise = True
 
     def _translate(self, message: str) -> str:
-        return _TERMINAL_TEXTS.get(message, message).translate(_ASCII_QUOTES)
+        return TERMINAL_TEXTS.get(message, message).translate(_ASCII_QUOTES)
 
     def _translate_plural(self, one: str, many: str, number: int) -> str:
         return self._translate(super()._translate_plural(one, many, number))

@@ -76,9 +76,9 @@ REFUSAL_MESSAGES: Final = {
     "ballot-supporters": gettext_noop(
         "Under your rules, more people have to support a question before everyone is asked."
     ),
-    "bell": gettext_noop("This hall does not recognise your browser, so it cannot send notifications to it."),
+    "bell": gettext_noop("This server does not recognise your browser, so it cannot send notifications to it."),
     "bell-contact": gettext_noop(
-        "Apple does not deliver notifications from this address. Ask the administrator for the hall’s https address."
+        "Apple does not deliver notifications from this address. Ask the administrator for the server’s https address."
     ),
     "book-day": gettext_noop("That date does not exist. Choose one in the calendar."),
     "book-entry": PAGE_OUTDATED,
@@ -89,19 +89,19 @@ REFUSAL_MESSAGES: Final = {
     "cast-endorsement": _DECIDED_TOGETHER,
     "cast-mandate": _DECIDED_TOGETHER,
     "cast-revision": gettext_noop(
-        "You have voted on another phone, or changed your vote as often as is allowed. Reload the page."
+        "You have voted on another phone, or changed your answer as often as is allowed. Reload the page."
     ),
     "cast-roll": gettext_noop("This vote is only for people who were members when it started."),
     "cast-secret": gettext_noop(
         "This vote is secret, and this page could not seal it, so nothing was sent. Reload the page, and vote again."
     ),
     "certificate": gettext_noop(
-        "The hall has its address, but phones cannot open it yet. This computer will keep trying: check again in an hour."
+        "The server has its address, but phones cannot open it yet. This computer will keep trying: check again in an hour."
     ),
     "charter": _NAME_REQUIRED,
     "charter-name": _NAME_REQUIRED,
     "chat-address": gettext_noop(
-        "This address does not work. It has to begin with https:// and lead to a chat on the internet. If the chat is in your own network, ask the administrator of the hall’s computer to allow it."
+        "This address does not work. It has to begin with https:// and lead to a chat on the internet. If the chat is in your own network, ask the administrator of the server to allow it."
     ),
     "chat-matrix-account": gettext_noop("Check the name and the password of the account."),
     "chat-matrix-expires": gettext_noop(
@@ -134,7 +134,7 @@ REFUSAL_MESSAGES: Final = {
     "erase": gettext_noop("You can only delete what you wrote yourself."),
     "erased": gettext_noop("This file was deleted."),
     "fault": gettext_noop(
-        "Something went wrong on the hall’s computer. Reload the page to see whether this was saved, before you try again."
+        "Something went wrong on the server. Reload the page to see whether this was saved, before you try again."
     ),
     "invitation-author": gettext_noop(
         "Only the member who made this invitation can withdraw it. Ask them, or say no when someone asks to join with it."
@@ -150,7 +150,7 @@ REFUSAL_MESSAGES: Final = {
         "This line is incomplete, has already been used, or is more than a week old. Copy all of it, or ask for a new one."
     ),
     "gate-records": gettext_noop(
-        "This address does not lead to the hall yet. Whoever manages the address has to set the records shown above."
+        "This address does not lead to the server yet. Whoever manages the address has to set the records shown above."
     ),
     "hall-door": gettext_noop("This address has expired. Type 'moot hall' again."),
     "hide": gettext_noop("Only comments, suggestions and talks can be hidden."),
@@ -200,7 +200,7 @@ REFUSAL_MESSAGES: Final = {
     "mail-often": gettext_noop("You have tried three addresses today. Try again tomorrow."),
     "mail-address-refused": gettext_noop("This address does not accept email. Check whether a letter is wrong."),
     "mail-later": gettext_noop("The email could not be delivered yet. Try again in an hour."),
-    "mail-server": gettext_noop("The hall cannot send email at the moment. Tell the administrator."),
+    "mail-server": gettext_noop("The server cannot send email at the moment. Tell the administrator."),
     "matter": gettext_noop("Write the subject in a word or two, with at most 80 characters."),
     "matter-kept": gettext_noop("We already decide on this subject ourselves."),
     "matter-many": gettext_noop("We cannot hand over more than 64 subjects. Take one back first."),
@@ -240,9 +240,7 @@ REFUSAL_MESSAGES: Final = {
     "storage": gettext_noop(
         "Your files take up all the space each member has here. Delete one, or send this without a file."
     ),
-    "store": gettext_noop(
-        "The hall’s computer has stopped because its disk is full or failing. Tell the administrator."
-    ),
+    "store": gettext_noop("The server has stopped because its disk is full or failing. Tell the administrator."),
     "stranger": gettext_noop("Sign in first, or ask a member for an invitation."),
     "ticket": _INVALID_INVITATION,
     "ticket-checksum": _INVALID_INVITATION,
@@ -292,7 +290,7 @@ def describe_refusal(rule: str, language: Language, cause: str | None = None) ->
     if rule.startswith("ballot."):  # rules of the counting methods
         return language.gettext(_CHOICE_MISMATCH)
     return language.gettext(
-        "The hall did not accept this. Reload the page. If it happens again, tell the administrator: %(rule)s.",
+        "The server did not accept this. Reload the page. If it happens again, tell the administrator: %(rule)s.",
         rule=rule,
     )
 

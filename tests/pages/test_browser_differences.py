@@ -106,7 +106,7 @@ def test_iphone_hides_notices_explains_the_time_zone_and_rotates_photos(phones: 
     )
     phone.clock.install(time=datetime.now(UTC) + timedelta(hours=3))
     open_settings(phone, "Notifications")
-    expect(phone.get_by_text("Times here are the hall’s local time.")).to_be_visible()
+    expect(phone.get_by_text("Times here are the server’s local time.")).to_be_visible()
     expect(phone.get_by_text("Safari signs you out after a week")).to_be_visible()
     expect(phone.get_by_text("In your calendar")).to_be_visible()
     expect(phone.get_by_text("On this page, while it is open")).to_be_hidden()

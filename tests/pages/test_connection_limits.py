@@ -45,7 +45,7 @@ def test_connections_are_limited_to_64_per_address_and_256_in_all(named: Running
         response = send_request(named, "GET", "/open", source="127.0.0.2")
         assert (response.status, response.said) == (
             503,
-            b"Too many people are using the hall right now. Try again in a minute.",
+            b"Too many people are using the server right now. Try again in a minute.",
         )
         assert send_request(named, "GET", path, source="127.0.0.2", cookie=ada).status == 200
         assert send_request(named, "GET", "/open", source="127.0.0.3").status == 200, "others come in"

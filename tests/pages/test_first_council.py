@@ -101,10 +101,10 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     intercept_next(ana, "**/begin?*", drop_response)
     submit_founding_form(ana, "Ana")
     expect(ana.get_by_text(BROKEN)).to_be_visible()
-    server_error = {"rule": "fault", "message": "Something went wrong on the hall’s computer."}
+    server_error = {"rule": "fault", "message": "Something went wrong on the server."}
     intercept_next(ana, "**/session", lambda route: route.fulfill(status=500, json=server_error))
     ana.get_by_role("button", name="Start", exact=True).click()
-    expect(ana.get_by_text("Something went wrong on the hall’s computer.")).to_be_visible()
+    expect(ana.get_by_text("Something went wrong on the server.")).to_be_visible()
     ana.get_by_role("button", name="Start", exact=True).click()
     words = ana.locator("#words li")
     expect(words).to_have_count(24)

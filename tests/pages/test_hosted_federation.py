@@ -111,7 +111,7 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         expect(lea.get_by_text("3 communes get a seat")).to_be_visible()
         follow_links(lea, "Leave Elder out")
         expect(lea.get_by_text("2 communes get a seat")).to_be_visible()
-        expect(lea.get_by_text("Only this hall’s computer counts")).to_be_visible()
+        expect(lea.get_by_text("Only this server counts")).to_be_visible()
         lea.evaluate(FORGET_LEAVING)
         press_button(lea, "Start with these communes")
         lea.get_by_label("Your 24 recovery words").fill(seed_to_words(LEA.seed))

@@ -47,7 +47,7 @@ def test_ticks_and_items_wait_for_a_connection(browser: Browser, tmp_path: Path)
         (listen,) = (one.partition("/p2p/")[0] for one in hall.node.ask("GET", "/v1/node")["addresses"])
         hall.node.end(signal.SIGTERM)
         ben.goto(f"{hall.path}/list/shopping")
-        expect(ben.get_by_text("The hall cannot be reached.")).to_be_visible()
+        expect(ben.get_by_text("The server cannot be reached.")).to_be_visible()
         milk, rice = (ben.get_by_role("button", name=name) for name in ("Milk", "Rice"))
         for button, pressed in ((milk, "true"), (rice, "true"), (rice, "false")):
             button.click()

@@ -96,12 +96,12 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
         letterbox.takes = b"530 5.7.0 Authentication required\r\n"
         ben.get_by_label("Your email address").fill("ben@home.example")
         ben.get_by_role("button", name="Email me").press("Enter")
-        expect(ben.get_by_text("The hall cannot send email at the moment.")).to_be_visible()
+        expect(ben.get_by_text("The server cannot send email at the moment.")).to_be_visible()
     (finding,) = (one for one in examine_home(writing.node.home) if one.check == "mail")
     assert "530 5.7.0 Authentication required." in finding.message
     assert "Gmail only accepts an app password" in (finding.advice or "")
     assert [line.words for line in build_doctor_messages([finding], load_language("en"))] == [
-        "Emails from the hall are not being sent."
+        "Emails from the server are not being sent."
     ]
     body = digest.get_content().replace("\r\n", "\n")
     assert digest["to"] == "ben@home.example"

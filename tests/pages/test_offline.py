@@ -147,7 +147,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
         own.node.end(signal.SIGTERM)
         ben.goto(own.url)
-        expect(ben.get_by_text("The hall cannot be reached.")).to_be_visible()
+        expect(ben.get_by_text("The server cannot be reached.")).to_be_visible()
         assert find_barriers(ben) == []
         ben.locator("#turns .turn", has_text="Pizza or soup?").evaluate("(one) => { one.open = true; }")
         ben.get_by_role("button", name="Soup", exact=True).click()
@@ -164,7 +164,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         open_tab(ben, "Decided")
         expect(ben.get_by_role("heading", name="Decided")).to_be_visible()
         ben.goto(f"{own.path}/letters")
-        expect(ben.get_by_role("heading", name="The hall cannot be reached.")).to_be_visible()
+        expect(ben.get_by_role("heading", name="The server cannot be reached.")).to_be_visible()
         ben.get_by_role("link", name="Show saved pages").click()
         expect(ben.locator("[aria-pressed=true]")).to_have_text("Soup")
         ben.evaluate(STORE_OLDER_PAGE, cakes)
@@ -336,7 +336,7 @@ def test_phone_with_full_storage_can_still_vote(phones: Phones, hall: RunningHal
     ben.context.set_offline(True)
     ben.get_by_text("No", exact=True).click()
     ben.get_by_role("button", name="Vote", exact=True).click()
-    expect(ben.get_by_text("Leave this page open until the hall can be reached.")).to_be_visible()
+    expect(ben.get_by_text("Leave this page open until the server can be reached.")).to_be_visible()
     ben.context.set_offline(False)
     expect_sent(ben, "No")
 

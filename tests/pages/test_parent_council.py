@@ -134,7 +134,7 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     expect(fay.locator("#votes")).to_contain_text("Mill Row Yes")
     assert find_barriers(fay) == []
     fay.get_by_role("link", name="You said: No. 1 of the 2 needed said the same.").click()
-    expect(fay.get_by_text("This did not go ahead: the common council has already counted the votes.")).to_be_visible()
+    expect(fay.get_by_text("This did not go ahead: the federation has already counted the votes.")).to_be_visible()
     hal = open_parent_page(phones, HAL)
     hal.get_by_role("link", name="Heat the hall").click()
     expect(hal.get_by_text("Buy a stove.")).to_be_visible()

@@ -162,7 +162,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             expect(new.get_by_text("Does anyone else’s computer have a copy?")).to_be_visible()
             assert find_barriers(new) == []
             cleo.goto(url)
-            expect(cleo.get_by_text("The hall’s computer is waiting for its administrator.")).to_be_visible()
+            expect(cleo.get_by_text("The server is waiting for its administrator.")).to_be_visible()
             new.get_by_role("button", name="No: start counting").click()
             wait_until_done(new, "No: start counting")
 
@@ -170,14 +170,14 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             ben.goto(url)
             expect_signed_out(ben)
             cleo.goto(url)
-            cleo.get_by_role("link", name="This hall was restored from a backup").click()
+            cleo.get_by_role("link", name="This server was restored from a backup").click()
             expect(cleo.get_by_text("A member’s phone shows that Dan has left since then.")).to_be_visible()
             assert find_barriers(cleo) == []
             # Dan's own phone knows that he has left.
             dan.goto(url)
             expect_signed_out(dan)
             cleo.reload()
-            expect(cleo.get_by_role("heading", name="This hall was restored")).to_be_visible()
+            expect(cleo.get_by_role("heading", name="This server was restored")).to_be_visible()
             expect(cleo.get_by_text("A member’s phone shows that Dan")).to_have_count(0)
 
 

@@ -145,7 +145,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     mia.get_by_label("More about this vote").click()
     expect(mia.get_by_text("If everyone votes the same way, everyone knows how each person voted.")).to_be_visible()
     expect(
-        mia.get_by_text("Its administrator could change the page, see your vote, or send a different one.")
+        mia.get_by_text("Its administrator could change the page, see your answer, or send a different one.")
     ).to_be_visible()
     expect(mia.get_by_text("run by three people, no one could find out alone")).to_be_visible()
     assert_accessible_and_fits(mia)

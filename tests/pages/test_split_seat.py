@@ -91,6 +91,6 @@ def test_rescued_commune_reports_by_a_file_and_takes_a_new_invitation(browser, t
         page = phones.of(VALLEY[1])
         page.goto(f"{hall.place(parent)}/communes")
         page.get_by_text("Someone has brought an application as a file").click()
-        page.get_by_label("The file from their hall").set_input_files(tmp_path / "mill.seat")
+        page.get_by_label("The file from their server").set_input_files(tmp_path / "mill.seat")
         page.get_by_role("button", name="Read it").click()
         expect(page.get_by_text(format_epoch_code(mill.council.head.digest))).to_be_visible()

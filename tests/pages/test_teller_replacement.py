@@ -57,10 +57,10 @@ def test_teller_is_replaced_after_its_commune_leaves(
         follow_links(lea, "Us", "Long Valley")
         lea.get_by_label("More", exact=True).click()
         lea.get_by_text("We want to leave").click()
-        expect(lea.get_by_text("The hall’s computer counts for Long Valley.")).to_be_visible()
+        expect(lea.get_by_text("The server counts for Long Valley.")).to_be_visible()
         expect(lea.get_by_role("link", name="Choose another computer first")).to_be_visible()
         lea.locator("form[data-act=part]").get_by_role("button", name="Ask the others").click()
-        expect(lea.get_by_text("The hall’s computer counts for Long Valley.")).to_be_visible()
+        expect(lea.get_by_text("The server counts for Long Valley.")).to_be_visible()
         says_yes(hill, MAX, seen=True)
         for place in (dock, elder):
             place.until(lambda place=place: _count_members(place) == 2)

@@ -24,7 +24,7 @@ def test_pages_use_the_halls_time_zone_and_refresh_on_the_next_day(phones: Phone
         home.reload()
     expect(home.locator("#hours")).to_be_hidden()
     away = phones.of(BEN, fresh=True, timezone_id=FAR_ZONE)
-    expect(away.get_by_text("Times here are the hall’s local time.")).to_be_visible()
+    expect(away.get_by_text("Times here are the server’s local time.")).to_be_visible()
     assert find_barriers(away) == []
     open_settings(away)
     away_and_back(away)

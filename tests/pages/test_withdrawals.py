@@ -44,7 +44,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ada.goto(hall.asks("Do we paint the goor?"))
     ada.get_by_label("More about this vote").click()
     ada.get_by_role("button", name="Cancel this vote for everyone").click()
-    expect(ada.get_by_text("This vote was withdrawn, so it has no result.")).to_be_visible()
+    expect(ada.get_by_text("This vote was cancelled, so it has no result.")).to_be_visible()
 
     decision = format_operation_id(next(iter(hall.world.council.box.ballots)))
     ben.goto(f"{hall.path}/b/{decision}")

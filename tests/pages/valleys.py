@@ -187,7 +187,7 @@ def gather_applications(communes: Sequence[Commune], name: str = "Valley", *, of
         if owner is not founder:
             code = owner.locator("#code samp").inner_text()
             expect(founder.get_by_role("listitem").filter(has_text=code)).to_contain_text(commune.name)
-    expect(founder.get_by_text(f"{len(communes)} communes get a seat")).to_be_visible()
+    expect(founder.get_by_text(f"{len(communes)} communes join")).to_be_visible()
     if offers and len(communes) > 2:
         expect(founder.get_by_text(f"{len(communes)} computers count")).to_be_visible()
     return founder

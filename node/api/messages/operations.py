@@ -37,7 +37,7 @@ _CORE_TEXTS: Final = {
     "ballot.early": OperationTexts("asked to end a vote once everyone has voted", gettext_noop("You asked for this vote to end once everyone has voted")),
     "ballot.open": OperationTexts("opened a vote", gettext_noop("You opened a vote")),
     "ballot.support": OperationTexts("wants a vote", gettext_noop("You asked for a vote")),
-    "ballot.withdraw": OperationTexts("asked to withdraw a vote", gettext_noop("You asked to withdraw this vote")),
+    "ballot.withdraw": OperationTexts("asked to withdraw a vote", gettext_noop("You asked to cancel this vote")),
     "comment.write": OperationTexts("said", gettext_noop("You wrote a comment"), text_fields=("text",)),
     "council.epoch": OperationTexts("put decisions into effect"),
     "council.found": OperationTexts("founded the council", gettext_noop("You started this council")),

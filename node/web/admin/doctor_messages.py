@@ -68,24 +68,24 @@ _MESSAGES: Final = {
     ("version", "bad"): (gettext_noop("Folkmoot was updated, but the old version is still running."), gettext_noop("Restart this computer.")),
     ("version", "note"): (gettext_noop("Folkmoot was updated, but the old version is still running."), gettext_noop("Restart this computer.")),
     ("mail", "bad"): (
-        gettext_noop("Emails from the hall are not being sent."),
+        gettext_noop("Emails from the server are not being sent."),
         gettext_noop("Some email services need a separate password for programs, or do not accept email from programs. Ask whoever set this up."),
     ),
     ("chat", "note"): (
-        gettext_noop("The hall cannot post to your chat."),
+        gettext_noop("The server cannot post to your chat."),
         gettext_noop("Any member can connect it again. They press “Us”, then “Guests and our chat”, then “Post to our chat”."),
     ),
     ("gate", "bad"): (
-        gettext_noop("Phones cannot reach this hall."),
-        gettext_noop("Check whether this computer is connected to the internet. If it is, ask whoever lends the hall its address, and show them this page."),
+        gettext_noop("Phones cannot reach this server."),
+        gettext_noop("Check whether this computer is connected to the internet. If it is, ask whoever lends the server its address, and show them this page."),
     ),
     ("meeting", "bad"): (
         gettext_noop("Other members’ computers cannot reach this one at its meeting point."),
-        gettext_noop("Check whether this computer is connected to the internet. If it is, ask whoever lends the hall its address, and show them this page."),
+        gettext_noop("Check whether this computer is connected to the internet. If it is, ask whoever lends the server its address, and show them this page."),
     ),
-    ("copy", "bad"): (gettext_noop("A copy of this hall seems to be running on another computer."), _ASK_EXPERT),
-    ("hall", "bad"): (gettext_noop("Phones cannot find this hall."), _ASK_EXPERT),
-    ("hall", "note"): (gettext_noop("Phones may not be able to find this hall."), gettext_noop("Try it with a phone that is not on this Wi-Fi.")),
+    ("copy", "bad"): (gettext_noop("A copy of this server seems to be running on another computer."), _ASK_EXPERT),
+    ("hall", "bad"): (gettext_noop("Phones cannot find this server."), _ASK_EXPERT),
+    ("hall", "note"): (gettext_noop("Phones may not be able to find this server."), gettext_noop("Try it with a phone that is not on this Wi-Fi.")),
 }  # fmt: skip
 
 

@@ -57,10 +57,10 @@ async def test_locked_federation_continues_with_its_charter_and_decides_again(tm
     home = communes[-1]
     home.clock = valley.world.clock
     async with open_pages(tmp_path / "old", home) as hall:
-        assert "The usual voting rules apply" in await hall.page(home.founder, f"/continue/{old}")
+        assert "The usual rules apply" in await hall.page(home.founder, f"/continue/{old}")
         await hall.node.service.submit([wire(one) for one in valley.world.said])
         await hall.page(home.founder, f"//c/{old}/continue", device=DELEGATE)
-        assert "We keep our voting rules" in await hall.page(home.founder, "/" + hall.headers["location"])
+        assert "We keep our rules" in await hall.page(home.founder, "/" + hall.headers["location"])
         _, draft = await hall.press(home.founder, "/above/draft", {"name": "Valley 2", "old": old})
     charter = parse_charter(decode(bytes.fromhex(draft["body"]), 1 << 16)["charter"])
     assert charter.endorsement == valley.council.charter.endorsement

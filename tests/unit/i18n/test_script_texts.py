@@ -27,7 +27,7 @@ def test_scripts_write_the_same_sentences_as_pages(code):
     script = build_words_script(list_script_texts(CALLS), language) + load_static_text("phone_words.js") + CALLS
     *sentences, names = json.loads(subprocess.check_output(["node", "--input-type=module"], input=script, text=True))
     assert sentences == [
-        *(language.gettext("%(whose)s stand-in", whose=name) for name in NAMES),
+        *(language.gettext("%(whose)s substitute", whose=name) for name in NAMES),
         *(language.ngettext("%(days)s day", "%(days)s days", count, days=count) for count in COUNTS),
     ]
     assert names == language.format_list(["Ada", "Ben", "Cleo"]).lstrip("\u200f")

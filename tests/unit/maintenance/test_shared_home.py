@@ -136,7 +136,7 @@ def test_a_backup_is_restored_although_the_node_was_already_started(tmp_path: Pa
     start(load_config(new.path))
     try:
         assert "Mill" in new.moot("council", "list").out
-        assert "This hall was restored from a backup made on" in fetch_home_page(new)
+        assert "This server was restored from a backup made on" in fetch_home_page(new)
         again = new.moot("restore", str(tmp_path / "hall.backup"))  # the node has a council now
         assert "Use that one, or stop it first" in again.err
     finally:

@@ -83,10 +83,10 @@ def _describe_outcome(result: ResultLine, language: Language) -> StatusText:
         text = language.gettext("Most of those who voted want this, but too few of us overall.")
         return StatusText("too-few", text, ("see-count",), (no_change, *final))
     if result.returned:
-        text = language.gettext("We decided this, but it is not in force: too few of our member councils agreed.")
+        text = language.gettext("We decided this, but it is not in force: too few of our communes agreed.")
         return StatusText("returned", text, ("read-why",), final)
     if result.waits:
-        text = language.gettext("This is decided here, and comes into force once enough of our member councils agree.")
+        text = language.gettext("This is decided here, and comes into force once enough of our communes agree.")
         return StatusText("endorses", text, ("answer",), final)
     if result.ended is not None:
         # Terminals get this reason in English, whatever their language.
@@ -209,5 +209,5 @@ def _describe_figures(result: ResultLine, language: Language, adopted: bool) -> 
 
 
 def describe_withdrawn(language: Language) -> StatusText:
-    text = language.gettext("This vote was withdrawn, so it has no result.")
+    text = language.gettext("This vote was cancelled, so it has no result.")
     return StatusText("withdrawn", text, ("vote-anew",))

@@ -118,6 +118,6 @@ def _describe_backing(state: EpochState, ballot: Ballot, effect: object, languag
         return
     yield language.gettext("A winner only gets the role if more votes are for them than for no candidate at all.")
     if None in effect.candidates and get_rule(ballot.body.question).takes is ApprovalElection:
-        yield language.gettext("If you also choose the answer that elects no one, your vote is for no candidate.")
+        yield language.gettext("If you also choose the answer that elects no one, your answer is for no candidate.")
     if share := door.compute_needed_backing(state, effect, ballot.body.question.seats):
         yield language.gettext("At least %(share)s of the votes have to be for them.", share=str(share))

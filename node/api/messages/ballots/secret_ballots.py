@@ -117,7 +117,7 @@ def describe_web_voting_risk(language: Language, host: str | None = None) -> str
             "%(name)s runs this server. They can read everything, secret votes too, and could change it.", name=host
         )
     return language.gettext(
-        "This page comes from the hall’s computer. Its administrator could change the page, see your vote, or send a different one. No one can do that if you use the program moot on your own computer."
+        "This page comes from the server. Its administrator could change the page, see your answer, or send a different one. No one can do that if you use the program moot on your own computer."
     )
 
 

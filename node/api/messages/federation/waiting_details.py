@@ -30,14 +30,14 @@ _CONSEQUENCES: Final = {
     "tellers": gettext_noop("The counting computers count the votes of %(council)s and the answers of its communes, and sign its decisions."),
     "erase": gettext_noop("%(council)s approved this text. What is deleted cannot be read again."),
     "seat": gettext_noop("%(name)s gets a vote in %(council)s, and is asked about its decisions like the other communes."),
-    "join": gettext_noop("%(council)s applies for a seat in %(parent)s. What is decided there can then apply to its communes too."),
+    "join": gettext_noop("%(council)s asks to join %(parent)s. What is decided there can then apply to its communes too."),
     "mandate": gettext_noop("%(name)s votes for %(council)s in %(parent)s, in place of any earlier delegate."),
     "hand-up": gettext_noop("What %(parent)s decides on this subject applies to %(council)s, including its earlier decisions."),
     "take-back": gettext_noop("What %(parent)s decides on this subject no longer applies to %(council)s."),
 }  # fmt: skip
 """A variant of a waiting effect -> what it means for the communes, beyond its rows."""
 _COPY_NOTE: Final = gettext_noop(
-    "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our common council passed on."
+    "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our federation passed on."
 )
 
 
@@ -96,7 +96,7 @@ def _list_charter_notes(old: Charter, new: Charter, language: Language) -> Itera
         yield language.gettext("The communes lose the last word: the delegates decide everything without asking them.")
     elif old.behaviour.delegates_only_propose and not new.behaviour.delegates_only_propose:
         yield language.gettext(
-            "The communes are asked only about texts and rules. The delegates decide everything else, including who has a seat."
+            "The communes are asked only about texts and rules. The delegates decide everything else, including which communes belong."
         )
     yield from map(language.gettext, list_new_behaviours(old.rules, new.rules))
 

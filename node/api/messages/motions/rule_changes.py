@@ -60,7 +60,7 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
     (
         lambda rules: rules.delegates_only_propose,
         gettext_noop(
-            "Where member councils have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose."
+            "Where communes have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose."
         ),
     ),
 )
@@ -75,7 +75,7 @@ _BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, tuple[Callable[[Rules], bool], str]]] 
     SHARES_RULES: (
         lambda rules: rules.shares_need_majority,
         gettext_noop(
-            "Changing our rules or shares, removing someone and giving someone new keys also need more than half of the shares. So does letting in someone who gets a share."
+            "Changing our rules or shares, removing someone and giving someone new recovery words also need more than half of the shares. So does letting in someone who gets a share."
         ),
     ),
 }

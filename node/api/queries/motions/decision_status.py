@@ -91,7 +91,7 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
             if adoption.version != effect["version"]:
                 return language.gettext("another text has replaced it")
             if has_failed_endorsement(council, epoch, effect):
-                return language.gettext("too few of our member councils agreed")
+                return language.gettext("too few of our communes agreed")
             return language.gettext("its text was deleted") if _is_text_erased(council, adoption.version) else None
         case "charter":
             revision = find_revision(council, epoch, effect)
@@ -196,7 +196,9 @@ def _find_role_end_reason(council: Council, names: PeopleNames, epoch: int, effe
                 is_back = effect["membership"] in list_returned_members(council)
                 return None if is_back else _describe_departures(names, [effect["membership"]])
             if effect["kind"] == "rekey" and member.person != effect["person"]:
-                return language.gettext("%(name)s has newer keys now", name=names.person(effect["membership"]).name)
+                return language.gettext(
+                    "%(name)s has newer recovery words now", name=names.person(effect["membership"]).name
+                )
         case "tellers":
             if {teller.key for teller in head.tellers} != {teller["key"] for teller in effect["tellers"]}:
                 return language.gettext("the counting computers have changed since")

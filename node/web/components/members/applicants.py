@@ -51,9 +51,7 @@ def _build_applicant(visit: Visit, request: RequestAnswer) -> Applicant:
         best.needed,
         visit.me in list_objections(visit.service, council, [id]),
         best.idle,
-        visit.names.language.gettext(
-            "This is decided here, and comes into force once enough of our member councils agree."
-        )
+        visit.names.language.gettext("This is decided here, and comes into force once enough of our communes agree.")
         if request.waits
         else describe_progress(best, visit.names.language),
     )

@@ -4,17 +4,17 @@ import { gettext, language } from "../base/phone_words.js";
 
 // Only `dropped` and `miscounted` cannot happen to an honest server.
 const FINDINGS = {
-  dropped: gettext("The server confirmed your vote, and then left it out of the result. Do not act on that result. Tell the others."),
-  lost: gettext("The server confirmed your vote, but the result does not include it. The server may have been restored from a backup, or this phone reported as lost. Do not act on that result. Tell the others."),
+  dropped: gettext("The server confirmed your answer, and then left it out of the result. Do not act on that result. Tell the others."),
+  lost: gettext("The server confirmed your answer, but the result does not include it. The server may have been restored from a backup, or this phone reported as lost. Do not act on that result. Tell the others."),
   two: gettext("The server has signed two different results for one vote. It may have been restored from a backup. Do not act on either result. Tell the others."),
   miscounted: gettext("The server has signed a result that does not match the votes. Do not act on it. Tell the others."),
-  omitted: gettext("The server confirmed your vote, but it is not in the result. This phone cannot tell why. Ask the others before you act on that result."),
-  unproven: gettext("The server confirmed your vote, but has not shown that it was counted. If this warning stays, tell the others before you act on that result."),
+  omitted: gettext("The server confirmed your answer, but it is not in the result. This phone cannot tell why. Ask the others before you act on that result."),
+  unproven: gettext("The server confirmed your answer, but has not shown that it was counted. If this warning stays, tell the others before you act on that result."),
   uncounted: gettext("A vote has ended without your last answer. This phone has no confirmation that it arrived in time. If you voted in time, tell the others."),
   unknown: gettext("A vote has ended, and this phone cannot tell whether your answer was counted. If this notice stays, tell the others."),
   replaced: gettext("A vote in your name from another device counts instead of the one that you cast on this phone. If that was not you, tell the others."),
   overdue: gettext("This vote should have ended, but this phone has received no result. If the others have one, tell them."),
-  uncopiedVote: gettext("The server accepted your vote, but it is missing from our records. Vote again if you still can, and tell the others."),
+  uncopiedVote: gettext("The server accepted your answer, but it is missing from our records. Vote again if you still can, and tell the others."),
   uncopiedWithdrawal: gettext("The server accepted your withdrawal, but it is missing from our records. Withdraw again if you still can, and tell the others."),
 };
 const MILD_FINDINGS = ["uncounted", "replaced", "unknown", "overdue"];
@@ -31,7 +31,7 @@ const PROBLEMS = {
   failed: gettext("This browser could not store its copy of our records. Open this page again later."),
 };
 const OWN_VOTES = {
-  counted: gettext("Your vote is included."),
+  counted: gettext("Your answer is included."),
   other: gettext("The result includes a vote in your name that was not cast on this phone."),
   uncounted: gettext("The last vote that you cast on this phone is not in this result."),
 };
@@ -91,7 +91,7 @@ function describeExtent({ isChecked, isAddedUp, totals }) {
 // found: as `checkResult` returns it.
 export function showResult(found) {
   const { alarm, isChecked, own, answer, title, outcome } = found, isSigned = outcome && !alarm;
-  const vote = own === "counted" && answer ? gettext("Your vote, %(answer)s, is included.", { answer }) : OWN_VOTES[own];
+  const vote = own === "counted" && answer ? gettext("Your answer, %(answer)s, is included.", { answer }) : OWN_VOTES[own];
   const words = create("p", {},
     ...(isSigned ? [gettext("The signed result:"), createTitle(title), create("br", {}), outcome, create("br", {})] : []),
     ...(alarm ? [] : [describeExtent(found), (isChecked || own === "uncounted") && vote]));
@@ -110,7 +110,7 @@ export function showResult(found) {
 export function showReceipt(element, isConfirmed) {
   element.hidden = isConfirmed === null;
   element.textContent = isConfirmed
-    ? gettext("This phone has the signed confirmation, and will look for your vote in the result when you open our pages.")
+    ? gettext("This phone has the signed confirmation, and will look for your answer in the result when you open our pages.")
     : gettext("This phone has no signed confirmation yet.");
 }
 

@@ -88,7 +88,7 @@ const warned = new Set();
 export function confirmPlace(name, { at, earliest = 0, isBehind }) {
   if (isBehind && !warned.has(name)) {
     warned.add(name);
-    throw new Error(gettext("The hall no longer has your earlier answer, which could still count instead of this one. Tell the others. To send this one anyway, press again."));
+    throw new Error(gettext("The server no longer has your earlier answer, which could still count instead of this one. Tell the others. To send this one anyway, press again."));
   }
   return { ...at, ahead: Math.max(at.ahead, earliest - Date.now()) };
 }

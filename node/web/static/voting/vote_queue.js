@@ -71,7 +71,7 @@ async function sendVote(signed) {
   const { vote, bytes } = signed, seconds = ANSWER_SECONDS + Math.floor(bytes.length / SLOWEST_BYTES_PER_SECOND);
   const outcome = await unlessSilent(seconds, (signal) => call("/operations", bytes, "application/cbor", "POST", { signal })).then(
     // The hall lacks something that the vote builds on. Left in the queue, it could hold up every later answer.
-    (reply) => (reply.state === "waiting" ? { state: "refused", message: gettext("The hall lacks an earlier entry that this answer depends on. Answer again.") } : reply),
+    (reply) => (reply.state === "waiting" ? { state: "refused", message: gettext("The server lacks an earlier entry that this answer depends on. Answer again.") } : reply),
     (error) => (REFUSAL_STATUSES.includes(error.status) ? { state: "refused", message: error.message } : { state: "waiting" }),
   );
   if (outcome.state === "waiting") return outcome;

@@ -241,7 +241,7 @@ async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Pat
     assert answer.words == "withdrawn by the council"
     reader = Reader(0, None, LANGUAGE)
     assert str(status.describe_ballot_status(answer, reader)).startswith(
-        "This vote was withdrawn, so it has no result."
+        "This vote was cancelled, so it has no result."
     )
     listed = build_ballot_line(service, council, PeopleNames(service, council), stored)
     assert status.is_running(listed, listed.deadline)

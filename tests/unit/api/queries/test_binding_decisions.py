@@ -164,7 +164,7 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
     top.answer(0, asked, "no")
     top.count(asked)
     above, below = describe_results()
-    assert above == "We decided this, but it is not in force: too few of our member councils agreed."
+    assert above == "We decided this, but it is not in force: too few of our communes agreed."
     assert below == "This did not come into force, and The valley is discussing it again."
 
 
@@ -177,7 +177,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
     top.count(asked)
     async with open_pages(tmp_path / "hall", top.world) as hall:
         listed = await hall.page(VALLEY[0], "/decided")
-        assert "did not come into force: too few of our member councils agreed" in listed
+        assert "did not come into force: too few of our communes agreed" in listed
         assert "Not approved" not in listed
         assert "but it is not in force" in await hall.page(VALLEY[0], "/proposals")
         again = top.ask(version)
@@ -185,7 +185,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
             top.answer(place, again, "yes")
         top.count(again)
         await hall.hears()
-        assert "is now in force: enough of our member councils agreed" in await hall.page(VALLEY[0], "/decided")
+        assert "is now in force: enough of our communes agreed" in await hall.page(VALLEY[0], "/decided")
         assert "but it is not in force" not in await hall.page(VALLEY[0], "/proposals")
 
 

@@ -65,7 +65,7 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
         assert fields.findall(await hall.page(people[1], page)) == ["90", "100", "110", "40", "40", "40"]
         result = await hall.page(people[1], f"/b/{format_operation_id(ours)}")
         assert page in result
-        assert "Tell the common council" in plain_page_text(result)
+        assert "Tell the federation" in plain_page_text(result)
         assert "Propose that we go ahead" not in plain_page_text(result), "which amount counts is decided there"
 
         # The federation needs everyone's highest offer, so the commune owes more than its own result suggested.

@@ -28,7 +28,7 @@ async def test_secret_votes_that_cannot_be_opened_have_to_be_held_again(
         hall.node.service.teller = street.world.tellers[0].key
         assert "was restored from a backup" not in await hall.page(ben)
         hall.node.store.save_fact(RESTORE_FACT, b"%d %d" % (street.world.clock, street.world.clock))
-        assert "This hall was restored from a backup made on" in await hall.page(ben)
+        assert "This server was restored from a backup made on" in await hall.page(ben)
         seen = await hall.page(ben, "/restored")
         assert "Has a phone been lost since" in seen
         assert ("The secret votes on “Shall we?” can no longer be opened" in seen) == lost

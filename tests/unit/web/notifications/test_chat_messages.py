@@ -106,7 +106,7 @@ async def test_a_busy_day_is_summarised_in_three_messages(tmp_path: Path, server
             await wait_until(house, NOON + number * HOUR // 4)
         await wait_until(house, NOON + 18 * HOUR)
         first, bonfire, evening = map(read_text, server.posted)
-        assert "our hall posts here what there is to decide" in first
+        assert "our server posts here what there is to decide" in first
         assert "A bonfire tonight?" in bonfire
         assert "Proposal" not in bonfire
         assert "Proposal 11" in evening

@@ -179,7 +179,7 @@ async def test_silenced_topics_and_muted_members_are_stored_only_while_a_phone_i
         street.write(BEN, "@Ada?")
         world.say(CLEO, "talk.open", {"title": 0}, texts=("@Ada!",))
         assert await street.hear() == "Ben wants to talk."
-        assert "the hall stores whom you mute" in await street.pages.page(ADA, "/me?show=notifications")
+        assert "the server stores whom you mute" in await street.pages.page(ADA, "/me?show=notifications")
         await street.press("/bell")
         await street.press("/bell/topic", on=text_id(street.talk), followed=True)
         assert (street.hall.local.config.hall_path / "bells.json").read_text() == "{}"

@@ -90,7 +90,7 @@ async def test_only_an_own_founding_that_claims_no_computer_is_stored(tmp_path):
 @pytest.mark.trio
 async def test_invitation_discloses_other_rules_and_strangers_and_ends_with_the_membership(tmp_path):
     world, (ada, ben, *_) = found_test_commune("Hill")
-    warnings = ("Its voting rules differ", "cannot recognise from Mill Lane: 1")
+    warnings = ("Its rules differ", "cannot recognise from Mill Lane: 1")
     async with open_pages(tmp_path, world) as hall:
         new, service = await sign_founding(hall, ben), hall.node.service
         await hall.post(ben, "/continue/found", wire(new.said[0]))

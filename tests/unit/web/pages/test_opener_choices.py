@@ -62,7 +62,7 @@ async def test_election_names_the_member_who_gets_the_office(tmp_path, street):
         assert list_labels(form)[2].startswith("None of them (z6")
         assert "listed “Mallory” as “Ben”" in form
         assert "Number of winners: 2. A winner only gets the role if" in form
-        assert "your vote is for no candidate" in form
+        assert "your answer is for no candidate" in form
         street.vote(ballot, street.people[:3], [0])
         street.vote(ballot, street.people[3:4], [0, 1])
         street.wait(2 * DAY)

@@ -88,7 +88,7 @@ async def test_the_founder_compares_codes_and_can_leave_a_namesake_out(tmp_path:
         (4, 4, 4, ["4 computers count", "One may be off.", START]),
         (4, 3, 3, ["all three must be trusted", "No connection to Hill", "Start with fewer counting computers"]),
         (3, 4, 3, ["all three must be trusted", "No separate computer is offered by Hill.", START]),
-        (2, 4, 0, ["Only this hall’s computer counts", "All have to trust it", START]),
+        (2, 4, 0, ["Only this server counts", "All have to trust it", START]),
     ],
 )
 async def test_the_page_says_who_will_count(tmp_path, monkeypatch, offers, connected, tellers, sentences) -> None:

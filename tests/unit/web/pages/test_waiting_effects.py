@@ -142,7 +142,7 @@ async def test_both_councils_follow_an_effect_whatever_its_ballot_is_called(
             assert "Suspend the right of Quay to vote" in page, path
             assert "Do you endorse it?" not in page, path
         assert "This is about Quay, so the other councils decide." in await hall.page(member, f"/question/{id}")
-        assert "once enough of our member councils agree" in await hall.page(delegate, f"{top}/m/{motion}")
+        assert "once enough of our communes agree" in await hall.page(delegate, f"{top}/m/{motion}")
         waiting = get_motion(service, valley, entry)
         assert (waiting.state, waiting.done, waiting.endorses) == ("waiting", None, entry["subject"].hex())
         assert get_endorsement(service, service.councils[valley.id], ballot).needed == 2
@@ -171,7 +171,7 @@ def test_each_motion_keeps_its_own_outcome(valley, tmp_path):
     valley.endorse(renamed["charter"])
     with open_service(tmp_path, valley.world) as service:
         for entry, expected in (
-            (refused, ("lapsed", "too few of our member councils agreed", "returned", True)),
+            (refused, ("lapsed", "too few of our communes agreed", "returned", True)),
             (repeated, ("waiting", None, "waits", False)),
             (impossible, ("lapsed", lapse["why"], "lapsed", True)),
             (replaced, ("lapsed", "we have since decided otherwise", "lapsed", True)),
@@ -225,7 +225,7 @@ async def test_an_admission_by_ballot_is_not_shown_as_done_or_asked_again_while_
         valley.count(ballot)
         await hall.hears()
         assert "Zoe wants to join" not in await hall.page(delegate)
-        assert "once enough of our member councils agree" in await hall.page(delegate, "/us")
+        assert "once enough of our communes agree" in await hall.page(delegate, "/us")
         result = build_ballot_result(service, council, council.box.ballots[ballot])
         assert result.words.startswith("Not in force yet")
 

@@ -1,0 +1,52 @@
+"""The texts that terminals and programs get in place of those on pages, since scripts may depend on their words.
+
+Add none: a new text is the same everywhere.
+"""
+
+from typing import Final
+
+TERMINAL_TEXTS: Final = {
+    "%(council)s asks to join %(parent)s. What is decided there can then apply to its communes too.": "%(council)s applies for a seat in %(parent)s. What is decided there can then apply to its communes too.",
+    "%(name)s has new recovery words. Do you know about this?": "%(name)s has new keys. Do you know about this?",
+    "%(name)s has newer recovery words now": "%(name)s has newer keys now",
+    "%(text)s did not come into force: too few of our communes agreed": "%(text)s did not come into force: too few of our member councils agreed",
+    "%(text)s is now in force: enough of our communes agreed": "%(text)s is now in force: enough of our member councils agreed",
+    "%(text)s was approved, and comes into force once enough of our communes agree": "%(text)s was adopted, and holds once enough of the councils that belong to us agree",
+    "%(text)s was proposed to our communes": "%(text)s was proposed to our member councils",
+    "%(whose)s former substitute": "%(whose)s former alternate",
+    "%(whose)s substitute": "%(whose)s alternate",
+    "Changing our rules or shares, removing someone and giving someone new recovery words also need more than half of the shares. So does letting in someone who gets a share.": "Changing our rules or shares, removing someone and giving someone new keys also need more than half of the shares. So does letting in someone who gets a share.",
+    "If you also choose the answer that elects no one, your answer is for no candidate.": "If you also choose the answer that elects no one, your vote is for no candidate.",
+    "No computer counts this group’s votes at the moment. Choose the server first, under “Now”.": "No computer counts this group’s votes at the moment. Choose the hall’s computer first, under “Now”.",
+    "Our communes answered %(day)s.": "Our member councils answered %(day)s.",
+    "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our federation passed on.": "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our common council passed on.",
+    "The communes are asked only about texts and rules. The delegates decide everything else, including which communes belong.": "The communes are asked only about texts and rules. The delegates decide everything else, including who has a seat.",
+    "The lots have not been drawn yet. The server is waiting for its administrator.": "The lots have not been drawn yet. The hall’s computer is waiting for its administrator.",
+    "The server cannot store more groups.": "The hall’s computer cannot store more groups.",
+    "The server did not have the invitation early enough, so this assembly can decide nothing. Call it again.": "The hall did not have the invitation early enough, so this assembly can decide nothing. Call it again.",
+    "This is decided here, and comes into force once enough of our communes agree.": "This is decided here, and comes into force once enough of our member councils agree.",
+    "This page comes from the server. Its administrator could change the page, see your answer, or send a different one. No one can do that if you use the program moot on your own computer.": "This page comes from the hall’s computer. Its administrator could change the page, see your vote, or send a different one. No one can do that if you use the program moot on your own computer.",
+    "This text is in force. Too few of our communes agreed to a later change.": "This text is in force. Too few of our member councils agreed to a later change.",
+    "This vote was cancelled, so it has no result.": "This vote was withdrawn, so it has no result.",
+    "This vote was not opened: our communes can only answer if everyone sees the votes straight away. Ask again without hiding them.": "This vote was not opened: our member councils can only answer if everyone sees the votes straight away. Ask again without hiding them.",
+    "This vote was not opened: our communes were already being asked about this. They answer in the other vote.": "This vote was not opened: our member councils were already being asked about this. They answer in the other vote.",
+    "This vote was not opened: the counting computers could not confirm that it matches the federation’s question. Pass that question on again.": "This vote was not opened: the counting computers could not confirm that it matches the common council’s question. Pass that question on again.",
+    "Voting is over. The server is waiting for its administrator.": "Voting is over. The hall’s computer is waiting for its administrator.",
+    "We decided this, but it is not in force: too few of our communes agreed.": "We decided this, but it is not in force: too few of our member councils agreed.",
+    "Where communes have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose.": "Where member councils have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose.",
+    "You asked to cancel this vote": "You asked to withdraw this vote",
+    "Your answer has not reached the server yet, and voting ends at %(hour)s. Go somewhere with a connection.": "Your vote has not reached the hall yet, and voting ends at %(hour)s. Go to the hall, or somewhere with a connection.",
+    "Your answer is saved on this phone. It will be sent when you open this page with a connection to the server.": "Your vote is saved on this phone. It will be sent when you open this page with a connection to the hall.",
+    "a computer of %(council)s": "a node of %(council)s",
+    "a text from the federation": "a text from the common council",
+    "an assembly decided that, so only another one can change it": "a general assembly decided that, so only another one can change it",
+    "new rules were approved, and come into force once enough of our communes agree": "new rules were approved, and come into force once enough of our member councils agree",
+    "our new rules did not come into force: too few of our communes agreed": "our new rules did not come into force: too few of our member councils agreed",
+    "the communes are no longer asked": "the member councils are no longer asked",
+    "the counting computer %(key)s": "teller %(key)s",
+    "the federation has already counted the votes": "the common council has already counted the votes",
+    "the new recovery words could not be verified, or have been used before": "the new keys could not be verified, or have been used before",
+    "they have newer recovery words now": "they have newer keys now",
+    "too few of our communes agreed": "too few of our member councils agreed",
+    "too many decisions are already waiting for the communes": "too many decisions are already waiting for the member councils",
+}
