@@ -136,8 +136,10 @@ def agree_on_phone(phone: Page, *, seen: bool = False) -> None:
     """
     open_pending_item(phone)
     assert seen or find_barriers(phone) == []
-    press_button(phone, "Yes")
-    wait_until_done(phone, "Yes")
+    phone.wait_for_url(lambda url: "/" in url.partition("/c/")[2])
+    label = "I agree" if "/m/" in phone.url else "Yes"
+    press_button(phone, label)
+    wait_until_done(phone, label)
 
 
 def found_on_phone(commune: Commune, name: str = "Valley") -> tuple[Page, str]:
