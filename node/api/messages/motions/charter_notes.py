@@ -13,6 +13,7 @@ from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.epoch.motions import compute_threshold
 from protocol.council.operations.ballots import MAX_SUPPORTERS
+from protocol.errors import Malformed
 from protocol.ids import parse_operation_id
 
 
@@ -24,8 +25,11 @@ class Needed(NamedTuple):
 
 
 def get_name(names: PeopleNames, id: str) -> str:
-    """Return the name of a member or a council that a valid charter names by its id."""
-    key = parse_operation_id(id)
+    """Return the name of a member or a council that a charter names. A class can list any text in place of an id."""
+    try:
+        key = parse_operation_id(id)
+    except Malformed:
+        return f"…{id[-8:]}"
     return names.council(key) if names.find_member(key) is None else names.person(key).name
 
 

@@ -10,6 +10,7 @@ from node.api.messages.discussion.attachments import list_operation_files, load_
 from node.api.messages.federation.applicant_codes import compute_applicant_code
 from node.api.messages.federation.referrals import find_referral
 from node.api.messages.federation.waiting_effects import describe_ballot_title
+from node.api.messages.motions.charter_notes import get_name
 from node.api.messages.motions.earlier_state import EarlierState, find_signed_effect
 from node.api.messages.motions.effect_formats import EffectFormats, Items, read_charter
 from node.api.messages.motions.effect_sentences import TABLE, word_sentence
@@ -20,8 +21,7 @@ from protocol.codec import encode
 from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
-from protocol.errors import Malformed
-from protocol.ids import digest, format_node_key, parse_operation_id
+from protocol.ids import digest, format_node_key
 from protocol.light_client.reviews import compute_question_id
 from protocol.tellers.ballot_question import check_choice
 
@@ -54,12 +54,7 @@ class CouncilFormats(EffectFormats):
         return find_charter(self._council, self.effect["replaces"])
 
     def name_in_charter(self, id: str) -> str:
-        try:
-            named = parse_operation_id(id)
-        except Malformed:
-            return super().name_in_charter(id)
-        is_member = self._names.find_member(named) is not None
-        return self._names.person(named).name if is_member else self._names.council(named)
+        return get_name(self._names, id)
 
     # Members
 

@@ -218,3 +218,20 @@ async def test_a_question_says_that_one_commune_can_block_it(tmp_path):
     async with open_first_commune(tmp_path, valley) as hall:
         for page in ("", f"/question/{format_operation_id(ballot)}"):
             assert "Any commune can block a decision alone." in await hall.page(valley.below[0].people[1], page)
+
+
+@pytest.mark.parametrize("is_decided", [False, True])
+async def test_a_class_that_lists_something_other_than_an_id_breaks_no_page(tmp_path, is_decided):
+    us = Street(build_setup_charter(), 6)
+    classes = [{"name": "users"}, {"name": "workers", "members": ["Ada"]}]
+    change = build_change(us.council.charter, {"ballots.classes": {"by": "each", "of": classes}})
+    if is_decided:
+        us.agree(change)
+        paths = ["/rules", "/rules?section=history"]
+    else:
+        paths = [f"/m/{format_operation_id(us.world.move(us.people[0], change))}"]
+    async with open_pages(tmp_path, us.world) as hall:
+        for path in (*paths, "/search?q=workers"):
+            assert "“workers”: “…Ada”" in read(await hall.page(us.people[1], path))
+        for path in ("", "/proposals", "/decided"):
+            assert read(await hall.page(us.people[1], path))
