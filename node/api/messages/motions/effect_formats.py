@@ -62,7 +62,7 @@ class EffectFormats:
     def guard(self, name: str) -> str:
         """Return a name, in quotation marks if it could be read as more than a name."""
         is_odd = _ODD_NAME.search(name) or name.count("\u2068") != name.count("\u2069")
-        return self.quote(name) if is_odd else name
+        return self.quote(name) if is_odd or name == self.join(()) else name
 
     def quote(self, text: str) -> str:
         """Quote a title or a reason on one line. Its own quotation marks become single ones."""

@@ -29,7 +29,7 @@ const spellCode = (bytes, length = 10) => hex(bytes.slice(0, length)).match(/.{4
 export const computeCode = async (value) => spellCode(await digestOf(value), 8);
 const quoteLine = (text) => quote(text.replace(/[\u2068\u2069]/g, "").trim().replace(/\s+/g, " ").replace(/["“”„«»]/g, "'"));
 const quoteFound = (text, id) => (text ? quoteLine(text) : wordSentence("unknown title", { code: spellCode(id) }));
-const guard = (name) => (ODD_NAME.test(name) ? quoteLine(name) : name);
+const guard = (name) => (ODD_NAME.test(name) || name === wordSentence("no one") ? quoteLine(name) : name);
 const join = async (names) => (await Promise.all(names)).map(isolate).join(gettext(", ")) || wordSentence("no one");
 const reduceName = (name) => name.normalize("NFKC").toLowerCase().replace(/[\s\p{C}]/gu, "");
 const isWhole = (split) => split.length === 1 && split[0][0] === split[0][1];

@@ -119,11 +119,13 @@ def test_names_and_quotations_cannot_pose_as_anything_else():
     street, pair, twin = Street(), Person("Ada, Ben"), Person("BEN")
     admit_member(street, pair, ALL)
     admit_member(street, twin, [*ALL, pair])
+    admit_member(street, nobody := Person("no one"), [*ALL, pair, twin])
 
     def word(office, *people):
         effect = {"kind": "office", "office": office, "members": [*map(street.member, people)]}
         return read(word_effect(*look_up(street), effect))
 
+    assert word("Keys", nobody)[0] != word("Keys")[0]
     assert word("Keys", pair)[-1] == '+ "Ada, Ben"'
     assert word("Keys", BEN)[-1].casefold() != word("Keys", twin)[-1].casefold()
     assert word('x" to Ben\n', CLEO)[0] == 'Give the role "x⟨U+0022⟩ to Ben⟨U+000A⟩" to Cleo'
