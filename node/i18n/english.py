@@ -343,21 +343,30 @@ class Language:
         return f"{at.day} {MONTHS[at.month - 1]}{year}"
 
 
-class _TerminalEnglish(Language):
+class _PrintedEnglish(Language):
+    """English with the typography of pages, and the words on which scripts may depend."""
+
+    def _translate(self, message: str) -> str:
+        return TERMINAL_TEXTS.get(message, message)
+
+    def _translate_plural(self, one: str, many: str, number: int) -> str:
+        return self._translate(super()._translate_plural(one, many, number))
+
+
+class _TerminalEnglish(_PrintedEnglish):
     """English for terminals and programs, with ASCII quotation marks and without invisible characters."""
 
     is_precise = True
 
     def _translate(self, message: str) -> str:
-        return TERMINAL_TEXTS.get(message, message).translate(_ASCII_QUOTES)
-
-    def _translate_plural(self, one: str, many: str, number: int) -> str:
-        return self._translate(super()._translate_plural(one, many, number))
+        return super()._translate(message).translate(_ASCII_QUOTES)
 
     def _isolate(self, text: str) -> str:
         return text
 
 
+PRINTED_LANGUAGE: Final = _PrintedEnglish()
+"""The language of the minutes that commands print."""
 TERMINAL_LANGUAGE: Final = _TerminalEnglish()
 """The language in which the API describes results, whatever language its reader uses."""
 

@@ -72,6 +72,7 @@ class ItemMinutes(NamedTuple):
     texts: the versions that were voted on, or else the announced one.
     without: the result without the members who are excluded from this vote, or None.
     people: the id and the name of each member who can be left out: those who answered a question, also for others.
+    changes: for each effect that its votes had, the title and then the lines of the rows.
     """
 
     number: int
@@ -85,6 +86,7 @@ class ItemMinutes(NamedTuple):
     texts: list[TextMinutes]
     without: str | None
     people: list[tuple[str, str]]
+    changes: list[list[str]]
 
 
 class AssemblyMinutes(NamedTuple):

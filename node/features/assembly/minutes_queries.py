@@ -1,11 +1,13 @@
 """Build the minutes of an assembly: the invitation, every vote on each item, and who took part."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from node.api.messages.ballots.count_rounds import describe_count
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.ballots.vote_counts import format_choice
+from node.api.messages.motions.effect_lines import list_row_lines
+from node.api.messages.motions.effect_wording import word_entry
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.messages.status import describe_ballot_status
@@ -192,7 +194,15 @@ def _build_item(
             ((format_operation_id(member), source.names.person(member).name) for member in people),
             key=lambda person: (person[1].casefold(), person[0]),
         ),
+        [*_list_changes(source, status)],
     )
+
+
+def _list_changes(source: MinutesSource, status: ItemStatus) -> Iterator[list[str]]:
+    language = source.reader.language
+    for _, entry in filter(None, (find_epoch_effect(source.council, vote) for vote in status.votes)):
+        if (wording := word_entry(source.service, source.council, source.names, entry)) is not None:
+            yield [language.gettext("Decided: %(title)s", title=wording.title), *list_row_lines(wording.rows, language)]
 
 
 def _describe_needs(status: ItemStatus, rules: AssemblyRules, language: Language) -> str:

@@ -1,6 +1,7 @@
 """Read-only API routes that list a council's general assemblies, and return the minutes of one."""
 
 from collections.abc import Iterator
+from itertools import chain
 
 from litestar import get
 from litestar.params import FromPath
@@ -15,7 +16,7 @@ from node.features.assembly.messages import build_paper_reader
 from node.features.assembly.minutes_messages import CountedVote, ItemMinutes, VoteMinutes
 from node.features.assembly.minutes_queries import MinutesSource, build_minutes
 from node.features.assembly.schemas import AssemblyItemAnswer, AssemblyLine, AssemblyMinutesAnswer
-from node.i18n.languages import Language
+from node.i18n.english import PRINTED_LANGUAGE
 from protocol.council.assembly.assemblies import Assembly
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -29,7 +30,7 @@ def assemblies(local: NodeDependency, council: FromPath[str]) -> list[AssemblyLi
 @get("/v1/councils/{council:str}/assemblies/{assembly:str}/minutes", sync_to_thread=False)
 def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: FromPath[str]) -> AssemblyMinutesAnswer:
     """Return the minutes of a general assembly in English, even while it is in progress."""
-    loaded, language = local.get_council(council), Language()
+    loaded, language = local.get_council(council), PRINTED_LANGUAGE
     called = queries.get_assembly(loaded, parse_operation_id(assembly))
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
     service = VisitorView(local.service, language)
@@ -41,7 +42,8 @@ def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: Fr
         headline=f"{minutes.when}. {minutes.warning}".strip(),
         words=[*filter(None, words)],
         items=[
-            AssemblyItemAnswer(one.title, [*filter(None, _describe_item(one))], one.winners) for one in minutes.items
+            AssemblyItemAnswer(one.title, [*filter(None, _describe_item(one))], one.winners, tuple(chain(*one.changes)))
+            for one in minutes.items
         ],
         seals=minutes.seals,
     )

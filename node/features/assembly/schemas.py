@@ -25,6 +25,8 @@ class AssemblyItemAnswer(Answer, frozen=True):
     """How it was to be decided, each vote on it, and the texts that were voted on, in paragraphs."""
     winners: list[str]
     """The names of the members who took office."""
+    changes: tuple[str, ...] = ()
+    """The title and the rows of each effect that its votes had, as lines."""
 
 
 class AssemblyMinutesAnswer(Answer, frozen=True):

@@ -13,7 +13,7 @@ from node.errors import Refused
 from node.features.meeting.messages import build_paper_reader, describe_attendance, list_confirming_members
 from node.features.meeting.schemas import MeetingAnswer, MinutesAnswer, TopicAnswer
 from node.features.meeting.selection_command import find_meeting
-from node.i18n.languages import Language
+from node.i18n.english import PRINTED_LANGUAGE
 
 if TYPE_CHECKING:
     from node.documents.meeting_sheet import MeetingSheet, SheetEntry
@@ -79,7 +79,7 @@ def _build_minutes_sheet(
     from node.documents.minutes import format_long_time as when
 
     # The text is the same on every computer, no matter when it is created.
-    reader = build_paper_reader(minutes.begun, Language())
+    reader = build_paper_reader(minutes.begun, PRINTED_LANGUAGE)
     ended = "" if minutes.ended is None else f" It ended on {when(minutes.ended)}."
     attendance = (
         "No end time was recorded."

@@ -97,7 +97,7 @@ def test_member_without_shares_is_told_that_nothing_they_sign_counts(tmp_path: P
 def test_minutes_and_traces_cover_rounds_proxies_and_secret_votes(tmp_path: Path) -> None:
     us = AssemblyCouncil(secret=True, clock=read_clock() - 20 * DAY)
     election = ("The board", "schulze-winning/1", None, "board", False, {"seats": 2})
-    call = us.call(election, *((title, "ordinary", None, None, False) for title in ("The roof", "The lift")))
+    call = us.call(election, *((title, "ordinary", None, None, False) for title in ("The roof", "The lift", "Bins")))
     given = appoint_proxy(us, call, BEN, CYD)
     us.reach(call)
     elect(us, call, [CYD, DOV], 2, [0], [0], [0], [1])
@@ -110,6 +110,9 @@ def test_minutes_and_traces_cover_rounds_proxies_and_secret_votes(tmp_path: Path
     for who in (ADA, BEN, CYD):
         us.cast_secretly(lift, who, "no")
     us.wait(3 * MINUTE)
+    cancelled = us.open(call, 3)
+    us.world.say(ADA, "ballot.withdraw", {"ballot": cancelled}, (cancelled,))
+    us.wait(3 * MINUTE)
     home, file = build_home(tmp_path, us), tmp_path / "trace"
 
     def read(*words: str) -> str:
@@ -121,9 +124,11 @@ def test_minutes_and_traces_cover_rounds_proxies_and_secret_votes(tmp_path: Path
         whole = read("minutes", "assembly")
         assert whole == read("minutes", "The board")
         assert "Round 1: Cyd is elected. Cyd: 3 yes, 1 no." in whole
+        assert "Decided: Give the role “board” to Cyd The role “board” Before: no one After: Cyd" in whole
         assert "Ada, Ben (through Cyd)." in whole
         day = today(us.world.council.assemblies[call].body.begins).isoformat()
         assert json.loads(read("minutes", day, "--json"))["assembly"]["items"][0]["winners"] == ["Cyd"]
+        assert "This vote was withdrawn, so it has no result." in read("minutes", format_operation_id(cancelled))
         single = read("minutes", thin)
         assert "The board This vote has no effect" in single
         assert "requires at least 3 of the members" in single

@@ -69,13 +69,15 @@ async def test_all_papers_give_the_minimum_that_applied_and_no_winner_without_ef
             service, council, thin, [], list_decisions(service, council), Reader(us.world.clock)
         )
     assert not point.decided
+    assert re.search(r"Decided: Give the role “board” to [^:]*Cyd[^:]* Before: [^:]+ After: [^:]*Cyd", papers.sheet)
+    assert papers.sheet.count("Decided:") == 1
     assert find_numbers(r"took part\. Needed: (\d+)", papers.sheet) == [1, 3, 3, 3]
     assert find_numbers(r"took part\. Needed: (\d+)", papers.page) == [1, 3, 3, 3, 1]
     assert find_numbers(r"had to take part: (\d+)", papers.command) == [1, 3, 3, 3, 1]
     for text in (*papers, decided):
         assert set(re.findall(r"(?:Elected: (\w+)|(\w+) is elected)", text)) <= {("Cyd", ""), ("", "Cyd"), ("", "one")}
         assert re.search("Dov had left by then|does not give the role to: Dov", text)
-        assert "was withdrawn" in text
+        assert ("was cancelled" if text is decided else "was withdrawn") in text
     for text in papers:
         assert re.findall(r"[Rr]ound (\d)", text) == ["1", "2"]
 
