@@ -11,6 +11,7 @@ from protocol.ids import parse_operation_id
 from tests.support.councils.restored_councils import replace_teller
 from tests.support.federations.federations import decide, found_test_commune
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, open_service, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.long
 
@@ -66,6 +67,9 @@ def test_instruction_and_recall_count_after_a_restore(tmp_path):
             for home in (glen, vera):
                 assert NOTICE in home.moot("doctor").out
 
+            terminal = Terminal(glen.path, {})
+            terminal.run(Step("moot seat resume -c Glen", ["Do you agree? [y/N]: n"]), 1)
+            assert "Go on without our lost decisions\n  Our federations follow" in terminal.screen
             repair = glen.sign("seat", "resume", *GLEN, *WAIT)
             assert "Lost: our answer to 'Repair the weir?' in Valley is: yes." in repair.err
             for home in (glen, vera):

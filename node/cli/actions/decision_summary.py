@@ -58,14 +58,20 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
 
 def fetch_effect_words(signer: MemberSigner, effect: Mapping[str, Any]) -> ShownEffect:
     """Return the title and rows of an effect that no one has proposed yet."""
+    if effect["kind"] == "resume":  # The node words only what a ballot can decide too.
+        return word_locally("resume", code=format_effect_code(effect))
     answer = signer.client.post(f"{signer.path}/effect-words", EffectAsked(effect=encode(effect)), EffectWords)
     return build_shown_effect(signer, answer, effect)
 
 
 def word_joining(parent: bytes, name: str) -> ShownEffect:
     """Return the title and rows for joining a parent, with the name from its invitation."""
-    values = {"parent": name, "code": format_effect_code({"kind": "join", "parent": parent})}
-    return ShownEffect(format_title("join", **values), [*word_rows("join", values.get, TERMINAL_LANGUAGE)])
+    return word_locally("join", parent=name, code=format_effect_code({"kind": "join", "parent": parent}))
+
+
+def word_locally(kind: str, **values: object) -> ShownEffect:
+    """Return the title of an effect that the node cannot word, and the rows for which `values` are enough."""
+    return ShownEffect(format_title(kind, **values), [*word_rows(kind, values.get, TERMINAL_LANGUAGE)])
 
 
 def build_shown_effect(

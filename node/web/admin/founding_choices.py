@@ -5,7 +5,7 @@ from typing import Any, Final, NamedTuple
 
 from node import hooks
 from node.api.messages.motions.charter_sentences import Rule, word_charter
-from node.councils.minimum_size import MAX_MEMBERS
+from node.api.messages.motions.lone_quorum import list_quorums_of_one
 from node.councils.voters_decide import build_voters_terms
 from node.errors import Refused
 from node.i18n.languages import Language
@@ -59,7 +59,7 @@ def list_founding_sentences(language: Language) -> list[FoundingSentence]:
     found, order = dict[Rule, dict[str, FoundingSentence]](), list[Rule]()
     for kind, country, voters in choices:
         charter = create_chosen_charter("A council", kind, country, voters_decide=bool(voters))
-        sentences, bold = word_charter(charter, language), _list_quorums_of_one(charter)
+        sentences, bold = word_charter(charter, language), list_quorums_of_one(charter)
         order = max(order, list(sentences), key=len)
         for rule, text in sentences.items():
             new = FoundingSentence(text, rule[0] in _MAIN_FIELDS, rule in bold, [])
@@ -70,15 +70,3 @@ def list_founding_sentences(language: Language) -> list[FoundingSentence]:
         if not rule[0].startswith(_TYPED_FIELDS)
         for one in found[rule].values()
     ]
-
-
-def describe_quorum_of_one(charter: Charter, language: Language) -> str:
-    """Return the rules under which one member can decide at an assembly. Empty if there are none."""
-    return " ".join(word_charter(charter, language)[rule] for rule in _list_quorums_of_one(charter))
-
-
-def _list_quorums_of_one(charter: Charter) -> list[Rule]:
-    if charter.assembly is None:
-        return []
-    votes = (("assembly.quorum", charter.assembly), ("assembly.second.quorum", charter.assembly.second))
-    return [(field, "") for field, vote in votes if vote is not None and vote.quorum.needed(MAX_MEMBERS) <= 1]

@@ -11,6 +11,7 @@ from litestar import Response, get
 from litestar.params import FromQuery
 from litestar.response import Redirect
 
+from node.api.messages.motions.lone_quorum import describe_quorum_of_one
 from node.api.messages.motions.motion_details import preview_assent_count
 from node.api.messages.people import PeopleNames
 from node.api.queries import councils
@@ -18,7 +19,7 @@ from node.api.queries.federation.seats import is_common_council
 from node.councils.founding_rules import is_founding_charter
 from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
 from node.web.admin.first_council import can_begin_council, describe_founding_prices, has_join_request
-from node.web.admin.founding_choices import describe_quorum_of_one, find_founding_kinds, list_founding_sentences
+from node.web.admin.founding_choices import find_founding_kinds, list_founding_sentences
 from node.web.admin.start_over import is_founder_alone
 from node.web.components.first_evening import find_rules_vote
 from node.web.cookies import BrowserRequest

@@ -7,21 +7,22 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from node.api.schemas import CharterAnswer
-from node.api.schemas.seats import ApplicationAnswer, ApplicationReceipt, SeatsAnswer
+from node.api.schemas.seats import ApplicationAnswer, ApplicationReceipt, ArrivedAnswer, SeatsAnswer
 from node.cli.actions.federation.seats import describe_dead_end, describe_outdated_council, get_seats, pick_application
 from node.cli.actions.members.invitation_reach import offer_open_port, warn_if_unreachable
 from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.consent import ShownEffect
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run, is_dry_run
-from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, print_lines, short_id
 from node.client import Client
 from node.client.invitations import count_newer_versions, create_seat_invitation, list_contact_nodes
 from node.client.motions import MotionPlan
 from node.errors import Refused
 from node.support.name_matching import find_by_name
-from protocol.ids import digest, format_operation_id
+from protocol.ids import digest, format_operation_id, parse_operation_id
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import ApplicationParts
@@ -100,14 +101,25 @@ def pick_submitted_applications(signer: Signer, queries: Sequence[str]) -> list[
         arrived = find_by_name(answer.arrived, query, lambda entry: [entry.name], lambda entry: [entry.council])
         submitted = find_by_name(answer.applications, query, lambda entry: [entry.name], lambda entry: [entry.council])
         picked.append(arrived[0] if len(arrived) == 1 and not submitted else pick_application(answer, query))
-    names = [f"{one.name} ({short_id(one.council)})" for one in picked]
-    signer.show_summary(*({"Agree to": format_title("seat", name=name, council=signer.council.name)} for name in names))
-
     by_council = {one.council: one for one in picked}
+    if is_at_terminal(signer.caller):
+        signer.show_summary(*({"Agree to": _word_seat(signer, one)} for one in by_council.values()))
     return [
         one if isinstance(one, ApplicationAnswer) else submit_arrived(signer, council, end_dry_run)
         for council, one in by_council.items()
     ]
+
+
+def _word_seat(signer: Signer, applicant: ApplicationAnswer | ArrivedAnswer) -> ShownEffect:
+    """Word a seat. Only an application in the log has a check code, so the title has the applicant's id."""
+    from node.cli.actions.decision_summary import fetch_effect_words, word_locally
+
+    name = f"{applicant.name} ({short_id(applicant.council)})"
+    shown = word_locally("seat", name=name, council=signer.council.name, number=applicant.people)
+    if isinstance(applicant, ArrivedAnswer) or is_dry_run():
+        return shown
+    effect = {"kind": "seat", "application": parse_operation_id(applicant.application)}
+    return fetch_effect_words(signer, effect)._replace(title=shown.title)
 
 
 def grant_seats(signer: Signer, applications: Sequence[ApplicationAnswer], reason: str | None) -> list[str]:

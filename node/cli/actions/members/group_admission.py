@@ -12,7 +12,6 @@ from node.cli.actions.motions.sole_decisions import check_not_alone
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_for_motion
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.effect_rows import format_title
 from node.client.enrolment import sign_first_admissions
 from node.client.invitations import create_ticket
 from node.client.motions import build_admission, plan_motion, sign_plans
@@ -24,7 +23,7 @@ def admit_applicants(signer: Signer, requests: Sequence[RequestAnswer]) -> list[
 
     Return the ids of the motions, in the order of the requests.
     """
-    signer.show_summary({"Agree to": format_title("admit", name=", ".join(str(request.name) for request in requests))})
+    signer.show_effects(build_admission(one.request).data() for one in requests)
     without_motion = [request for request in requests if not request.motions]
     plans = [plan_motion(signer, build_admission(one.request), [one.request]) for one in without_motion]
     if effects := [effect for plan in plans for effect in plan.list_unsupported()]:
@@ -84,7 +83,7 @@ def admit_founders(founded: FoundedCouncil, *, wait: bool) -> None:
     request_ids = {submit_join_request(client, other, ticket, None, None, False).request for other in others}
     requests = client.get(f"{signer.path}/requests", list[RequestAnswer])
     names = {request.request: request.name for request in requests if request.request in request_ids}
-    signer.show_summary({"Agree to": format_title("admit", name=", ".join(names.values()))})
+    signer.show_effects(build_admission(request).data() for request in names)
     for motion in sign_first_admissions(signer, list(names)):
         if wait:
             wait_for_motion(client, signer.path, motion, None)

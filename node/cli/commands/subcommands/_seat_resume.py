@@ -12,7 +12,6 @@ from node.cli.terminal.common_options import moves_in_council
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
-from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.selection import council_argument
 from node.errors import Refused
@@ -54,16 +53,17 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
         )
         raise Refused("seat-split", " ".join([*repair.splits, repair.obstacle]) + advice)
     if after is not None:
-        signer.show_summary({"Agree to": format_title("resume"), "After": f"the epoch {after}"})
+        signer.show_effects([Resume(bytes.fromhex(after)).data()])
     if any(step.to_sign for step in repair.steps) and not caller.as_json:
         lines = [*repair.splits, *(f"Lost: {line}." for line in repair.lost)]
         if repair.lost:
             lines.append(
                 "Only your counting computers vouch for this list. If you never decided one of these, decide that question first. It is then not repeated."
             )
-        lines += [f"You agree to this: {step.words}." for step in repair.steps if step.to_sign]
-        signer.show_summary({})
+        if not signer.asks:
+            lines += [f"You agree to this: {step.words}." for step in repair.steps if step.to_sign]
         print_notes(lines)
+        signer.show_effects(decode(bytes.fromhex(step.effect), MAX_PARTS) for step in repair.steps if step.to_sign)
         get_consent().set_question("Do you agree?")
     motion = None
     for step in repair.steps:
