@@ -19,7 +19,7 @@ from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECR
 _TOO_LARGE: Final = gettext_noop("That is too much to send. Shorten the text, or choose a smaller file.")
 _CHOICE_MISMATCH: Final = gettext_noop("This choice does not match the question. Reload the page, and choose again.")
 _PHONE_NOT_ALLOWED: Final = gettext_noop("This phone cannot act for you here. Open the first page again.")
-_NAME_REQUIRED: Final = gettext_noop("Enter your group’s name, in up to 80 characters.")
+_NAME_REQUIRED: Final = gettext_noop("Enter your council’s name, in up to 80 characters.")
 _INVALID_INVITATION: Final = gettext_noop(
     "That is not an invitation, or part of it is missing. Copy all of it, from the first character to the last."
 )
@@ -163,12 +163,12 @@ REFUSAL_MESSAGES: Final = {
     "summary": PAGE_OUTDATED,
     "summary-replaces": PAGE_OUTDATED,
     "touch": PAGE_OUTDATED,
-    "host-closed": gettext_noop("This server takes no new groups at the moment. Ask the people who run it."),
+    "host-closed": gettext_noop("This server takes no new councils at the moment. Ask the people who run it."),
     "host-disk": gettext_noop("This server is nearly full, and accepts only votes for now. Ask the people who run it."),
-    "host-full": gettext_noop("This server has no room for another group. Ask the people who run it."),
-    "host-often": gettext_noop("Too many groups were started from your connection. Try again in an hour."),
+    "host-full": gettext_noop("This server has no room for another council. Ask the people who run it."),
+    "host-often": gettext_noop("Too many councils were started from your connection. Try again in an hour."),
     "host-space": gettext_noop(
-        "Your group has used all of its space here. Delete files that no one needs, and try again."
+        "Your council has used all of its space here. Delete files that no one needs, and try again."
     ),
     "bring": gettext_noop("This computer already has another council. Use one that has none."),
     "invite-known": gettext_noop("Everyone on this list is a member already, or has a valid invitation."),

@@ -169,7 +169,7 @@ async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_me
             for envelope in list(valley.service.list_envelopes(above.id))[len(parent.said) :]:
                 parent.insert(envelope)
             assert "Do you accept them?" in await pages_above.page(VALLEY[0])
-            (code,) = re.findall(r"Code: [\w-]+", await pages_above.page(VALLEY[0], "/unheard"))
+            (code,) = re.findall(r"Check code: [\w-]+", await pages_above.page(VALLEY[0], "/unheard"))
             assert code in await pages.page(people[0], "/unheard")
             (effect,) = re.findall(r'data-effect="(\w+)"', await pages_above.page(VALLEY[0], "/unheard"))
             motion = parent.move(VALLEY[0], decode(bytes.fromhex(effect), 1000))

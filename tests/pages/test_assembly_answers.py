@@ -31,7 +31,7 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
             ana.get_by_label(f"Item {number}", exact=True).fill(title)
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
         press_button(ana, "Call the assembly")
-        expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
+        expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
         evening = PhoneAssembly(house, warm_moot, ana.url)
         warm_moot.clock.reach(begins)
         ana.reload()

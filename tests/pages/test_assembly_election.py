@@ -51,7 +51,7 @@ def call_assembly(ana: Page) -> int:
     assert find_barriers(ana) == []
     begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
     press_button(ana, "Call the assembly")
-    expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
+    expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
     expect(ana.get_by_text("in place of Ben. If no one is elected, Ben stays.")).to_be_visible()
     return begins
 

@@ -157,7 +157,7 @@ def call_assembly(house: Commune) -> tuple[str, int]:
     ana.locator("#office12").fill("board")
     begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
     press_button(ana, "Call the assembly")
-    expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
+    expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
     expect(ana.locator(".points > li", has_text="3 of 4 votes")).to_contain_text(ITEMS[3])
     assert find_barriers(ana) == []
     return ana.url, begins

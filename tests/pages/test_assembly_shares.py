@@ -54,7 +54,7 @@ def test_owners_set_their_shares_and_vote_by_them(browser: Browser, tmp_path: Pa
         ana.get_by_label("Item 1", exact=True).fill("A new roof")
         begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
         press_button(ana, "Call the assembly")
-        expect(ana.get_by_text("The hall had the invitation on")).to_be_visible()
+        expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
         warm_moot.clock.reach(begins)
         ana.reload()
         ana.get_by_role("checkbox", name="1. A new roof").check()

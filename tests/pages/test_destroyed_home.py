@@ -186,9 +186,9 @@ def accept_new_computer(lost, others):
     expect(delegate.get_by_role("link", name="Change the counting computers")).to_have_count(0)
     open_pending_item(delegate, "Do you accept them?")
     expect(phone.get_by_text("Our report has arrived there")).to_be_visible()
-    code = phone.get_by_text("Code: ").inner_text()
+    code = phone.get_by_text("Check code: ").inner_text()
     for page in (phone, delegate):
-        expect(page.get_by_text(code.split()[1])).to_be_visible()
+        expect(page.get_by_text(code.split()[-1])).to_be_visible()
         expect(page.get_by_text(re.compile("a week.*impostor"))).to_be_visible()
         assert find_barriers(page) == []
     lost.browsers.aside(phone)

@@ -101,7 +101,7 @@ def test_chat_preview_shows_only_public_information(hall: RunningHall) -> None:
     ]
     assert {page.status for page in pages} == {200}
     (shown,) = {page.said for page in pages}
-    assert b'<meta property="og:title" content="The hall">' in shown
+    assert b'<meta property="og:title" content="Our pages">' in shown
     assert b'<meta property="og:description"' in shown
     assert b"Tom" not in shown
     assert b"Mill Lane" not in shown

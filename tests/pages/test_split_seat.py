@@ -78,7 +78,7 @@ def test_rescued_commune_reports_by_a_file_and_takes_a_new_invitation(browser, t
         page.get_by_role("button", name="Read it").click()
         page.get_by_role("button", name="Use these addresses").click()
         expect(page.get_by_text("The valley has to accept")).to_be_visible()  # Only the invitation has that name.
-        page.get_by_text("No connection between the halls?").click()
+        page.get_by_text("No connection between the servers?").click()
         assert find_barriers(page) == []
         with page.expect_download() as download:
             page.get_by_role("link", name="Download it").click()

@@ -154,7 +154,7 @@ def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
         changes = describe_share_changes(source.council, source.names, ballot, language)
         result = result._replace(turnout=f"{result.turnout} {changes}".strip())
         if line.waits:
-            note = language.gettext("It only comes into force once enough of our member councils agree.")
+            note = language.gettext("It only comes into force once enough of our communes agree.")
             result = result._replace(turnout=f"{note} {result.turnout}")
         if line.lapsed is None:
             return result

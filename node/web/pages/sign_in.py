@@ -85,7 +85,7 @@ def serve_manifest(hall: HallDependency, request: BrowserRequest) -> Response[by
 
     The icon then opens a separate window, whose storage is not cleared after a week.
     """
-    name = hall.get_language(request).gettext("The hall")
+    name = hall.get_language(request).gettext("Our pages")
     icons = [
         {"src": f"{get_static_path()}/icon.png", "type": "image/png", "sizes": "512x512"},
         {"src": f"{get_static_path()}/icon.svg", "type": "image/svg+xml", "sizes": "any"},

@@ -77,7 +77,7 @@ async def test_all_papers_give_the_minimum_that_applied_and_no_winner_without_ef
     for text in (*papers, decided):
         assert set(re.findall(r"(?:Elected: (\w+)|(\w+) is elected)", text)) <= {("Cyd", ""), ("", "Cyd"), ("", "one")}
         assert re.search("Dov had left by then|does not give the role to: Dov", text)
-        assert ("was cancelled" if text is decided else "was withdrawn") in text
+        assert ("was withdrawn" if text is papers.command else "was cancelled") in text
     for text in papers:
         assert re.findall(r"[Rr]ound (\d)", text) == ["1", "2"]
 

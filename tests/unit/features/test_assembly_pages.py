@@ -64,7 +64,7 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
     address = build_assembly_path(call)
     async with open_pages(tmp_path, us.world) as hall:
         page = plain_page_text(await hall.page(BEN, address))
-        assert "The hall had the invitation on" in page
+        assert "The server had the invitation on" in page
         assert "15 days before the assembly. Required: 15 days." in page
         assert re.search("There are 1[45] whole days between the two dates", page)
         assert "A new roof More than half of the votes" in page

@@ -124,7 +124,7 @@ def test_vectors_are_accepted_and_refused_as_by_nodes(tmp_path: Path) -> None:
         one["why"]: report for (one, _), report in zip(refused, reports[len(valid) :], strict=True) if VALID in report
     }
     assert list(passed) == ["an opening that the roll does not allow"]
-    assert all("Whether the group’s rules allow a vote" in report for report in passed.values()), "it says so"
+    assert all("Whether the council’s rules allow a vote" in report for report in passed.values()), "it says so"
     for expected in (
         "The committee “Roads” voted on this",
         "The vote was secret.",

@@ -76,5 +76,5 @@ def _describe_low_quorum(charter: Charter, members: int, language: Language) -> 
     if charter.thresholds["removal"] != charter.thresholds["charter"]:
         return turnout
     needed = charter.thresholds["charter"].needed(members)
-    power = language.gettext("%(needed)s of us can expel someone or change these rules.", needed=needed)
+    power = language.gettext("%(needed)s of us can remove someone or change these rules.", needed=needed)
     return f"{turnout} {power}"

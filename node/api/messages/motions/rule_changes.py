@@ -48,7 +48,7 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
     (
         lambda rules: rules.one_door,
         gettext_noop(
-            "Changing our members, their keys, our rules or the counting computers needs more than half of today’s members, even if a counting computer lies. If our rules need fewer to let someone join, that stays."
+            "Changing our members, their recovery words, our rules or the counting computers needs more than half of today’s members, even if a counting computer lies. If our rules need fewer to let someone join, that stays."
         ),
     ),
     (

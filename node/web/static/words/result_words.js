@@ -29,7 +29,7 @@ const isWithoutEffect = (vote) => vote.effect?.kind === "lapse" || Boolean(vote.
 // Return the outcome in sentences, such as "Chosen: Oak. Totals: Oak 3, Larch 1."
 export function describeResult(vote) {
   const { outcome, result } = vote.record, { question } = vote.opening.body;
-  if (vote.isWithdrawn) return gettext("This vote was withdrawn.");
+  if (vote.isWithdrawn) return gettext("This vote was cancelled.");
   if (!result || result.refused) return outcome === "no quorum" ? report.say("few") : gettext("There is no result.");
   const pledges = report.describePledges(question, result), { sums, medians } = result.rounds?.[0] ?? {};
   const decision = isWithoutEffect(vote) ? gettext("This vote has no effect.") : pledges.join(" ") || report.describeDecision(vote);

@@ -203,7 +203,7 @@ async def test_page_of_the_parent_council_shows_whether_a_text_is_in_force(tmp_p
         page = await hall.page(below.people[0], f"/federation/{format_operation_id(top.id)}")
     assert f'/question/{format_operation_id(asked)}"><div><strong><bdi>Heat the hall<' in page
     assert ">In force" in page
-    assert "enough of our member councils" not in page, "in their words 'we' are the others"
+    assert "enough of our communes" not in page, "in their words 'we' are the others"
 
 
 def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path) -> None:

@@ -139,7 +139,7 @@ def test_a_council_that_could_never_decide_is_refused(empty: tuple[RunningNode, 
         assert "3 to 50 people" in reply["message"]
     for name in ("", " \n", "x" * 81):
         status, reply = empty[1].ask("POST", "/begin/draft", {"name": name, "people": 6})
-        assert (status, reply["message"]) == (400, "Enter your group’s name, in up to 80 characters.")
+        assert (status, reply["message"]) == (400, "Enter your council’s name, in up to 80 characters.")
 
 
 def test_requests_from_other_origins_hosts_and_proxies_are_refused(empty: tuple[RunningNode, Browser]) -> None:

@@ -301,7 +301,7 @@ async def test_members_learn_twice_that_a_host_will_delete_their_pages(
             received += [(round((removal - world.clock) / 24 / HOUR), one) for one in await ben.hears()]
         assert [days for days, _ in received] == [30, 7]
         for _, message in received:
-            assert message["title"].startswith("The pages of your group will be deleted on ")
+            assert message["title"].startswith("The pages of your council will be deleted on ")
             assert (message["body"], message["path"]) == ("", "/")
         removal += 100 * 24 * HOUR  # A member has opened the pages, which postpones the removal.
         assert await ben.hears() == []
