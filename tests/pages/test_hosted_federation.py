@@ -108,9 +108,9 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         says_yes(elder, JON, seen=True)
 
         # Lea starts without Elder. Her phone has lost the signature for leaving, so it asks for her words.
-        expect(lea.get_by_text("3 communes get a seat")).to_be_visible()
+        expect(lea.get_by_text("3 communes join")).to_be_visible()
         follow_links(lea, "Leave Elder out")
-        expect(lea.get_by_text("2 communes get a seat")).to_be_visible()
+        expect(lea.get_by_text("2 communes join")).to_be_visible()
         expect(lea.get_by_text("Only this server counts")).to_be_visible()
         lea.evaluate(FORGET_LEAVING)
         press_button(lea, "Start with these communes")

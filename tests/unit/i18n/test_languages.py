@@ -141,8 +141,8 @@ def test_no_page_uses_the_terms_of_the_protocol() -> None:
     `languages` lists.
     """
     jargon = re.compile(
-        r"\b(abstain|admit|adopt|amend|assent|ballot|canonical|certificate|charter|digest|endorse|enrol|epoch|lapse|mandate"
-        r"|membership|motion|node|operation|peer|quorum|remit|revoke|roll|suspend|teller|ticket|void)\w*",
+        r"\b(admit|adopt|amend|assent|ballot|canonical|certificate|charter|digest|endorse|enrol|epoch|lapse|mandate"
+        r"|membership|motion|node|operation|peer|quorum|remit|revoke|roll|teller|ticket|void|(common|member) council)\w*",
         re.IGNORECASE,
     )
     shown = [re.sub(r"%\(\w+\)s", "", str(message.id)) for message in texts.extract_texts() if message.id]

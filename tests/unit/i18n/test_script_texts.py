@@ -14,7 +14,7 @@ from node.web.static_files import find_static_file, list_scripts, load_static_te
 COUNTS = [0, 1, 2, 3, 11, 100, 101, 203, 1011]
 NAMES = ["Ana", "Ben", "ليلى", "%(name)s {name} $&"]
 CALLS = f"""console.log(JSON.stringify([
-  ...{json.dumps(NAMES)}.map((name) => `${{gettext("%(whose)s stand-in", {{ whose: name }})}}`),
+  ...{json.dumps(NAMES)}.map((name) => `${{gettext("%(whose)s substitute", {{ whose: name }})}}`),
   ...{COUNTS}.map((count) => ngettext("%(days)s day",
     "%(days)s days", count, {{ days: count }})),
   formatList(["Ada", "Ben", "Cleo"])]));"""

@@ -115,7 +115,7 @@ async def test_the_founder_is_not_led_to_start_without_her_own_commune(tmp_path:
         home = await hall.page(LEA)
         assert "2 communes want to join" in home
         assert home.count("data-item=") == 1
-        assert "Hill gets no seat" in await hall.page(LEA, "/communes")
+        assert "Hill does not join" in await hall.page(LEA, "/communes")
 
 
 @pytest.mark.trio
