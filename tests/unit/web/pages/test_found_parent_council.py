@@ -70,7 +70,7 @@ async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: P
         cookie = hall.hall.cookies.build_invitation_cookie(digits, 60)
         hello = await hall.page(None, "//hello", **{cookie.key: digits})
         assert "In The valley, communes decide together" in hello
-        assert "your vote counts as much as anyone" not in hello
+        assert "your answer counts as much as anyone" not in hello
         request = parent.request(letter, Person("Tim"))
         await hall.hears()
         assert "counts as much as that of a whole commune" in await hall.page(ADA, f"/m/{format_operation_id(request)}")
