@@ -366,7 +366,7 @@ class _TerminalEnglish(_PrintedEnglish):
 
 
 PRINTED_LANGUAGE: Final = _PrintedEnglish()
-"""The language of the minutes that commands print."""
+"""The language of the minutes and sentences that commands print."""
 TERMINAL_LANGUAGE: Final = _TerminalEnglish()
 """The language in which the API describes results, whatever language its reader uses."""
 

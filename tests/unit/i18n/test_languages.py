@@ -337,6 +337,12 @@ def test_terminal_language_follows_the_locale_variables(
     assert terminal_language().code == code
 
 
+def test_an_english_terminal_keeps_the_words_that_scripts_expect(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("LC_ALL", "C")
+    ballot, reader = told.make_counted_ballot(waits=True, final=False), Reader(told.NOW, "nina", terminal_language())
+    assert "our member councils" in status.describe_ballot_status(ballot, reader).words
+
+
 def test_a_terminal_explains_in_its_language_why_something_no_longer_applies() -> None:
     reader = Reader(told.NOW, "nina", load_language("de"))
     assert "der Text wurde gelöscht" in str(
