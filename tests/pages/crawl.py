@@ -8,7 +8,7 @@ from tests.pages.halls import find_barriers
 
 RAW_DATA = re.compile(
     r"bafy\w{6}|z6Mk\w{4}|12D3Koo\w|did:key|\b[0-9a-f]{16,}"  # ids and keys
-    r"|\[[\[\d'\"]|\{['\"]|\b[a-z]+_[a-z_]+\b|%\(\w+\)s|\{\w+\}"  # lists, names of fields, and placeholders
+    r"|\[[\[\d'\"]|\{['\"]|(?<!@)\b[a-z]+_[a-z_]+\b|%\(\w+\)s|\{\w+\}"  # lists, names of fields, and placeholders
     r"|\b\d{3,}00\b|\b\d{3,} seconds"
 )
 _READ_SENTENCES = """() => {

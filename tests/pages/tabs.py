@@ -37,5 +37,5 @@ def _press_in_frame(phone, tab):
         expect(tab.or_(back).first).to_be_visible()
         if tab.is_visible():
             break
-        phone.goto(back.evaluate("(link) => link.href"))
+        phone.goto(phone.evaluate("document.querySelector('#bar > a.turned').href"))
     tab.click()
