@@ -50,7 +50,7 @@ _TALK: Final = "main a:has-text('A cargo bike?')"
 _DRAFT: Final = "main a:has-text('Guest room rules')"
 _PICTURES: Final = (
     _Picture("asked", "", "**Now**, the first page, with a question from the federation."),
-    _Picture("federation", "/us", "**The federation** at a glance.", steps=("#rules a[href*='/federation/']",)),
+    _Picture("federation", "/us", "**The federation** at a glance.", steps=("main a[href*='/federation/']",)),
     _Picture(
         "now",
         "",
@@ -72,12 +72,13 @@ _PICTURES: Final = (
     _Picture(
         "merge", "/proposals", "**The preview** of a new text, before you sign it.", steps=(_DRAFT, "text=Use this")
     ),
-    _Picture("decided", "/decided", "**Decided**: the latest decisions, our rules, and what is still to do."),
+    _Picture("decided", "/decided", "**Decided**: all decisions, the latest first."),
     _Picture("text", "/decided", "**A text in force**. Press a paragraph to comment or change it.", steps=(_RULES,)),
     _Picture(
         "history", "/decided", "**Its history**: what was in force when.", steps=(_RULES, "#views >> text=History")
     ),
-    _Picture("us", "/us", "**Us**: all members by name, what they share, and how the council decides.", desk=True),
+    _Picture("us", "/us", "**Us**: the members, and the way to everything else.", desk=True),
+    _Picture("rules", "/rules", "**How we decide**: one sentence for each rule."),
 )
 _README: Final = ("federation", "asked", "proposal")
 """The screenshots that the README shows side by side."""
