@@ -7,8 +7,10 @@ from typing import Final
 
 TERMINAL_TEXTS: Final = {
     "%(council)s asks to join %(parent)s. What is decided there can then apply to its communes too.": "%(council)s applies for a seat in %(parent)s. What is decided there can then apply to its communes too.",
+    "%(name)s has called an assembly: %(words)s.": "%(name)s has called a general assembly: %(words)s.",
     "%(name)s has new recovery words. Do you know about this?": "%(name)s has new keys. Do you know about this?",
     "%(name)s has newer recovery words now": "%(name)s has newer keys now",
+    "%(name)s wants an assembly: %(words)s. Do you want it too?": "%(name)s wants a general assembly: %(words)s. Do you want it too?",
     "%(text)s did not come into force: too few of our communes agreed": "%(text)s did not come into force: too few of our member councils agreed",
     "%(text)s is now in force: enough of our communes agreed": "%(text)s is now in force: enough of our member councils agreed",
     "%(text)s was approved, and comes into force once enough of our communes agree": "%(text)s was adopted, and holds once enough of the councils that belong to us agree",
@@ -20,11 +22,14 @@ TERMINAL_TEXTS: Final = {
     "Changing our rules or shares, removing someone and giving someone new recovery words also need more than half of the shares. So does letting in someone who gets a share.": "Changing our rules or shares, removing someone and giving someone new keys also need more than half of the shares. So does letting in someone who gets a share.",
     "If you also choose the answer that elects no one, your answer is for no candidate.": "If you also choose the answer that elects no one, your vote is for no candidate.",
     "It only comes into force once enough of our communes agree.": "It only comes into force once enough of our member councils agree.",
+    "Open votes go on, if enough of today’s counting computers stay on to count them.": "No vote ends, if enough of the present computers stay on to count the open ones.",
+    "Our assembly is today: %(words)s.": "Our general assembly is today: %(words)s.",
     "Our communes answered %(day)s.": "Our member councils answered %(day)s.",
     "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our federation passed on.": "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our common council passed on.",
     "The communes are asked only about texts and rules. The delegates decide everything else, including which communes belong.": "The communes are asked only about texts and rules. The delegates decide everything else, including who has a seat.",
     "The lots have not been drawn yet. The server is waiting for its administrator.": "The lots have not been drawn yet. The hall’s computer is waiting for its administrator.",
     "The server had the invitation on %(date)s at %(hour)s, %(time)s before the assembly.": "The hall had the invitation on %(date)s at %(hour)s, %(time)s before the assembly.",
+    "This assembly is cancelled: %(words)s.": "This general assembly is cancelled: %(words)s.",
     "This is decided here, and comes into force once enough of our communes agree.": "This is decided here, and comes into force once enough of our member councils agree.",
     "This text is in force. Too few of our communes agreed to a later change.": "This text is in force. Too few of our member councils agreed to a later change.",
     "This vote was cancelled, so it has no result.": "This vote was withdrawn, so it has no result.",
@@ -52,3 +57,5 @@ TERMINAL_TEXTS: Final = {
     "too few of our communes agreed": "too few of our member councils agreed",
     "too many decisions are already waiting for the communes": "too many decisions are already waiting for the member councils",
 }
+PAGE_TEXTS: Final = {printed: shown for shown, printed in TERMINAL_TEXTS.items()}
+"""The way back from a text in an answer of the API to the one that has translations."""

@@ -95,7 +95,7 @@ async def test_a_teller_is_exchanged_after_a_week_of_silence(tmp_path):
         assert LINK in await pages.page(ADA)
         page, change = await pages.page(ADA, "/computers"), get_plan(pages).change
         check_tellers(valley, change, ALDER, BIRCH, CEDAR, ELM)
-        assert re.search("stays at 4.*No vote ends.*Propose this change.*4 become 1.*Sign to use", page, re.DOTALL)
+        assert re.search("stays at 4.*Open votes go on.*Propose this change.*4 become 1.*Sign to use", page, re.DOTALL)
         _, offer = await pages.press(ADA, "/" + re.search(r'data-from="(.*?)"', page)[1], {})
         assert [one["key"] for one in (offer, *offer["others"])] == [one.key.hex() for one in change.tellers]
         assert (await pages.press(ADA, "/computers?shown=00", {}))[0] != 200
@@ -112,7 +112,7 @@ async def test_four_become_three_if_the_only_spare_is_off(tmp_path):
         check_tellers(valley, change := get_plan(pages).change, ALDER, BIRCH, CEDAR)
         sheet = build_sheet(pages.node.service, valley.council, change.data())
         for text in (await pages.page(ADA, "/computers"), describe_asked_effect(AskedEffect(sheet), Language())):
-            assert re.search("4 become 3.*all three have to be trusted.*No vote ends", text, re.DOTALL)
+            assert re.search("4 become 3.*all three have to be trusted.*Open votes go on", text, re.DOTALL)
 
 
 @pytest.mark.trio

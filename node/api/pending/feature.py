@@ -110,8 +110,8 @@ class ItemKind(NamedTuple):
 
     The council's chat and emails show it with the title. It may contain `%(words)s`.
     """
-    api_words: Mapping[str, str] = {}
-    """The `title` or `says` that the API gives instead of what pages show, since programs may rely on these words."""
+    api_title: str = ""
+    """The title that the API gives instead of what pages show, since programs may rely on its words."""
 
 
 class ActionRequest(NamedTuple):

@@ -86,7 +86,7 @@ FEATURE: Final = Feature(
     item_kinds={
         "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
         "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
-        "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}", api_words={"says": "New counting computers sign for %(words)s. Do you accept them?"}),
+        "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
         "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
         "federation-margin": ItemKind(6, gettext_noop("See who still answers in %(words)s, and what we can do."), ("look",), "federation/{id}/margin", "moot doctor"),
     },

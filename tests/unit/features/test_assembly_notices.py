@@ -3,10 +3,14 @@
 import re
 from pathlib import Path
 
+import msgspec
 import pytest
 
+from node.api.messages.overview import describe_pending_item
 from node.api.messages.reader_context import Reader
 from node.api.pending.inbox import list_inbox_items
+from node.api.schemas.pending import TurnAnswer
+from node.i18n.languages import load_language
 from node.web.notifications import chat_messages, email_digests
 from node.web.notifications.chat_rooms import ChatRoom
 from protocol.ids import format_operation_id
@@ -107,3 +111,5 @@ async def test_pages_say_assembly_and_programs_get_its_formal_name(tmp_path: Pat
         (item,) = (one for one in await ask_api(hall, "/turns") if one["kind"] == "assembly")
         assert item["title"] == "General assembly"
         assert item["says"] == "%(name)s has called a general assembly: %(words)s."
+        german = Reader(us.world.clock, None, load_language("de"))
+        assert "Versammlung" in describe_pending_item(msgspec.convert(item, TurnAnswer), german).words

@@ -101,7 +101,7 @@ def describe_handover(before: str, after: str, language: Language = TERMINAL_LAN
     lines = [describe_teller_count(TELLER_PROFILES[before].n, TELLER_PROFILES[after].n, language)]
     if after == "3-absence":
         lines.append(language.gettext("One of the three may be off, but all three have to be trusted."))
-    lines.append(language.gettext("No vote ends, if enough of the present computers stay on to count the open ones."))
+    lines.append(language.gettext("Open votes go on, if enough of today’s counting computers stay on to count them."))
     if before != after:  # The profile is part of the charter.
         lines.append(language.gettext("Any change of the rules that is not in force by then has to be proposed again."))
     return lines

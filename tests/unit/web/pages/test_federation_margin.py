@@ -243,7 +243,7 @@ async def test_large_commune_leaves_none_to_spare(tmp_path: Path) -> None:
     async with open_pages(tmp_path, valley.world) as hall:
         text = read_part(await read_page(hall, valley), "margin")
     assert "Yes with none to spare" in text
-    assert "must have 3 of the 4 people" in text
+    assert "with 3 of the 4 people Commune 2 can block a decision alone" in text
 
 
 async def test_three_tiers_are_advised_to_allow_fourteen_days_which_founding_offers(tmp_path: Path) -> None:

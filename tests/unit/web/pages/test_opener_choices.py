@@ -154,7 +154,7 @@ async def test_form_states_unusual_terms(tmp_path, street):
         "oak (#2)": ({"rule": "approval/1", "options": ["Oak", "oak"]}, {}),
         "“None of them” wins unless more than half": (ranking, {"effect": office}),
         "“As it is” elects no one": (ranking | {"options": ["Mallory", "As it is"]}, {"effect": office}),
-        "If this vote passes, the decision is": (PLAIN, {"effect": instruction}),
+        "If this vote passes Answer “No”": (PLAIN, {"effect": instruction}),
     }
     ballots = {words: street.open(mallory, question, **terms) for words, (question, terms) in cases.items()}
     plain = street.open(mallory, PLAIN)
