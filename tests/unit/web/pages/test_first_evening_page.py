@@ -88,8 +88,8 @@ async def test_offer_of_secret_votes_names_the_host_and_has_no_jargon(tmp_path: 
     async with open_pages(tmp_path, world) as hall:
         page = await hall.page(BEN, "/new?what=vote")
     assert "Who can see how we voted? Only Valley Federation" in page
-    assert "Before: any one of us (with up to 12 members)." in page
-    assert ("Votes can then be secret." in page, "folkmoot/" in page) == (True, False)
+    assert "That is 2 of us, instead of 1" in page
+    assert ("<ins>can</ins> be secret." in page, "folkmoot/" in page) == (True, False)
 
 
 async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: Path) -> None:

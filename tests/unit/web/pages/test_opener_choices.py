@@ -88,7 +88,7 @@ async def test_delegates_have_their_names_and_can_be_rejected(tmp_path, street):
     async with open_pages(tmp_path / "home", street.world) as hall:
         form = await load_page(hall, street, ballot)
         assert list_labels(form) == ["Mallory"]
-        assert "represent us" in form
+        assert "Elect our delegate" in form
         street.vote(ballot, street.people[:3], [[1], [0]])
         street.vote(ballot, [mallory], [[0], [1]])
         street.wait(2 * DAY)
