@@ -89,7 +89,7 @@ async def test_offer_of_secret_votes_names_the_host_and_has_no_jargon(tmp_path: 
         page = await hall.page(BEN, "/new?what=vote")
     assert "Who can see how we voted? Only Valley Federation" in page
     assert "That is 2 of us, instead of 1" in page
-    assert ("<ins>can</ins> be secret." in page, "folkmoot/" in page) == (True, False)
+    assert ("<ins>can</ins></span> be secret." in page, "folkmoot/" in page) == (True, False)
 
 
 async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: Path) -> None:
