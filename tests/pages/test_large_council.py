@@ -311,7 +311,7 @@ def vote_on_paper(people: MemberPhones, supper: str) -> None:
     cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(GRACE.seed))
     cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
     press_button(cleo, "Help them vote")
-    expect_text(cleo, "Grace votes on paper.")
+    expect(cleo.get_by_role("heading", name="Grace votes on paper.")).to_be_visible()
     check_accessibility(cleo)
     follow_link(cleo, "When do we eat together?")
     cleo.get_by_role("checkbox", name="Wednesday").check()
@@ -382,7 +382,7 @@ def elect_treasurer(street: MonthScenario, people: MemberPhones) -> None:
     expect_text(cleo, "We decided this")
     check_accessibility(cleo)
     street.alike()
-    open_page(people.noor, "/tasks")
+    open_page(people.noor, "/us?show=roles")
     expect(people.noor.get_by_role("listitem").filter(has_text="Noor")).to_contain_text(arabic("treasurer"))
 
 

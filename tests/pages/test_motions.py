@@ -165,7 +165,7 @@ def test_task_and_paper_voter_forms_work_by_keyboard(phones: Phones) -> None:
     lea.keyboard.press("Enter")
     expect(lea.get_by_role("heading", name="Give the role “Waters the fir” to Max?")).to_be_visible()
     lea.goto(f"{lea.url.partition('/m/')[0]}/paper")
-    lea.get_by_text("Someone new").press("Enter")
+    lea.locator("summary", has_text="Someone new").press("Enter")
     lea.keyboard.press("Tab")
     lea.keyboard.type("Otto")
     lea.keyboard.press("Tab")

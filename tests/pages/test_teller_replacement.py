@@ -64,7 +64,10 @@ def test_teller_is_replaced_after_its_commune_leaves(
         says_yes(hill, MAX, seen=True)
         for place in (dock, elder):
             place.until(lambda place=place: _count_members(place) == 2)
+        peer = hill.hall.client.get("/v1/node", dict)["peer"]
         hill.hall.off()
+        for place in (dock, elder):  # A node that noticed the loss after the jump would date it two weeks later.
+            assert any(_has_lost(place, peer) for _ in range(10_000))
         moot.clock.pass_by(2 * WEEK)
 
         # Everyone can read it under Now, and a delegate can let another computer count.
@@ -100,6 +103,12 @@ def test_teller_is_replaced_after_its_commune_leaves(
         hill.keeps(2)
         dock.until(lambda: get_epoch(dock) == get_epoch(elder))
         assert get_epoch(dock)[0] >= before[0]
+
+
+def _has_lost(group: Commune, peer: str) -> bool:
+    """The node dates a lost connection just after it has dropped it, so ask twice."""
+    answers = (group.hall.client.get("/v1/peers", list[dict]) for _ in range(2))
+    return not any(one["peer"] == peer and one["connected"] for peers in answers for one in peers)
 
 
 def _count_members(group: Commune) -> int:
