@@ -426,6 +426,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     wait_until_cached(ben, vote)
     ben.context.set_offline(True)
     ben.goto(f"{hall.path}/me")
+    expect(ben.get_by_role("heading", name="The server cannot be reached.")).to_be_visible()
     assert find_barriers(ben) == []
     # People who have not written down their recovery words would lose them, so the page shows them first.
     ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep('words', new Uint8Array(32)))")

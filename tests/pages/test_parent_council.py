@@ -182,7 +182,7 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     expect(hal.get_by_text("These are not your 24 words.")).to_be_visible()
     hal.get_by_label("Your 24 recovery words").first.fill(seed_to_words(HAL.seed))
     hal.get_by_role("button", name="Ask the others").first.click()
-    expect(hal.get_by_role("heading", name="represent us in The Valley")).to_be_visible()
+    expect(hal.get_by_role("heading", name="Make Hal our delegate in The Valley?")).to_be_visible()
     assert find_barriers(hal) == []
     # A new substitute changes nothing for Gus.
     fay = open_parent_page(phones, FAY)
@@ -191,7 +191,8 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     assert find_barriers(fay) == []
     fay.locator("#after").fill(seed_to_words(FAY.seed))
     fay.locator("form[data-after]").get_by_role("button", name="Ask the others").click()
-    expect(fay.get_by_role("heading", name="stand in if Gus cannot represent us in The Valley")).to_be_visible()
+    expect(fay.locator("main li", has_text="Substitutes").locator("ins")).to_have_count(1)
+    expect(fay.locator("main ins")).to_have_count(1)
     row, parent = (hall.others[name].council for name in ("Mill Row", "The Valley"))
     path = f"/v1/councils/{format_operation_id(row.id)}/motions/{fay.url.rpartition('/')[2]}"
     effect = hall.node.ask("GET", path)["effect"]
@@ -203,7 +204,7 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
 
 def test_committee_page_shows_its_remit(phones: Phones) -> None:
     fay = phones.of(FAY, council="Mill Row")
-    open_tab(fay, "Us")
+    open_us_row(fay, "Roles and groups")
     assert find_barriers(fay) == []
     fay.get_by_role("link", name="Garden").click()
     expect(fay.get_by_text("What grows in the yard.")).to_be_visible()

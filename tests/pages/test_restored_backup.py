@@ -269,7 +269,7 @@ def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_
             ana.goto(url)
             go_away(ana)
             ana.get_by_role("button", name="I’m back").click()
-            expect(ana.get_by_role("heading", name="Until when are you away?")).to_be_visible()
+            expect(ana.get_by_role("group", name="Until when are you away?")).to_be_visible()
             money = f"{url}{ana.evaluate('() => document.body.dataset.path')}/money"
             ben.goto(money)
             bill = ben.locator("form[data-act=paid]")
