@@ -425,7 +425,7 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
     wait_until_cached(ben, vote)
     ben.context.set_offline(True)
-    ben.goto(f"{hall.path}/me")
+    ben.goto(f"{hall.url}/off")  # At this address, the page does not keep trying the server.
     expect(ben.get_by_role("heading", name="The server cannot be reached.")).to_be_visible()
     assert find_barriers(ben) == []
     # People who have not written down their recovery words would lose them, so the page shows them first.
