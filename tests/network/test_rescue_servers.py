@@ -86,7 +86,7 @@ async def test_new_computer_takes_over_the_name_at_a_gateway(tmp_path, new_membe
                 assert response.status in (200, 401, 403), response
                 return response.said
 
-            assert 'href="/keeper/rescue"' in await ask("GET", "/")
+            assert 'href="/keeper/rescue"' in await ask("GET", "/" if has_log else "/?existing=true")
             await ask("POST", "/keeper/rescue", {})
             assert "moot gate invite NAME --move" in await ask("GET", "/keeper/rescue")
             await ask("POST", "/keeper/gate", {"text": f"moot gate use {gateway.invite('mill', move=True)[0]}"})
@@ -169,7 +169,7 @@ async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_me
             for envelope in list(valley.service.list_envelopes(above.id))[len(parent.said) :]:
                 parent.insert(envelope)
             assert "Do you accept them?" in await pages_above.page(VALLEY[0])
-            (code,) = re.findall(r"Check code: [\w-]+", await pages_above.page(VALLEY[0], "/unheard"))
+            (code,) = re.findall(r"Check code: \w+-[\w-]+", await pages_above.page(VALLEY[0], "/unheard"))
             assert code in await pages.page(people[0], "/unheard")
             (effect,) = re.findall(r'data-effect="(\w+)"', await pages_above.page(VALLEY[0], "/unheard"))
             motion = parent.move(VALLEY[0], decode(bytes.fromhex(effect), 1000))
@@ -181,6 +181,4 @@ async def test_rescued_council_reaches_its_common_council_again(tmp_path, new_me
             assert above.head.seats[seat].digest == replacement
             while service.councils[above.id].head.digest != above.head.digest:
                 await service.changed.wait()
-            assert ("from representing us" if lacks_epoch else "nothing to repair") in await pages.page(
-                people[0], "/unheard"
-            )
+            assert ("Recall " if lacks_epoch else "nothing to repair") in await pages.page(people[0], "/unheard")
