@@ -8,7 +8,8 @@ from playwright.sync_api import expect
 
 from protocol.ids import parse_operation_id
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
-from tests.pages.test_main_pages import HOSTILE, open_tab
+from tests.pages.tabs import open_tab
+from tests.pages.test_main_pages import HOSTILE
 
 
 @pytest.mark.long

@@ -11,7 +11,8 @@ from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 from tests.pages.messages import open_more, send_message
 from tests.pages.raw_requests import send_request, sign_in_headers
-from tests.pages.test_main_pages import HOSTILE, open_tab
+from tests.pages.tabs import open_tab
+from tests.pages.test_main_pages import HOSTILE
 
 
 def build_png(width: int, height: int) -> bytes:
