@@ -169,7 +169,8 @@ def _find_obsolete_parent_reason(
 
 
 def _list_proposed_effects(council: Council) -> Iterator[object]:
-    """Yield the changes that open motions and running ballots propose."""
+    """Yield the changes that open motions and running ballots propose, and those that await endorsement."""
+    yield from (waiting.effect for waiting in council.head.pending.values())
     yield from (motion.effect for motion in council.pending().motions.values())
     yield from (read_effect(ballot.body.effect) for ballot in council.box.running.values())
 
