@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from node.api.messages.json_data import is_same_effect
 from node.api.schemas import MotionAnswer
-from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
+from node.api.schemas.mandates import MandateAnswer, MandateEndAnswer, VoiceAnswer
 from node.client.delegation import round_mandate_start
 from node.client.motions import check_unattended, plan_motion, support
 from node.client.signer import MemberSigner
@@ -143,18 +143,13 @@ def limit_to_own_mandates(
     since, until: when the new mandate begins and ends, in ms.
     """
     people = {member.person for member in signer.roll}
-    voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
-    # A candidate may have had earlier mandates or represent several councils, so use the current one that ends last.
-    active = sorted((voice for voice in voices if voice.state == "speaks"), key=lambda voice: voice.until)
-    mandate_by_person = {voice.person: voice for voice in active}
     for name, offer in candidates:
-        person = format_did_key(offer.delegate.person)
-        if person not in people:
-            until = min(until, mandate_by_person[person].until)
+        if (person := format_did_key(offer.delegate.person)) not in people:
+            until = signer.client.get(f"{signer.path}/mandate-end", MandateEndAnswer, people=person, until=until).until
             if until <= since:
                 raise Refused(
                     "mandate-term",
-                    f"{name} only represents {mandate_by_person[person].council_name} here until {format_local_time(mandate_by_person[person].until)}, which is before this mandate would start.",
+                    f"{name} is a delegate in {signer.council.name} only until {format_local_time(until)}, which is before this mandate would start.",
                 )
     return until
 

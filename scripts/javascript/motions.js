@@ -96,11 +96,11 @@ async function buildTerm(signer, { limits }, people, length = limits ? limits.te
   const since = length < 7 * DAY ? now : now - (now % DAY);
   // A member council's delegate cannot represent this council for longer than their own.
   const [roll, voices] = [await signer.get("/roll"), await signer.get("/voices")];
-  const ends = people
-    .filter((person) => roll.every((member) => member.person !== person))
-    .map((person) => voices.filter((voice) => voice.person === person && voice.state === "speaks").map(({ until }) => until));
-  if (ends.some((own) => !own.length)) throw new Refused("delegate-stranger", "One of these offers is by someone who is not a member.");
-  return { since, until: Math.min(since + length, ...ends.map((own) => Math.max(...own))) };
+  const sent = people.filter((person) => roll.every((member) => member.person !== person));
+  const isDelegate = (person) => voices.some((voice) => voice.person === person && voice.state === "speaks");
+  if (!sent.every(isDelegate)) throw new Refused("delegate-stranger", "One of these offers is by someone who is not a member.");
+  const until = since + length;
+  return { since, until: sent.length ? (await signer.get("/mandate-end", { people: sent.join(), until })).until : until };
 }
 
 export async function buildInstruction(signer, ballot, choice) {

@@ -8,8 +8,16 @@ from node.api.queries.federation.delegate_assents import list_delegate_assents
 from node.api.queries.federation.requested_instructions import list_requested_instructions
 from node.api.queries.federation.seat_status import list_seat_standings
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.mandates import DelegateAssentAnswer, MandateAnswer, StandAnswer, VoiceAnswer, WordAnswer
-from protocol.ids import parse_operation_id
+from node.api.schemas.mandates import (
+    DelegateAssentAnswer,
+    MandateAnswer,
+    MandateEndAnswer,
+    StandAnswer,
+    VoiceAnswer,
+    WordAnswer,
+)
+from node.councils.representation import limit_mandate_end
+from protocol.ids import parse_did_key, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"
 
@@ -24,6 +32,19 @@ def list_mandates(
     """
     parents = None if parent is None else [parse_operation_id(parent)]
     return mandates.list_mandates(local.service, local.get_council(council), parents)
+
+
+@get(f"{_BASE}/mandate-end", sync_to_thread=False)
+def get_mandate_end(
+    local: NodeDependency, council: FromPath[str], people: FromQuery[str], until: FromQuery[int]
+) -> MandateEndAnswer:
+    """Return until when some people can represent the council. A term cannot outlast the mandate beneath it.
+
+    people: the keys of the delegate and the substitutes, separated by commas.
+    until: the end that is wanted.
+    """
+    keys = [parse_did_key(person) for person in people.split(",")]
+    return MandateEndAnswer(until=limit_mandate_end(local.get_council(council), keys, until))
 
 
 @get(f"{_BASE}/stands", sync_to_thread=False)
@@ -60,4 +81,4 @@ def list_said(
     return list_requested_instructions(local.service, local.get_council(council), parse_operation_id(ballot), me)
 
 
-ROUTES = [list_assents_above, list_mandates, list_said, list_stands, list_voices]
+ROUTES = [get_mandate_end, list_assents_above, list_mandates, list_said, list_stands, list_voices]

@@ -11,8 +11,14 @@ from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer
 from node.cli.terminal.dry_run import skip_in_dry_run
-from node.cli.terminal.formatting import clean_text, now_ms, print_lines, print_notes
-from node.client.parent_motions import build_joining, build_mandate, fetch_mandate, list_offered_delegates
+from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, print_lines, print_notes
+from node.client.parent_motions import (
+    build_joining,
+    build_mandate,
+    fetch_mandate,
+    limit_to_own_mandates,
+    list_offered_delegates,
+)
 from node.errors import Refused
 from node.support.name_matching import find_by_name
 from protocol.council.operations.seats import Mandated
@@ -46,7 +52,14 @@ def choose_delegates(signer: Signer, mandate: MandateAnswer, who: Sequence[str],
     candidates, since = parse_candidates(signer, mandate, who), now_ms()
     end = parse_mandate_end(since, params["lasts"], params["until"])
     hint = "To see them: moot motion list. Then add --for SPAN or --until TIME."
-    return build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+    effect = build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+    for name, offer in [] if signer.caller.as_json else candidates:
+        if limit_to_own_mandates(signer, [(name, offer)], since, effect.until + 1) == effect.until:
+            note = (
+                f"This term ends on {format_deadline(effect.until)}, with {name}'s mandate in {mandate.council_name}."
+            )
+            print_notes([clean_text(f"{note} For a longer one, renew that mandate first.")])
+    return effect
 
 
 def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params: Mapping[str, Any]) -> None:

@@ -32,31 +32,35 @@ from node.cli.terminal.formatting import (
     short_id,
     start_group,
 )
-from node.cli.terminal.selection import pick_council
+from node.cli.terminal.selection import list_represented, pick_council
 from node.client import Client
 from node.errors import Refused
 from node.parsing.durations import parse_deadline
 from node.support.name_matching import find_by_name
 
 
-def find_own_council(client: Client, caller: CommandContext, query: str | None) -> str | None:
+def find_own_council(
+    client: Client, caller: CommandContext, query: str | None, parent: str | None = None
+) -> str | None:
     """Return the user's own council, for a command that concerns the parent council to which it belongs.
 
     That is `query` if it is set. Otherwise it is the only council on this node that has both the user as a member and a
     parent council. Return None if there is no such council, or several.
+
+    parent: the name or id of that parent. The user may then also be a delegate in the council below it.
     """
 
     if query is not None:
         return query
     keystore = caller.keystore()
     person = keystore.person(keystore.pick_name(caller.name)).person
-    councils = sorted(
-        {
-            mandate.council
-            for mandate in list_mandates(client, None)
-            if any(m.person == person for m in client.get(f"/v1/councils/{mandate.council}/roll", list[MemberAnswer]))
-        }
-    )
+    mandates = list_mandates(client, None)
+    named = find_by_name(mandates, parent, lambda one: [one.parent_name], lambda one: [one.parent]) if parent else []
+    councils = [
+        council
+        for council in {mandate.council for mandate in named or mandates}
+        if any(one.person == person for one in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer]))
+    ] or [council for council in {one.council for one in named} if list_represented(client, council, {person})]
     return councils[0] if len(councils) == 1 else None
 
 
