@@ -18,7 +18,7 @@ from node.hooks import AnswerForm
 from node.web.components.ballots import answer_forms
 from node.web.components.federation.question_card import build_question_card
 from node.web.components.pending_items import describe_pending, get_answer_path, get_due_time, get_item_key
-from node.web.delegate_roles import is_group_visit
+from node.web.delegate_roles import find_represented_council, is_group_visit
 from node.web.effect_views import EffectView, view_briefly, view_decision
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -149,7 +149,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
                 "%(name)s’s change is the same, but another was decided first.", name=item.who.name
             )
     if item_visit is not visit:
-        own_name = " ".join(visit.council.charter.name.split())
+        own_name = " ".join((find_represented_council(item_visit) or visit).council.charter.name.split())
         prefix = (
             reader.language.gettext("In %(name)s.", name=item.council_name)
             if is_group_visit(visit, item_visit)

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from node.api.queries.discussion.discussion_news import list_written
 from node.api.queries.discussion.discussions import find_discussion
-from node.web.delegate_roles import find_represented_council
+from node.web.delegate_roles import find_home_visit
 from node.web.notifications.alert_state import AlertSettings
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import find_mail_alert
@@ -25,7 +25,7 @@ class AlertChoices(NamedTuple):
     visit: Visit
 
     def _find_mailbox(self) -> tuple[bytes, Mailbox] | None:
-        own = find_represented_council(self.visit) or self.visit
+        own = find_home_visit(self.visit)
         box = own.hall.mailboxes.find_mailbox(own.me)
         if box is None or not box.address or box.digits or own.hall.mail_server is None:
             return None

@@ -7,7 +7,7 @@ from node import hooks
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.pending.inbox import list_votes_to_cast
 from node.api.queries.ballots.ballots import find_ballot_title
-from node.api.queries.federation.mandates import list_delegate_seats
+from node.api.queries.federation.mandates import list_all_seats
 from node.api.queries.motions.assignments import get_assignment, list_assigned_decisions
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
@@ -43,7 +43,7 @@ def list_calendar_events(
     These are votes that she has not cast, meetings, her assignments and shifts, and decisions to look at again. What
     she has completed is left out.
     """
-    memberships = [(council, me), *list_delegate_seats(service, council, me)]
+    memberships = [(council, me), *list_all_seats(service, council, me)]
     for item in [
         item for voting_council, voter in memberships for item in list_votes_to_cast(service, voting_council, voter)
     ]:

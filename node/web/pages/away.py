@@ -11,7 +11,7 @@ from litestar import Response, get
 from node import hooks
 from node.api.messages.members.consequences import list_absence_consequences
 from node.api.messages.reader_context import capitalize
-from node.api.queries.federation.mandates import list_delegate_seats
+from node.api.queries.federation.mandates import list_all_seats
 from node.api.queries.motions.redundant_actions import list_absent_members
 from node.councils.scheduled_returns import find_return_time
 from node.parsing.dates import day_start, today
@@ -52,7 +52,7 @@ def show_absence_form(visit: VisitDependency) -> Response[str]:
         today(reader.now, reader.language.zone),
         find_return_time(visit.service, visit.council, visit.me),
     )
-    represented = [parent for parent, _ in list_delegate_seats(visit.service, visit.council, visit.me)]
+    represented = [parent for parent, _ in list_all_seats(visit.service, visit.council, visit.me)]
     is_absent = visit.me in list_absent_members(visit.council)
     groups = [
         group for group in list_group_visits(visit) if (group.me in list_absent_members(group.council)) is is_absent

@@ -15,26 +15,26 @@ from node.api.queries.federation.federation_questions import (
     find_delegate_assent,
     list_federation_questions,
 )
+from node.api.queries.federation.lost_delegate_keys import is_delegate_key_lost
 from node.api.queries.federation.mandate_renewal import (
+    Term,
+    describe_dependent_mandates,
     find_mandate_ballot,
     find_reappointment,
     get_voting_time,
     plan_renewal,
+    plan_term,
+    select_substitutes,
 )
-from node.api.queries.federation.mandates import (
-    MANDATE_WARNING_MS,
-    is_delegate_key_lost,
-    list_delegates,
-    list_retired_keys,
-)
+from node.api.queries.federation.mandates import MANDATE_WARNING_MS, list_delegates, list_retired_keys
 from node.api.queries.federation.seat_votes import build_seat_vote
 from node.api.queries.federation.seats import find_seat
 from node.api.queries.motions.motion_drafts import build_motion_plan
 from node.api.schemas import AgreeingAnswer
 from node.api.schemas.ballot_drafts import BallotAsked
 from node.api.schemas.mandates import MandateAnswer
+from node.councils.representation import limit_mandate_end
 from node.errors import Refused
-from node.parsing.durations import DEFAULT_TERM_SECONDS
 from node.web.components.federation.parent_council import (
     describe_missing_vote,
     find_sitting_delegate,
@@ -93,7 +93,13 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     shown, name = questions[end - _PAGE_LENGTH : end], delegate.name if delegate else ""
     reappointment = find_reappointment(visit.service, visit.council, id)
     retired = {format_did_key(key) for key in list_retired_keys(visit.service, visit.council, id)}
-    substitutes = [one for one in consents[1:] if format_did_key(one.device) not in retired]
+    substitutes = [
+        one
+        for one in consents[1:]
+        if format_did_key(one.device) not in retired and format_did_key(one.person) not in mandate.resting
+    ]
+    now, current = visit.service.clock(), Term(mandate.since or 0, mandate.until or 0)
+    substitutes = select_substitutes(visit.council, visit.person, substitutes, now)
     return render_page(
         visit,
         "our_delegate.html",
@@ -102,7 +108,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         delegate=delegate,
         person=me,
         mine=delegate is not None and delegate.person == me,
-        lost=mandate.state == "running" and is_delegate_key_lost(visit.council, id),
+        lost=mandate.state == "running" and is_delegate_key_lost(visit.service, visit.council, id),
         soon=mandate.until is not None and mandate.until - MANDATE_WARNING_MS <= visit.service.clock(),
         enters=council is not None and visit.hall.find_membership(council, visit.device) is not None,
         standing=describe_missing_vote(visit, id, council, mandate.parent_name),
@@ -110,12 +116,15 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         older=end if len(questions) > end else None,
         waiting=list_waiting_proposals(visit, parent),
         needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),
-        term=mandate.limits["term"] if mandate.limits else DEFAULT_TERM_SECONDS,
+        term=plan_term(visit.council, [visit.person, *(one.person for one in substitutes)], now),
+        current_term=current,
+        ends_below=limit_mandate_end(visit.council, [visit.person], current.until + 1) == current.until,
+        higher_mandates=describe_dependent_mandates(visit.service, visit.council, id, visit.names.language),
         rests=me in mandate.resting,
-        others=encode_delegates([one for one in substitutes if format_did_key(one.person) not in mandate.resting]),
+        others=encode_delegates(substitutes),
         beside=encode_delegates(consents) if _can_step_in(visit, council, mandate) else None,
         retired=retired,
-        renewal=renewal,
+        renewal=Term(renewal.since, renewal.until) if renewal else None,
         reappointment=None if reappointment is None else format_operation_id(reappointment),
         renewed=encode_delegates(renewal.delegates) if renewal else None,
         renewal_ballot=_offer_ballot(visit, renewal) if renewal else None,
@@ -157,14 +166,13 @@ def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -
 
     parent: the parent council, None if its log is not on this node.
     """
-    member = visit.council.head.members[visit.me]
     return (
         mandate.state == "running"
         and not mandate.void
         and mandate.limits is None
         and 0 < len(mandate.delegates) < MAX_DELEGATES
-        and member.seat is None
-        and all(delegate.person != format_did_key(member.person) for delegate in mandate.delegates)
+        and limit_mandate_end(visit.council, [visit.person], mandate.until or 0) == mandate.until
+        and all(delegate.person != format_did_key(visit.person) for delegate in mandate.delegates)
         and parent is not None
         and find_seat(parent, visit.council.id) is not None
     )

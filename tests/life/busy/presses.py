@@ -178,8 +178,8 @@ async def fill_mandates(phones: Phones, valley: BusyFederation, turnout: Turnout
             assert delegate is None or _offers_vote(page, "recall"), "a vote can renew a mandate, but not end it"
             await _put_to_vote(phones, commune, people, f"/renewal/{valley.id}")
             renewals.append((commune, before))
-        elif forms := [form for form in list_forms(page, "candidate") if "data-term" in form.attributes]:
-            device, until = len(commune.world.said), phones.now + 1000 * int(forms[0].attributes["data-term"])
+        elif forms := [form for form in list_forms(page, "candidate") if "data-after" not in form.attributes]:
+            device, until = len(commune.world.said), int(forms[0].attributes["data-until"])
             sign_motion(
                 commune,
                 people,

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from node.api.queries.federation.federation_start import can_start
 from node.api.queries.federation.seats import is_common_council
+from node.councils.representation import find_acting_person
 from node.web.visits import Visit
 from protocol.light_client.mandate import Delegate
 
@@ -30,9 +31,8 @@ def find_unused_seat(visit: Visit) -> str | None:
     """
     head = visit.council.head
     if head.members[visit.me].seat is None:
-        for link in head.seats.values():
-            mandate = link.mandates.get(visit.council.id)
-            if mandate and mandate.delegates[0][0] == visit.person and visit.service.clock() <= mandate.until:
+        for seat, link in head.seats.items():
+            if find_acting_person(visit.council, seat, visit.service.clock()) == visit.person:
                 return visit.names.council(link.council)
     return None
 

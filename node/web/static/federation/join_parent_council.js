@@ -1,6 +1,6 @@
 // Decide together with others in a parent council. form_actions.js passes these functions on to the pages.
 import { consent, mandate } from "./parent_council.js";
-import { keep } from "../base/browser_storage.js";
+import { keep, kept } from "../base/browser_storage.js";
 import { operationText, parseOperation } from "../base/ids.js";
 import { loadOwnKey, signFounding } from "../deciding/further_council.js";
 import { leaving } from "../keys/proofs.js";
@@ -38,11 +38,12 @@ export const invited = async (_, __, formData) => ({ go: `${location.pathname}?$
 // signed now too, so that she types her words only once. After a failure, the next press continues with the same council.
 let pending = null;
 export async function foundAbove(context, { me, old = "", ...terms }, formData) {
-  const { path, device } = context;
+  const { path } = context;
   if (!pending) {
     const personKey = await loadOwnKey(terms.person, formData);
     const draft = await call(`${path}/above/draft`, { name: formData.get("name"), purpose: formData.get("purpose") ?? "", old, days: Number(formData.get("days") ?? 7) });
-    pending = await signFounding(personKey, device, draft, me);
+    // A delegate founds in person, with the phone's own key, to which her session belongs.
+    pending = await signFounding(personKey, await kept("device"), draft, me);
     await keep(`leave ${operationText(pending.id)}`, await leaving(personKey, pending.id, pending.id));
   }
   const parent = operationText(pending.id);
