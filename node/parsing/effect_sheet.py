@@ -41,6 +41,11 @@ def format_sheet(sheet: EffectSheet) -> str:
     return _PREFIX + urlsafe_b64encode(encode(sheet.data())).decode()
 
 
+def has_sheet(text: str) -> bool:
+    """Return whether the last line of a text claims to be a sheet."""
+    return text.rstrip().rpartition("\n")[2].startswith(_PREFIX)
+
+
 def read_sheet(text: str, subject: bytes | None) -> EffectSheet | None:
     """Return the sheet at the end of a text. None if there is none, or if its effect does not have the digest `subject`."""
     line = text.rstrip().rpartition("\n")[2]

@@ -1,6 +1,8 @@
-"""Compare a relay, the ballot that passes on a parent council's question, with that question in the parent's log."""
+"""Compare a relay, the ballot that passes on a parent council's question, with that question in the logs above."""
 
 from node.councils.council_service import CouncilService
+from node.councils.relayed_words import RelayedWords, is_relay, list_relayed_ballots, read_copy, read_relayed_words
+from node.councils.visitor_view import VisitorView
 from node.parsing.effect_sheet import read_sheet
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
@@ -9,48 +11,51 @@ from protocol.council.voting.ballot import Ballot
 
 
 def check_relay(service: CouncilService, relay: Ballot) -> bool | None:
-    """Return whether a relay has the subject and the text of the ballot that it answers, and ends before it.
+    """Return whether a relay has the subject of the ballot that it answers, ends before it, and has the right words.
 
-    None while that ballot or a text is missing. True if this node does not receive the parent's log, since the council
-    could otherwise never answer.
+    Those are the words in the highest log that has them. None while that ballot or a text is missing. True if this node
+    does not receive the parent's log, since the council could otherwise never answer.
     """
-    effect = read_effect(relay.body.effect)
+    effect, subject = read_effect(relay.body.effect), relay.body.endorses
     assert isinstance(effect, Instruct)
-    parent = service.councils.get(effect.parent)
-    if parent is None:
-        return True
-    original, subject = parent.box.ballots.get(effect.ballot), relay.body.endorses
-    if original is None:
-        return None if parent.entitled(service.node) else True
-    if subject != original.body.endorses or relay.body.deadline >= original.current.deadline:
+    view = VisitorView(service)  # The logs from which this teller would copy the words itself.
+    chain = list_relayed_ballots(view.councils, relay)
+    if len(chain) == 1:
+        parent = service.councils.get(effect.parent)
+        return None if parent is not None and parent.entitled(service.node) else True
+    if any(one.body.endorses != subject for one in chain) or relay.body.deadline >= chain[1].current.deadline:
         return False
-    if subject is None or subject not in parent.talk.proposal_of:
-        # A question from further up has no wording in this log, and earlier releases attach none for a charter.
-        needs_sheet = original.body.effect is None and original.charter.behaviour.delegates_only_propose
-        return _check_sheet(service, relay, original) if needs_sheet else True
-    if relay.body.text is None:
-        return relay.opener is None  # A teller also asks if the text has not reached it yet.
-    version = parent.talk.proposals[parent.talk.proposal_of[subject]].versions[subject]
-    text = service.find_attachment(parent.id, subject, version.body.text)
-    copy = service.find_attachment(relay.council, relay.id, relay.body.text)
-    if text is None or copy is None:
+    top, words, copy = chain[-1], read_relayed_words(view, chain[1]), read_copy(service, relay)
+    if copy.is_arriving:
         return None
-    # The opener may put her reason for asking before the text.
-    return _normalize(copy.data).endswith(_normalize(text.data))
-
-
-def _check_sheet(service: CouncilService, relay: Ballot, original: Ballot) -> bool | None:
-    """Return whether a relay carries the effect that it asks about, and any charter that this would replace."""
+    if not is_relay(top) and subject not in service.councils[top.council].talk.proposal_of:
+        return _check_sheet(relay, copy, top, words)
     if relay.body.text is None:
+        # A teller also asks if the text has not reached it. One that has the text declines, and then asks itself.
+        return relay.opener is None and words.text is None
+    has_reason = any(is_relay(one) and one.opener is not None for one in chain)
+    return None if words.is_arriving else _has_same_words(copy, words, subject, has_reason=has_reason)
+
+
+def _check_sheet(relay: Ballot, copy: RelayedWords, original: Ballot, words: RelayedWords) -> bool:
+    """Return whether a relay carries the effect that it asks about, its origin, and any charter that it replaces."""
+    sheet = read_sheet(copy.text or "", relay.body.endorses)
+    if sheet is None:  # Earlier releases attach none for a charter.
+        is_plain = relay.body.text is None or relay.opener is not None
+        return is_plain and not original.charter.behaviour.delegates_only_propose
+    is_charter = isinstance(sheet.effect, CharterChange)
+    return copy.origin == words.origin and (not is_charter or sheet.before == original.charter.data())
+
+
+def _has_same_words(copy: RelayedWords, words: RelayedWords, subject: bytes | None, *, has_reason: bool) -> bool:
+    """Return whether a copy repeats `words`.
+
+    has_reason: whether a member opened a relay on the way. She words its title, and may put a reason before the text.
+    """
+    if copy.text is None or words.text is None:
         return False
-    copy = service.find_attachment(relay.council, relay.id, relay.body.text)
-    if copy is None:
-        return None
-    sheet = read_sheet(copy.data.decode(errors="replace"), relay.body.endorses)
-    return sheet is not None and (
-        not isinstance(sheet.effect, CharterChange) or sheet.before == original.charter.data()
-    )
-
-
-def _normalize(text: bytes) -> str:
-    return " ".join(text.decode(errors="replace").split())
+    if (sheet := read_sheet(words.text, subject)) is not None:
+        return read_sheet(copy.text, subject) == sheet  # Readers word an effect themselves.
+    if has_reason:
+        return " ".join(copy.text.split()).endswith(" ".join(words.text.split()))
+    return (copy.origin, copy.text) == (words.origin, words.text) and words.title in (None, copy.title)
