@@ -5,7 +5,7 @@ group's server the moment it comes back online. If it is only reached through a 
 """
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Final
 
 import trio
@@ -13,6 +13,7 @@ import trio
 from node.councils.council_service import CouncilService
 from node.p2p.dial_schedule import FIRST_DELAY, PeerRoute, compute_next_delay, compute_optional_delay
 from node.p2p.neighbours import PeerPlan, PeerStates
+from node.p2p.peer_contacts import PeerContacts
 from node.p2p.peer_dialler import PeerDialler
 from node.p2p.peer_routes import MAX_PEERS, PeerRoutes
 from node.p2p.peer_visits import PeerVisits
@@ -59,13 +60,15 @@ class ConnectionKeeper:
         self.relays: Final = RelaySearch(
             relay, self._list_missing, lambda peer: self._routes.get_or_add(peer).dial_now(resets_delay=False), jitter
         )
+        self.contacts: Final = PeerContacts(host, service, routes, resting)
+        self.is_started = False
         self.visits: PeerVisits
         self._dialler: PeerDialler
         self._nursery: IsolatedNursery
 
     def start(self, nursery: IsolatedNursery, dialler: PeerDialler) -> None:
         """Start the background tasks. Call this before any method other than `compute_plan`."""
-        self._nursery, self._dialler = nursery, dialler
+        self._nursery, self._dialler, self.is_started = nursery, dialler, True
         self.visits = PeerVisits(
             self._host, self._service, dialler, self.relays, lambda: self.plan, self._routes.get_or_add, nursery
         )
@@ -121,6 +124,16 @@ class ConnectionKeeper:
             route.dial_now(resets_delay=False)
         return route.last_error is None
 
+    def check(self, peers: Iterable[bytes], seconds: float) -> None:
+        """Dial those of the peers once in the background that `PeerContacts.begin_checks` selects."""
+        for peer in self.contacts.begin_checks(peers, seconds):
+            self._nursery.start_isolated(self._check, peer)
+
+    async def _check(self, peer: bytes) -> None:
+        route = self._routes.get_or_add(peer)
+        await self._dial(peer, route)
+        route.dial_now(resets_delay=False)  # After a failure, its task has to go on trying.
+
     def dial_all_now(self) -> None:
         """Forget all failures and try again at once, because this computer may be on another network, or back online."""
         for route in self._routes.values():
@@ -135,6 +148,7 @@ class ConnectionKeeper:
         self._routes.get_or_add(peer).dial_now()
         self._note_change(peer)
         self._nursery.start_isolated(self.relays.search_at, peer)
+        self.contacts.note_outcome(peer, has_answered=True)
 
     def handle_disconnected(self, peer: bytes) -> None:
         """Handle the end of the last connection to a peer."""
@@ -203,6 +217,7 @@ class ConnectionKeeper:
 
     async def _dial(self, peer: bytes, route: PeerRoute) -> None:
         if await self._dialler.dial(peer, route):
+            self.contacts.note_outcome(peer, has_answered=True)
             return
         if peer in self._host.list_connected_peers():
             if not self._is_worth_relaying(peer) and self._host.find_relay(peer) is not None:
@@ -212,3 +227,4 @@ class ConnectionKeeper:
                 await self.relays.connect(peer)
         if peer not in self._host.list_connected_peers():
             self._resting.note_end(peer)
+        self.contacts.note_outcome(peer, has_answered=peer in self._host.list_connected_peers())

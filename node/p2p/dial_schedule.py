@@ -47,6 +47,8 @@ class PeerRoute:
     """Council for which the peer was visited -> an event that is set after a complete sync."""
     record_reset_at: float = -math.inf
     """When an address record last reset the delays between attempts, by trio's clock."""
+    tried_at: float = -math.inf
+    """When it last connected, or an attempt failed, by trio's clock."""
     dialling: bool = False
     has_failed: bool = False
     """Whether the last attempt brought no direct connection, so that another neighbour is needed in its place."""

@@ -18,7 +18,7 @@ from node.p2p.resting_peers import RestingPeers
 from node.storage.metadata import PendingJoin
 from node.storage.store import Store
 from node.support.isolated_tasks import FaultCounter
-from node.support.peer_addresses import parse_address
+from node.support.peer_addresses import name_hosts, parse_address
 from node.transport import Host
 from node.transport.errors import HostError
 from protocol.errors import Malformed
@@ -163,6 +163,8 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         except (HostError, Malformed) as error:
             log.debug("%s did not say where it is reached: %s", format_node_key(peer), error)
             return
+        if hosts := name_hosts(self._announced[peer][1], rests=True):
+            self._resting.note_host(peer, min(hosts))
         if len(self._announced) > MAX_PEERS:
             self._announced.popitem(last=False)
         if self.is_known(peer):

@@ -88,6 +88,21 @@ def is_public_address(text: str) -> bool:
     return "." in name and not name.endswith(_LOCAL_DOMAINS) and not name.rpartition(".")[2].isdigit()
 
 
+def name_hosts(addresses: Iterable[str], *, rests: bool = False) -> set[str]:
+    """Return the public names and IP addresses of the computer behind a node's multiaddrs.
+
+    Private addresses repeat in every household, so they name none.
+
+    rests: whether the node is a hosted council. Each of those has a subdomain of its server's name. A name that a gateway
+        lends looks the same, but leads to a separate computer.
+    """
+    hosts = set()
+    for address in map(parse_address, filter(is_public_address, addresses)):
+        name = address.host.lower().removesuffix(".")
+        hosts.add(name.partition(".")[2] if rests and address.kind in _DNS_KINDS and name.count(".") > 1 else name)
+    return hosts
+
+
 def is_local_only(addresses: Iterable[str]) -> bool:
     """Return whether none of these multiaddrs can be expected to work from another network.
 

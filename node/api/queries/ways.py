@@ -5,6 +5,7 @@ from typing import Final, Literal
 
 from node.api.context import NodeContext
 from node.api.messages.people import PeopleNames
+from node.api.queries.tellers.teller_silence import check_tellers, list_reachable_nodes, wait_for_tellers
 from node.api.schemas.ways import SinglePointLine, WayLine, WaysAnswer, WaysAsked
 from node.p2p.single_points import Layout, find_single_points
 from node.p2p.ways_in import Survey
@@ -24,9 +25,11 @@ async def survey_ways(local: NodeContext, council: Council, names: PeopleNames, 
     labels = {home: _name_home(council, names, home, node) for node, home in homes.items()}
     is_alone = homes.keys() == {own} and not asked.newcomer
     nodes = sorted(homes, key=lambda node: (node not in tellers, node))
+    check_tellers(local, council)
     survey = Survey() if is_alone or local.survey_ways is None else await local.survey_ways(nodes)
     ways = [way for way in survey.ways if way.node in homes]
-    absent = tellers - {own, *(local.network.list_connected_peers() - survey.silent), *(way.node for way in ways)}
+    await wait_for_tellers(local, council)
+    absent = tellers - {own, *(list_reachable_nodes(local) - survey.silent), *(way.node for way in ways)}
     newcomers = {_NEWCOMER: _NEWCOMER} if asked.newcomer and ways else {}
     layout = Layout(homes | newcomers, tellers, quorum, ways, survey.nearby, survey.declining).without(absent)
 

@@ -148,7 +148,7 @@ def _list_warnings(local: NodeContext) -> list[str]:
 def peers(local: NodeDependency) -> list[PeerAnswer]:
     """List all nodes that this one knows, connected ones first."""
     blocked = {block.peer: block for block in local.network.list_blocked_peers()}
-    names = build_peer_names(local.service)
+    names, untried = build_peer_names(local.service), local.network.list_untried_peers()
     return [
         PeerAnswer(
             peer=format_node_key(known.peer),
@@ -163,6 +163,7 @@ def peers(local: NodeDependency) -> list[PeerAnswer]:
             relay=None if known.relay is None else format_node_key(known.relay),
             needed=known.needed,
             name=names.get(known.peer),
+            untried=known.peer in untried,
         )
         for known in local.network.list_known_peers()
     ]

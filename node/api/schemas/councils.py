@@ -39,6 +39,13 @@ class TellerAnswer(Answer, frozen=True):
     """True if the teller's node does not have the council's log, so that nothing takes effect through it."""
     advice: str | None = None
     """If `silent` is set: when the teller may go on, and the command for that."""
+    untried: bool = False
+    """True if it is not connected, but no attempt has failed: it is hosted and rests, or this node has just started."""
+
+    @property
+    def is_reachable(self) -> bool:
+        """Whether it is here, connected or untried."""
+        return self.here or self.connected or self.untried
 
 
 class CharterAnswer(Answer, frozen=True):

@@ -34,6 +34,8 @@ class PeerAnswer(Answer, frozen=True):
     """False if the node is not connected and need not be: in a large council, others pass its operations on."""
     name: str | None = None
     """A name for the computer, such as `Ana's computer`; null if no council here lists it."""
+    untried: bool = False
+    """True if it is not connected, but no attempt has failed: it is hosted and rests, or this node has just started."""
 
 
 class ListedNode(Answer, frozen=True):

@@ -47,7 +47,7 @@ def describe_offline_tellers(client: Client, path: str) -> str:
     """
     council = client.get(path, CouncilAnswer, digest="false")
     silent = [teller.silent for teller in council.tellers if teller.here and teller.silent]
-    reached = sum(teller.here or teller.connected for teller in council.tellers)
+    reached = sum(teller.is_reachable for teller in council.tellers)
     if silent and reached - len(silent) < council.quorum <= reached:
         return clean_text(f"This computer does the counting, but {silent[0]}. To see what to do: moot doctor")
     return clean_text(describe_unreachable_tellers(council) or "")

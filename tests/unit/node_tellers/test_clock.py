@@ -194,7 +194,9 @@ def test_pages_say_whom_a_vote_waits_for(computer: Computer) -> None:
     teller = Teller(service, computer.store, world.teller.seed, clock=computer.clock())
     others = [Person("Ben").node, Person("Cleo").node]
     local: Any = SimpleNamespace(
-        service=service, teller=teller, network=SimpleNamespace(list_connected_peers=lambda: {*others})
+        service=service,
+        teller=teller,
+        network=SimpleNamespace(list_connected_peers=lambda: {*others}, list_untried_peers=set),
     )
     three = [format_node_key(node) for node in (world.teller.node, *others)]
     assert get_counting_status(local, world.council) == (False, False)

@@ -39,7 +39,7 @@ def describe_teller(teller: TellerAnswer, *, only: bool) -> str:
     only: whether it is the council's only teller, so that decisions have to wait while it is offline.
     """
     subject = "This computer" if teller.here else f"{teller.computer[:1].upper()}{teller.computer[1:]}"
-    if teller.connected or teller.here:
+    if teller.is_reachable:
         return f"{subject} counts for the council."
     note = " Decisions take effect once it is back." if only else ""
     return f"{subject} counts for the council, but cannot be reached at the moment.{note}"
@@ -132,7 +132,7 @@ def describe_unreachable_tellers(council: CouncilAnswer) -> str | None:
 
     None if enough tellers can be reached.
     """
-    offline = [teller for teller in council.tellers if not (teller.connected or teller.here)]
+    offline = [teller for teller in council.tellers if not teller.is_reachable]
     if len(council.tellers) - len(offline) >= council.quorum:
         return None
     names = list(dict.fromkeys(map(format_administrator, offline)))

@@ -7,7 +7,7 @@ import click
 from node.api.messages import status
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.log import ProgressAnswer
-from node.api.schemas.nodes import NodeAnswer
+from node.api.schemas.nodes import PeerAnswer
 from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots.ballots import describe_pledge_needs, pick_ballot, quoted_title
 from node.cli.actions.discussion.signed_texts import show_voted_texts
@@ -223,8 +223,10 @@ def _is_split(signer: Signer) -> bool:
 
 
 def _is_offline(client: Client, ballot: BallotAnswer) -> bool:
-    """Return whether a vote cannot be delivered for now, because this node is not a teller and has no connections."""
-    return not any(teller.here for teller in ballot.tellers) and not client.get("/v1/node", NodeAnswer).connected
+    """Return whether a vote cannot be delivered for now, because this node is not a teller and reaches no other."""
+    if any(teller.here for teller in ballot.tellers):
+        return False
+    return not any(peer.connected or peer.untried for peer in client.get("/v1/peers", list[PeerAnswer]))
 
 
 def _wait_for_vote_state(

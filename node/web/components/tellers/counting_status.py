@@ -7,6 +7,7 @@ from collections.abc import Collection
 from typing import NamedTuple
 
 from node.api.context import NodeContext
+from node.api.queries.tellers.teller_silence import list_reachable_nodes
 from protocol.council.council import Council
 from protocol.ids import format_node_key
 
@@ -38,13 +39,8 @@ def get_counting_status(
         peers = [format_node_key(teller.node) for teller in council.head.tellers]
         needed = council.head.charter.profile().q
     own_node = format_node_key(local.service.node)
-    reachable = {
-        own_node,
-        *map(
-            format_node_key,
-            local.network.list_connected_peers() - local.service.peer_branches.list_refusing_peers(council.id),
-        ),
-    }
+    nodes = list_reachable_nodes(local) - local.service.peer_branches.list_refusing_peers(council.id)
+    reachable = set(map(format_node_key, nodes))
     reachable_count = sum(peer in reachable for peer in peers)
     return CountingStatus(
         reachable_count < needed,
