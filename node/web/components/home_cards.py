@@ -16,6 +16,7 @@ from node.api.schemas.pending import TurnAnswer
 from node.errors import Refused
 from node.hooks import AnswerForm
 from node.web.components.ballots import answer_forms
+from node.web.components.federation.joining_cards import list_joining_pairs
 from node.web.components.federation.question_card import build_question_card
 from node.web.components.pending_items import describe_pending, get_answer_path, get_due_time, get_item_key
 from node.web.delegate_roles import find_represented_council, is_group_visit
@@ -103,7 +104,25 @@ def build_cards(visit: Visit, pending: Sequence[tuple[Visit, TurnAnswer]]) -> li
             card = _build_card(visit, item_visit, item, has_form=index < _MAX_FORMS)
             entries.append((get_due_time(item), item.time, item.id, card))
     entries += _list_answered(visit, {item.id for _, item in pending})
-    return [card for *_, card in sorted(entries, key=lambda entry: entry[:3])]
+    return _merge_joining(visit, [card for *_, card in sorted(entries, key=lambda entry: entry[:3])])
+
+
+def _merge_joining(visit: Visit, cards: list[HomeCard]) -> list[HomeCard]:
+    """Move the question about a federation's delegate onto the card that asks whether it joins at all."""
+    forms = {card.item: card.form for card in cards if card.form is not None and not card.answered}
+    for join, mandate in list_joining_pairs(visit, forms):
+        first, second = forms[join], forms[mandate]
+        # The card states one deadline, which must hold for both.
+        earlier = min(first, second, key=lambda form: form.until or 0)
+        form = first._replace(what={**first.what, "companion": second.what})
+        cards = [
+            card._replace(form=form, until=earlier.until, words=earlier.what["headline"])
+            if card.form is first
+            else card
+            for card in cards
+            if card.form is not second
+        ]
+    return cards
 
 
 def build_own_cards(visit: Visit) -> list[HomeCard]:

@@ -11,7 +11,7 @@ import pytest
 from node.api.queries.federation.mandate_renewal import plan_renewal
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
-from protocol.ids import format_did_key, format_operation_id
+from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, revoke
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
@@ -207,3 +207,28 @@ async def test_lost_phone_is_reported_in_each_tier_until_its_key_is_replaced(tmp
             await deliver(pages, tiers)
             expected.remove(parent.world.council.charter.name)
         assert await list_reported() == set()
+
+
+@pytest.mark.parametrize("is_same_parent", [True, False])
+async def test_one_card_asks_about_joining_and_the_delegate_there(tmp_path, is_same_parent):
+    home, district, region = tiers = build_tower(3)
+    coast, she = found_federation(name="Coast"), home.people[0]
+    parent, end = coast if is_same_parent else region, set_clocks(tiers) + 7 * DAY
+    effects = (
+        {"kind": "join", "parent": coast.id},
+        build_mandate(district.world, parent.world, she, device=9, until=end + DAY),
+    )
+    join, mandate = ballots = [district.ask(district.decide(one)["subject"], deadline=end) for one in effects]
+
+    async def list_asked():
+        forms = list_forms(await pages.page(home.people[1]), "tell")
+        return {tuple(parse_operation_id(form[key]) for key in ("ballot", "also") if key in form) for form in forms}
+
+    async with open_hall(tmp_path, tiers) as pages:
+        assert await list_asked() == ({tuple(ballots)} if is_same_parent else {(join,), (mandate,)})
+        assert "data-also" not in await pages.page(home.people[1], f"/question/{format_operation_id(join)}")
+        home.world.move(
+            home.people[1], {"kind": "instruct", "parent": district.id, "ballot": join, "split": [[1, 1, "yes"]]}
+        )
+        await pages.hears()
+        assert await list_asked() == {(mandate,)}
