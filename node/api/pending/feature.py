@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 from node.api.messages.people import PeopleNames
 from node.api.schemas.pending import Section
 from node.api.schemas.people import PersonAnswer
-from node.councils.visitor_view import CouncilSource
+from node.councils.visitor_view import CouncilSource, VisitorView
 from node.parsing.dates import next_day_start, today
 from protocol.council.council import Council
 from protocol.ids import Membership
@@ -36,6 +36,8 @@ class CouncilSnapshot:
     def __init__(
         self, service: CouncilSource, council: Council, zone: tzinfo | None = None, me: Membership | None = None
     ) -> None:
+        if isinstance(service, VisitorView):
+            service = service.with_home(council.id)  # Items are cached for all members, whoever asked first.
         self.service, self.council, self.zone, self.me = service, council, zone, me
         self.now = service.clock()
         self._lag = self.now - service.earliest_clock()

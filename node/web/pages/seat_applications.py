@@ -3,6 +3,7 @@
 The page has the invitation for them, the councils that want to join, and a form for uploading an application.
 """
 
+from functools import partial
 from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
@@ -10,6 +11,7 @@ import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, RawBody
 
+from node.api.messages.federation.majorities import describe_newcomer
 from node.api.messages.reach import has_failed_check
 from node.api.queries.federation.federation_start import can_start, map_applicant_codes
 from node.api.queries.federation.seats import list_applications, list_missing_rules
@@ -88,6 +90,8 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
         "start_federation.html" if is_founding else "seat_applications.html",
         "us",
         letter=invitation,
+        has_texts=any(map(head.in_force, head.adopted)),
+        describe_newcomer=partial(describe_newcomer, visit.council, visit.names),
         indoors=is_local_only(text for key, addresses in way.nodes if key != failed for text in addresses),
         ours=_list_own_councils(visit, invitation),
         done=can_leave_to_communes(visit),

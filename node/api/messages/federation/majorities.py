@@ -63,6 +63,40 @@ def count_majorities(charter: Charter, communes: Sequence[Commune], language: La
     return Majorities(needed, len(communes), people_needed, people, blockers)
 
 
+def describe_newcomer(council: Council, names: PeopleNames, name: str, people: int | None) -> list[str]:
+    """Say what share of a federation's people an applicant would have, and whether it could block decisions alone.
+
+    Empty if its size is unknown, or if no communes are asked about decisions.
+    """
+    language, communes = names.language, [*list_voting_communes(council, names), _Seat(name, people)]
+    if not people or len(communes) < 2 or (after := count_majorities(council.charter, communes, language)) is None:
+        return []
+    share = language.gettext(
+        "%(name)s would have %(number)s of the %(people)s people.",
+        name=name,
+        number=language.number(people),
+        people=language.number(after.people),
+    )
+    has_veto = after.needed >= after.communes or people > after.people - after.people_needed
+    return [share, language.gettext("%(name)s could block a decision alone.", name=name)] if has_veto else [share]
+
+
+def count_applicant_people(council: Council, application: bytes) -> int | None:
+    """Return the number of people that an application for a seat states, or None."""
+    carried = council.fold.seats.carried.get(application)
+    rolls = [] if carried is None else [carried.shown.get(link.digest) for link in reversed(carried.links)]
+    return next((roll.people for roll in rolls if roll is not None), None)
+
+
+def describe_applicant_share(council: Council, names: PeopleNames, application: bytes) -> list[str]:
+    """Return `describe_newcomer` for an application. Empty once it was granted, and for the reviewer, which has no vote."""
+    carried, check = council.fold.seats.carried.get(application), council.charter.check
+    if carried is None or application in council.branch.people or (check and check.id == carried.links[0].council):
+        return []
+    name = names.council(carried.links[0].council)
+    return describe_newcomer(council, names, name, count_applicant_people(council, application))
+
+
 def describe_blockers(communes: Sequence[Commune], needed: int, people_needed: int, language: Language) -> str:
     """Say without which single commune all others would miss one of the majorities. Empty if there is none."""
     if len(communes) < 2:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.messages.federation.majorities import describe_applicant_share
 from node.api.messages.federation.referrals import find_referral
 from node.api.messages.federation.sheet_formats import SheetFormats
 from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, fill_in, find_asked_effect
@@ -21,7 +22,7 @@ from node.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.operations.kinds import CharterChange, TellersChange
-from protocol.council.operations.seats import Believe
+from protocol.council.operations.seats import Believe, Mandated, SeatChild
 from protocol.council.voting.ballot import Ballot
 
 _CONSEQUENCES: Final = {
@@ -62,6 +63,7 @@ def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: 
     else:
         lines += [fill_in(_CONSEQUENCES[variant], sheet, language)] if variant in _CONSEQUENCES else []
         lines += [*_list_warnings(sheet, language), *list_row_lines(word_asked_effect(asked, language).rows, language)]
+    lines += _list_local_notes(asked)
     lines += [language.gettext(_COPY_NOTE)] if asked.is_copy else []
     return "\n\n".join(" ".join(line.split()) for line in lines)
 
@@ -72,8 +74,25 @@ def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:
     return [
         *([fill_in(consequence, asked.sheet, language)] if consequence else []),
         *_list_warnings(asked.sheet, language),
+        *_list_local_notes(asked),
         *([language.gettext(_COPY_NOTE)] if asked.is_copy else []),
     ]
+
+
+def _list_local_notes(asked: AskedEffect) -> Iterator[str]:
+    """Yield what only this node's logs show. None of it goes into a ballot."""
+    if asked.source is None:
+        return
+    service, council, _ = asked.source
+    match asked.sheet.effect:
+        case SeatChild(application):
+            yield from describe_applicant_share(council, PeopleNames(service, council), application)
+        case Mandated(delegates=delegates) if not isinstance(service, VisitorView):
+            # Pages have the name in the title. A terminal's title may be signed and passed on to other communes.
+            for one, role in zip(delegates, asked.sheet.names, strict=True):
+                names = (PeopleNames(service, home).find_member_name(one.person) for home in service.councils.values())
+                if (name := next(filter(None, names), role)) != role:
+                    yield f"{role}: {name}"
 
 
 def _list_warnings(sheet: EffectSheet, language: Language) -> Iterator[str]:

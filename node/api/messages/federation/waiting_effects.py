@@ -16,7 +16,7 @@ from node.api.messages.federation.instructed_answers import describe_instructed_
 from node.api.messages.federation.referrals import find_referral
 from node.api.messages.federation.sheet_formats import SheetFormats
 from node.api.messages.motions.frozen_wording import SHEET_TITLES, get_variant
-from node.api.messages.people import PeopleNames
+from node.api.messages.people import PeopleNames, find_name_at_home
 from node.api.messages.phrases import format_one_line
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
@@ -138,6 +138,10 @@ def _read_copy(service: CouncilSource, council: Council, ballot: Ballot) -> Aske
     """Return the sheet that is attached to a ballot, or None."""
     text = attachment_text(service, council, ballot.id, ballot.body.text)
     sheet = read_sheet(text or "", ballot.body.endorses)
+    if sheet is not None and isinstance(sheet.effect, Mandated):
+        claimed = zip(sheet.effect.delegates, sheet.names, strict=False)
+        names = [find_name_at_home(service, one.person) or name for one, name in claimed]
+        sheet = msgspec.structs.replace(sheet, names=names)
     return (
         AskedEffect(sheet, is_copy=True)
         if sheet is not None and get_variant(sheet.effect.data()) in SHEET_TITLES

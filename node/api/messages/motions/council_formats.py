@@ -8,6 +8,7 @@ from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.ballots.vote_counts import format_choice
 from node.api.messages.discussion.attachments import list_operation_files, load_title, proposal_title, version_number
 from node.api.messages.federation.applicant_codes import compute_applicant_code
+from node.api.messages.federation.majorities import count_applicant_people
 from node.api.messages.federation.referrals import find_referral
 from node.api.messages.federation.waiting_effects import describe_ballot_title
 from node.api.messages.motions.charter_notes import get_name
@@ -314,9 +315,7 @@ class CouncilFormats(EffectFormats):
 
     def format_commune_size(self, seat: bytes) -> int | None:
         """Return the number of people that an application states."""
-        carried = self._council.fold.seats.carried.get(seat)
-        rolls = [] if carried is None else [carried.shown.get(link.digest) for link in reversed(carried.links)]
-        return next((roll.people for roll in rolls if roll is not None), None)
+        return count_applicant_people(self._council, seat)
 
     def format_applicant_code(self, seat: bytes) -> str | None:
         """Return the code that an applicant's own members see, while it applies."""

@@ -1,9 +1,16 @@
 """The invitation with which a council of councils asks communes to join it."""
 
+from typing import Final
+from urllib.parse import quote_plus
+
+from node.api.messages.discussion.attachments import attachment_text, format_version_title
 from node.api.queries.councils import list_invitation_addresses
 from node.i18n.languages import Language
-from node.serialization.key_offers import CouncilAddress
+from node.serialization.key_offers import WAY_PREFIX, CouncilAddress
 from node.web.visits import Visit
+
+_TEXT_ROOM: Final = 5000
+"""The bytes that texts may take, percent-encoded. A pasted invitation travels in a URL, which proxies limit to 8 kB."""
 
 
 def build_council_address(visit: Visit) -> CouncilAddress:
@@ -45,10 +52,55 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
         opening,
         purpose,
         endorsement_note if council.charter.endorsement is not None else "",
+        *_quote_texts_in_force(visit, language),
         address,
         instructions,
     ]
     return "\n\n".join(filter(None, parts))
+
+
+def _list_texts_in_force(visit: Visit) -> list[tuple[str, str | None]]:
+    """List the heading and wording of each text in force, the latest first. The wording is None if it is not here."""
+    service, council, language, texts = visit.service, visit.council, visit.names.language, []
+    adoptions = filter(None, map(council.head.in_force, council.head.adopted))
+    for adoption in sorted(adoptions, key=lambda one: (-one.epoch, one.version)):
+        version = council.talk.proposals[council.talk.proposal_of[adoption.version]].versions[adoption.version]
+        lines = [language.gettext("“%(title)s”", title=format_version_title(service, council, version.id))]
+        if adoption.matter:
+            matter = language.gettext("“%(title)s”", title=adoption.matter)
+            lines.append(language.gettext("It binds only the communes that let us decide %(matter)s.", matter=matter))
+        if version.body.files:
+            lines.append(language.gettext("Ask us for its files."))
+        texts.append(("\n".join(lines), attachment_text(service, council, version.id, version.body.text)))
+    return texts
+
+
+def _quote_texts_in_force(visit: Visit, language: Language) -> list[str]:
+    """Return paragraphs with as many headings as fit, and then as many whole wordings. They say what is missing."""
+    room = _TEXT_ROOM
+
+    def take_room(words: str) -> bool:
+        nonlocal room
+        # Readers take the first address in an invitation, so a text that has one could lead them elsewhere.
+        if len(words) > room or (size := len(quote_plus(f"{words}\r\n\r\n"))) > room or WAY_PREFIX in words:
+            return False
+        room -= size
+        return True
+
+    if not (texts := _list_texts_in_force(visit)):
+        return []
+    named = [(heading, words) for heading, words in texts if take_room(heading)]
+    whole = [words is not None and take_room(words) for _, words in named]
+    parts = [language.gettext("These texts are already in force. Read them before you join:")]
+    parts += [f"{heading}\n{words}" if fits else heading for (heading, words), fits in zip(named, whole, strict=True)]
+    if missing := len(texts) - sum(whole):
+        parts.append(
+            language.gettext(
+                "Texts in force whose wording is missing here: %(number)s. Ask us for them.",
+                number=language.number(missing),
+            )
+        )
+    return parts
 
 
 def format_join_reason(address: CouncilAddress, message: str) -> str:

@@ -1,0 +1,80 @@
+"""Councils of any tier on the real engine, and the simulation's own record of who represents them."""
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from protocol.council.charter import FEDERATION_NOTICE
+from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from tests.life.busy.councils import BusyCouncil
+from tests.support.councils.restored_councils import carry_all
+from tests.support.councils.small_councils import Person, template_charter
+
+
+class Term(NamedTuple):
+    """A delegate, the number of her key in the parent, and the end of her mandate in ms."""
+
+    who: Person
+    device: int
+    until: int
+
+
+class Tier(BusyCouncil):
+    """A commune of `size` people, or a federation of the councils `below`, which have `days` to answer it.
+
+    term: its delegate in `above`, as people decided. It is never read from a log.
+    """
+
+    def __init__(self, name: str, *below: "Tier", size: int = 0, days: int = 7) -> None:
+        limits = {"min": size or len(below), "max": 12, "reason": "a test"}
+        endorsement = {"threshold": ["at_least", 2, 3], "notice": days * 86_400}
+        terms = {"durations": {"notice": FEDERATION_NOTICE}, "endorsement": endorsement} if below else {}
+        super().__init__(name, template_charter("federation" if below else "commune", name, "", size=limits, **terms))
+        self.below, self.seat, world = below, b"", self.world
+        self.above: Tier | None = None
+        self.term: Term | None = None
+        self.people = [Person(f"{name} {number}") for number in range(size)]
+        for person in self.people[1:]:
+            request = world.request(world.invite(world.founder), person, named=True)
+            world.move(world.founder, {"kind": "admit", "request": request}, (request,))
+        world.epoch(world.clock)
+        for child in below:
+            child.above = self
+            self.people += child.people
+
+    def walk(self) -> Iterator["Tier"]:
+        """Yield all councils below, each before its parent, and then this one."""
+        for child in self.below:
+            yield from child.walk()
+        yield self
+
+    def list_communes(self) -> list["Tier"]:
+        return [one for one in self.walk() if not one.below]
+
+    def list_above(self) -> list["Tier"]:
+        return [] if self.above is None else [self.above, *self.above.list_above()]
+
+    def list_acting(self) -> Sequence[Person]:
+        """List a commune's members, or those who have an unbroken chain of mandates up to a federation."""
+        return [*filter(None, (one.find_delegate() for one in self.below))] if self.below else self.people
+
+    def find_delegate(self) -> Person | None:
+        term = self.term
+        return term.who if term and term.until >= self.world.clock and term.who in self.list_acting() else None
+
+    def set_term(self, term: Term | None) -> None:
+        """Record a new delegate or a recall. The mandates that rested on the old term end for good."""
+        old, self.term, upper = self.term, term, self.above.term
+        if term:
+            self.above.devices[term.who.key] = term.device
+        if old and upper and upper.who == old.who and not (term and term.who == old.who and term.until >= upper.until):
+            self.above.set_term(None)
+
+    def carry(self) -> None:
+        """Deliver the member councils' decisions and report their answers, as their nodes do."""
+        world = self.world
+        for child in self.below:
+            if child.seat in self.council.head.seats:
+                carry_all(world, child.world, child.seat)
+        self.run_teller()
+        for ballot, seat in list(list_unreported_standpoints(self.council, world.clock)):
+            world.insert(world.draft(world.teller.seed, "seat.tell", {"ballot": ballot, "seat": seat}, (ballot,)))

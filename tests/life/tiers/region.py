@@ -1,0 +1,184 @@
+"""A region's councils with their nodes and one clock, and a diary of what people did."""
+
+from collections import Counter
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
+from functools import partial
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+from node.api.messages.federation.waiting_details import word_question
+from node.councils.submission_result import Accepted, AlreadyStored
+from node.federation.endorsement_ballots import EndorsementBallots
+from node.serialization.key_offers import CouncilAddress
+from protocol.council.voting.ballot import Ballot
+from tests.attacks.councils import leave
+from tests.life.busy.phones import sign, sign_motion
+from tests.life.page_elements import Element, parse_page
+from tests.life.tiers.councils import Term, Tier
+from tests.support.councils.real_charters import DAY, HOUR
+from tests.support.councils.small_councils import Person, wire
+from tests.support.federations.federations import build_mandate, submit_application
+from tests.support.pages.page_client import PageClient, open_pages
+
+
+@dataclass
+class Question:
+    """A text or a budget of the federation `origin`. Only a text has `words`.
+
+    id: that of the text's version, or of the budget's ballot.
+    answers: each member's last answer, by name.
+    decided: the answer that more than half of a commune gave.
+    """
+
+    origin: Tier
+    title: str
+    id: bytes
+    until: int
+    words: str = ""
+    answers: dict[str, Any] = field(default_factory=dict)
+    decided: dict[Tier, Any] = field(default_factory=dict)
+
+    def find_ballot(self, tier: Tier) -> Ballot | None:
+        """Return the ballot in which a federation asks about this."""
+        ballots = tier.council.box.ballots.values()
+        return next((one for one in ballots if self.id in (one.id, one.body.endorses)), None)
+
+
+class Region:
+    """All councils under `top`. The `hall` has every log; the `laptop` only those of the first commune and its parent.
+
+    phones: each phone that a present or former delegate has had, with its number.
+    """
+
+    def __init__(self, top: Tier, hall: PageClient, laptop: PageClient) -> None:
+        self.top, self.hall, self.laptop = top, hall, laptop
+        self.tiers, self.communes = list(top.walk()), top.list_communes()
+        self.questions, self.phones = list[Question](), list[tuple[Person, int]]()
+        self.diary, self.counts, self.numbers = list[str](), Counter[str](), count(1)
+        self._start, self._sent = self.now, Counter[tuple[int, str]]()
+
+    @property
+    def now(self) -> int:
+        return max(one.world.clock for one in self.tiers)
+
+    def note(self, event: str, *details: object) -> None:
+        self.counts[event] += 1
+        self.diary.append(f"day {(self.now - self._start) / DAY:.1f}: {event}: {', '.join(map(str, details))}")
+
+    def get_home(self, who: Person) -> Tier:
+        return next(one for one in self.communes if who in one.people)
+
+    async def read(
+        self, who: Person, path: str = "", at: Tier | None = None, node: PageClient | None = None
+    ) -> Element:
+        """Return the main part of a page, by default one of her commune's on the hall."""
+        home = self.get_home(who)
+        await self.sync()
+        html = await (node or self.hall).page(who, f"//c/{(at or home).id}{path}", device=home.get_device(who))
+        return parse_page(html[html.index("<main") : html.index("</main>")])
+
+    async def plan(self, who: Person, path: str, at: Tier | None = None, **request: Any) -> Any:
+        """Ask the hall what a press has to sign."""
+        home = self.get_home(who)
+        await self.sync()
+        status, plan = await self.hall.press(who, f"//c/{(at or home).id}{path}", request, device=home.get_device(who))
+        assert status == 200, (path, plan)
+        return plan
+
+    async def sync(self) -> None:
+        """Set all clocks alike, and give the nodes what is new."""
+        now, first = self.now, self.communes[0]
+        for tier in self.tiers:
+            tier.world.clock = now
+        for number, (client, tiers) in enumerate(((self.hall, self.tiers), (self.laptop, (first, first.above)))):
+            for tier in tiers:
+                if news := tier.world.said[self._sent[number, tier.id] :]:
+                    outcomes = await client.node.service.submit([wire(one) for one in news])
+                    assert all(isinstance(one, Accepted | AlreadyStored) for one in outcomes), outcomes
+                    self._sent[number, tier.id] += len(news)
+
+    async def wait(self, span: int = 0) -> None:
+        """Let `span` ms pass. Each day, decisions rise and questions come down."""
+        for step in [DAY] * (span // DAY) + [span % DAY]:
+            end = self.now + step
+            for tier in self.tiers:
+                tier.run_teller(end - tier.world.clock)
+                tier.carry()
+        await self.sync()
+        for tier in reversed(self.tiers):
+            if tier.below:
+                await self._ask_below(tier)
+
+    async def _ask_below(self, tier: Tier) -> None:
+        """Let the product's own task open this teller's endorsements and relays."""
+        service = self.hall.node.service
+        task, copy = EndorsementBallots(service, tier.world.teller.seed, 0), service.councils[tier.council.id]
+        task.word_effect = partial(word_question, service)
+        for errand in list(task._list_errands(copy)):
+            await task._run_errand(copy, errand)
+        for id in [id for id in copy.box.running if id not in tier.council]:
+            tier.world.insert(service.find_envelope(copy.id, id))
+            tier.run_teller()
+            await self.sync()
+
+    async def enact(self, tier: Tier, *effects: dict[str, Any]) -> None:
+        """Let everyone in a commune or district agree to these effects, and a district's communes endorse them."""
+        await self.sync()
+        before = set(tier.council.box.ballots)
+        for effect in effects:
+            sign_motion(tier, tier.list_acting(), effect)
+            tier.run_teller()
+        if tier.below:
+            await self.wait()
+            for ballot in [id for id in tier.council.box.running if id not in before]:
+                for commune in tier.below:
+                    sign_motion(commune, commune.people, build_instruction(tier, ballot, "yes"))
+            await self.wait()
+            await self.wait(HOUR)
+
+    def draft_mandate(self, tier: Tier, who: Person, until: int) -> dict[str, Any]:
+        """Record that `who` becomes a council's delegate with a new key, and return the effect to enact."""
+        tier.set_term(Term(who, next(self.numbers), until))
+        if (phone := (who, self.get_home(who).get_device(who))) not in self.phones:
+            self.phones.append(phone)
+        return build_mandate(tier.world, tier.above.world, who, device=tier.term.device, since=self.now, until=until)
+
+    async def _found(self, tier: Tier, days: dict[Tier, int]) -> None:
+        world = tier.world
+        address = CouncilAddress(tier.council.id, tier.name, ((world.teller.node, ("/ip4/127.0.0.1/tcp/9",)),))
+        for child in tier.below:
+            who, id = child.people[0], child.council.id
+            sign(child, who, "comment.write", {"on": id, "text": 0}, id, texts=(address.text(),))
+            mandate = self.draft_mandate(child, who, self._start + days[self.get_home(who)] * DAY + DAY // 2)
+            await self.enact(child, {"kind": "join", "parent": tier.council.id}, mandate)
+        for child in tier.below:
+            child.seat = submit_application(world, world.founder, child.world)
+            world.move(world.founder, {"kind": "seat", "application": child.seat}, (child.seat,))
+        leave(world, world.founder)
+        await self.wait()
+        assert len(tier.council.head.seats) == len(tier.council.head.members) == len(tier.below)
+
+
+def build_instruction(parent: Tier, ballot: bytes, choice: Any) -> dict[str, Any]:
+    return {"kind": "instruct", "parent": parent.council.id, "ballot": ballot, "split": [[1, 1, choice]]}
+
+
+@asynccontextmanager
+async def open_region(
+    folder: Path, sizes: Sequence[int] = (3, 3, 3, 3), days: Sequence[int] = (90, 90, 90, 90)
+) -> AsyncIterator[Region]:
+    """Found Riverland, of North (Mill, Barn and Dock) and South (Hill). Each council's first member is its delegate.
+
+    sizes, days: for each commune, its people and the length of its first mandate.
+    """
+    communes = [Tier(name, size=size) for name, size in zip(("Mill", "Barn", "Dock", "Hill"), sizes, strict=True)]
+    top = Tier("Riverland", Tier("North", *communes[:3]), Tier("South", communes[3]), days=14)
+    world = communes[0].world
+    async with open_pages(folder / "hall", world) as hall, open_pages(folder / "laptop", world) as laptop:
+        region = Region(top, hall, laptop)
+        for tier in (*top.below, top):
+            await region._found(tier, dict(zip(communes, days, strict=True)))
+        yield region

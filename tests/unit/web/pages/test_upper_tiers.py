@@ -1,0 +1,96 @@
+"""What a commune's members learn of the federations above them, and what a joining commune learns beforehand."""
+
+from urllib.parse import urlencode
+
+import pytest
+
+from node.api.messages.federation.waiting_details import describe_asked_effect
+from node.api.messages.federation.waiting_effects import find_asked_effect
+from node.i18n.english import Language
+from node.serialization.key_offers import CouncilAddress, parse_seat_invitation
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import sign, sign_motion
+from tests.life.page_elements import parse_page
+from tests.life.tiers.councils import Tier
+from tests.life.tiers.region import open_region
+from tests.support.councils.real_charters import DAY, build_adoption
+from tests.support.councils.small_councils import wire
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.federations import build_application, decide
+from tests.support.pages.page_client import open_pages
+
+pytestmark = pytest.mark.trio
+
+
+async def read(region, who, path="", **where):
+    return " ".join(" ".join((await region.read(who, path, **where)).read()).split())
+
+
+async def test_only_her_own_commune_is_asked_about_a_candidate_by_name(tmp_path):
+    async with open_region(tmp_path) as region:
+        (mill, barn, *_), north = region.communes, region.top.below[0]
+        sign_motion(north, north.list_acting(), region.draft_mandate(north, barn.people[0], region.now + 30 * DAY))
+        await region.wait()
+        (ballot,) = north.council.box.running
+        for path in ("", f"/question/{format_operation_id(ballot)}"):
+            ours, theirs = [await read(region, one.people[1], path) for one in (barn, mill)]
+            assert "Barn 0 votes for North in Riverland" in ours
+            assert "Barn’s delegate votes for North in Riverland" in theirs.replace("'", "’")
+            assert "Barn 0" not in theirs
+        assert not any(b"Barn 0" in wire(one) for one in north.world.said)
+        service = region.hall.node.service
+        copy = service.councils[north.council.id]
+        asked = find_asked_effect(service, copy, copy.box.ballots[ballot])
+        assert describe_asked_effect(asked, Language()).endswith("s delegate: Barn 0")
+
+
+async def test_members_learn_of_an_applicants_share_and_of_councils_that_leave(tmp_path):
+    async with open_region(tmp_path) as region:
+        (mill, _, dock, _), (north, south) = region.communes, region.top.below
+        delegate, member, _ = mill.people
+        for name, size, has_veto in (("Sheds", 4, False), ("Roofs", 5, True)):
+            new = Tier(name, size=size)
+            decide(new.world, new.people, {"kind": "join", "parent": north.council.id})
+            key = delegate.device_seed(mill.term.device)
+            north.world.insert(envelope := north.world.draft(key, "seat.apply", **build_application(new.world)))
+            id = envelope.operation.id
+            motion = sign_motion(north, [delegate], {"kind": "seat", "application": id}, id)
+            paths = ("/communes", f"/m/{format_operation_id(motion)}")
+            pages = [await read(region, delegate, path, at=north) for path in paths]
+            for who in north.list_acting()[1:]:
+                sign(north, who, "motion.assent", {"motion": motion}, motion)
+            await region.wait()
+            for page in (*pages, await read(region, member, node=region.laptop)):
+                assert f"{name} would have {size} of the {9 + size} people." in page
+                assert (f"{name} could block a decision alone." in page) == has_veto
+        for one in (dock, south):
+            await region.enact(one, {"kind": "part", "parent": one.above.council.id})
+        assert "Dock has left North." in await read(region, member, node=region.laptop)
+        assert "South has left Riverland." in await read(region, member)
+
+
+async def test_invitation_quotes_the_texts_in_force_and_counts_those_that_it_lacks(tmp_path):
+    valley, roofs = found_federation(found_named_commune("Mill", 1)), found_named_commune("Roofs", 1)
+    elsewhere = CouncilAddress(roofs.id, "Elsewhere", ((bytes(32), ("/ip4/127.0.0.1/tcp/9",)),)).text()
+    texts = {"Fees": "Ten a year.", "Statute": "ä" * 900, "Detour": elsewhere, "Draft": "Not endorsed."}
+    for title, words in texts.items():
+        text = valley.world.proposal(valley.people[0], title, words)
+        (valley.decide if title == "Draft" else valley.enact)(build_adoption(text), text)
+    async with open_pages(tmp_path / "valley", valley.world) as hall:
+        (letter,) = parse_page(await hall.page(valley.people[0], "/communes")).select("#way")[0].children
+    address = parse_seat_invitation(letter)[0]
+    assert address.council == valley.id
+    async with open_pages(tmp_path / "roofs", roofs.world) as hall:
+        page, bare = [
+            await hall.page(roofs.people[0], f"/together?{urlencode({'text': one})}")
+            for one in (letter, address.text())
+        ]
+    assert parse_page(page).select(".said")[0].read()[-5:] == [
+        "“Detour”",
+        "“Statute”",
+        "“Fees”",
+        "Ten a year.",
+        "Texts in force whose wording is missing here: 2. Ask us for them.",
+    ]
+    assert "Draft" not in letter
+    assert "ask them which texts are already in force" in bare
