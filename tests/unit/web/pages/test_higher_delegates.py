@@ -226,6 +226,7 @@ async def test_one_card_asks_about_joining_and_the_delegate_there(tmp_path, is_s
 
     async with open_hall(tmp_path, tiers) as pages:
         assert await list_asked() == ({tuple(ballots)} if is_same_parent else {(join,), (mandate,)})
+        assert ("counts for both questions" in await pages.page(home.people[1])) == is_same_parent
         assert "data-also" not in await pages.page(home.people[1], f"/question/{format_operation_id(join)}")
         home.world.move(
             home.people[1], {"kind": "instruct", "parent": district.id, "ballot": join, "split": [[1, 1, "yes"]]}
