@@ -4,10 +4,12 @@ from litestar import get
 from litestar.params import FromPath, FromQuery
 
 from node.api.queries.federation import mandates
+from node.api.queries.federation.answer_totals import get_answer_totals
 from node.api.queries.federation.delegate_assents import list_delegate_assents
 from node.api.queries.federation.requested_instructions import list_requested_instructions
 from node.api.queries.federation.seat_status import list_seat_standings
 from node.api.routes.dependencies import NodeDependency
+from node.api.schemas.answer_totals import AnswerTotals
 from node.api.schemas.mandates import (
     DelegateAssentAnswer,
     MandateAnswer,
@@ -81,4 +83,13 @@ def list_said(
     return list_requested_instructions(local.service, local.get_council(council), parse_operation_id(ballot), me)
 
 
-ROUTES = [get_mandate_end, list_assents_above, list_mandates, list_said, list_stands, list_voices]
+@get(f"{_BASE}/totals/{{ballot:str}}", sync_to_thread=False)
+def show_totals(local: NodeDependency, council: FromPath[str], ballot: FromPath[str]) -> AnswerTotals:
+    """Add up the members' latest answers to a ballot above, as advice, and compare them with the delegate's vote.
+
+    ballot: the id of a ballot of a council above this one.
+    """
+    return get_answer_totals(local.service, local.get_council(council), parse_operation_id(ballot))
+
+
+ROUTES = [show_totals, get_mandate_end, list_assents_above, list_mandates, list_said, list_stands, list_voices]

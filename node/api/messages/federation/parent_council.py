@@ -2,6 +2,7 @@
 
 from node.api.messages.federation.seat_status import translate_choice
 from node.api.messages.reader_context import Reader
+from node.api.schemas.answer_totals import AnswerTotals
 from node.api.schemas.ballots import SeatVote
 from node.api.schemas.mandates import MandateAnswer
 from node.i18n.languages import Language, gettext_noop
@@ -20,11 +21,19 @@ def describe_delegate(answer: MandateAnswer, person: str, reader: Reader) -> str
     return language.gettext("%(name)s represents us.", name=answer.delegates[0].name)
 
 
-def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = False, unseen: bool = False) -> str:
+def describe_seat_vote(
+    answer: SeatVote,
+    language: Language,
+    *,
+    runs: bool = False,
+    unseen: bool = False,
+    totals: AnswerTotals | None = None,
+) -> str:
     """Describe how a council decided to vote in its parent council, how its delegate voted, and which vote counts.
 
     runs: whether the parent's ballot is still open.
     unseen: whether the votes in that ballot are hidden until it ends.
+    totals: the members' answers, which the page shows too. What their summary says is left out.
     """
     if runs and unseen:
         return _describe_hidden_vote(answer, language)
@@ -37,7 +46,11 @@ def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = Fal
         )
         sentences.append(language.gettext(template, what=translate_choice(answer.told, language)))
     elif answer.later is None:
-        sentences.append(language.gettext("We have given no answer."))
+        sentences.append(
+            language.gettext("No answer of ours is binding.")
+            if totals
+            else language.gettext("We have given no answer.")
+        )
         if runs and answer.delegate is None:
             sentences.append(
                 language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")
@@ -49,7 +62,7 @@ def describe_seat_vote(answer: SeatVote, language: Language, *, runs: bool = Fal
             else gettext_noop("We have answered: %(what)s. Our answer is on its way there.")
         )
         sentences.append(language.gettext(template, what=translate_choice(answer.later, language)))
-    if answer.said is not None and answer.delegate is not None:
+    if answer.said is not None and answer.delegate is not None and not (totals and totals.delegate):
         sentences.append(
             language.gettext(
                 "%(name)s voted: %(what)s.", name=answer.delegate, what=translate_choice(answer.said, language)

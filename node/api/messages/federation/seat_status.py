@@ -2,7 +2,7 @@
 
 from node.api.messages.ballots.vote_counts import ANSWER_LABELS
 from node.api.messages.reader_context import Reader, StatusText
-from node.api.schemas.ballots import BallotAnswer, SeatVote, VoterAnswer
+from node.api.schemas.ballots import BallotAnswer, QuestionAnswer, SeatVote, VoterAnswer
 from node.i18n.languages import Language
 
 
@@ -53,7 +53,7 @@ def _list_former_delegates(seat: SeatVote) -> list[str]:
     return [name for name in seat.before if name != seat.delegate]
 
 
-def list_seat_notes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
+def list_seat_notes(entry: VoterAnswer, language: Language, question: QuestionAnswer) -> tuple[str, ...]:
     """List what a delegate should know before voting for a member council.
 
     This is which earlier votes no longer count, which choices are allowed, and how the council's members want to vote
@@ -82,7 +82,8 @@ def list_seat_notes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
             "%(council)s lets you choose from these: %(what)s.", council=entry.voter.name, what=seat.may
         )
         notes.append(text)
-    return (*notes, *list_seat_wishes(entry, language))
+    has_totals = question.options and not question.round  # These take the place of a sentence for each answer.
+    return (*notes, *(() if has_totals else list_seat_wishes(entry, language)))
 
 
 def list_seat_wishes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:

@@ -6,6 +6,7 @@ from node.api.schemas import Resolved
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
 from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.discussion.comment_output import show_comment
+from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
 from node.cli.actions.motions.last_answer import show_last_answer
@@ -81,6 +82,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
             print_wrapped(f"    (passed on to {one_line(reader, 80)})")
     if answer.asks:
         print_wrapped(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
+    if client and not endorsement:
+        print_wrapped(format_totals(fetch_totals(client, council, answer.id)))
     if client and answer.instruction:
         show_instruction_reason(client, council, answer.id)
     if client and answer.asks:

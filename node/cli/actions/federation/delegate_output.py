@@ -6,6 +6,7 @@ from node.api.schemas import CouncilLine
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.federation_state import InstructionAnswer
 from node.api.schemas.mandates import MandateAnswer
+from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, one_line, print_wrapped
 from node.client.connection import Client, UnknownPath
 
@@ -33,14 +34,18 @@ def show_running_instructions(client: Client, council: str, name: str) -> None:
 
 
 def show_ballot_instructions(client: Client, ballot: BallotAnswer) -> None:
-    """Print the instructions that councils on this computer gave for a ballot of delegates."""
-    voters = {vote.voter.person for vote in ballot.votes if vote.seat and (vote.seat.told or vote.seat.later)}
+    """Print the instructions or the advice that councils on this computer gave for a ballot of delegates."""
+    voters = {vote.voter.person for vote in ballot.votes if vote.seat}
     if not voters or ballot.endorsement is not None or not sys.stdout.isatty():
         return
     for line in client.get("/v1/councils", list[CouncilLine]):
         for one in _fetch_instructions(client, line.council, ballot.ballot) if line.council in voters else ():
             print_wrapped(["", f"Instructed by {one_line(line.name)}"], bold=True)
             _show_instruction(one)
+        totals = fetch_totals(client, line.council, ballot.ballot) if line.council in voters else None
+        if advice := format_totals(totals, "    "):
+            print_wrapped(["", f"Answers in {one_line(line.name)}"], bold=True)
+            print_wrapped(advice)
 
 
 def show_instruction_reason(client: Client, council: str, ballot: str) -> None:

@@ -11,6 +11,7 @@ import msgspec
 from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
 from node.cli.actions.ballots.ballots import wait_for_ballot
+from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.delegates import list_mandates
 from node.cli.actions.motions.charter import parse_mandate_duration
@@ -240,5 +241,7 @@ def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
             )
             for remark in line.seat.words:
                 print_wrapped(f"    {clean_text(remark)}")
+            if line.seat.says is None:
+                print_wrapped(format_totals(fetch_totals(client, line.council, line.ballot.ballot), "    "))
             if line.seat.told or line.seat.later:
                 show_instruction_reason(client, line.council, line.ballot.ballot)

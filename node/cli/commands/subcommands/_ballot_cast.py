@@ -11,6 +11,7 @@ from node.api.schemas.nodes import PeerAnswer
 from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots.ballots import describe_pledge_needs, pick_ballot, quoted_title
 from node.cli.actions.discussion.signed_texts import show_voted_texts
+from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegates import describe_ignored_vote, find_instruction
 from node.cli.actions.federation.seats import get_seats
 from node.cli.actions.members.consequences import warn_of_handover
@@ -68,7 +69,8 @@ def cast(
     who uses up your changes, at most 63, keeps you from answering again in that vote.
 
     If you are a delegate, an answer against your council's instruction does not count, and everyone can see it. At a
-    terminal, the command warns you before it asks. A script is not asked.
+    terminal, the command warns you before it asks. A script is not asked. Without an instruction, you see the totals
+    of your members' answers. Leave out CHOICE, and the prompt offers the vote that they advise.
 
     In a secret vote, leave out CHOICE. You then type your answer at a prompt, which keeps it out of your shell's
     history.
@@ -107,6 +109,10 @@ def cast(
     show_voted_texts(signer, answer)
     for text in [*answer.warnings, *answer.notes, *answer.needs]:
         click.echo(clean_text(text), err=True)
+    totals = None if signer.seat is None else fetch_totals(signer.client, signer.seat.council, id_text)
+    print_notes(format_totals(totals))
+    is_free = find_instruction(answer, signer.me.membership) is None
+    offered = clean_text(totals.words) if totals and totals.words and is_free and signer.asks else None
     if choice is None:
         for text in [*map(clean_text, answer.secrecy), *describe_pledge_needs(answer, terminal_reader())]:
             click.echo(text, err=True)
@@ -115,7 +121,7 @@ def cast(
             click.echo(f"{text}:", err=True)
             choice = read_line(0).decode(errors="replace")
         else:
-            choice = click.prompt(text, err=True)
+            choice = click.prompt(text, default=offered, err=True)
         if answer.secret:
             erase_line(f"{_PROMPT}: {choice}")
     elif answer.secret:
@@ -123,7 +129,7 @@ def cast(
             "Your shell may have stored your vote. Next time, leave out the choice, and enter it when you are asked.",
             err=True,
         )
-    chosen = parse_choice(question, choice)
+    chosen = totals.choice if totals and choice == offered else parse_choice(question, choice)
     if draft.ticks_only and chosen and read_ticks(chosen, len(question.options)) is None:
         raise Refused("cast-election", f"You cannot rank the candidates in this election. Write: {raw_question.how}")
     if reason and draft.secret is not None:

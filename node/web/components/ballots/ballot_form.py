@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import Any, Final, Literal, NamedTuple
 
+from node.api.queries.federation.advised_choice import MIN_POINTS
 from node.parsing.ballot_question import get_rule, has_unnamed_last
 from node.parsing.elections import is_election, read_ticks
 from node.parsing.pledges import PledgeQuestion, read_pledge_question
@@ -24,11 +25,6 @@ _SHAPES: Final[dict[type, Shape]] = {
     RankedElection: "order",
     BudgetElection: "money",
 }
-_MIN_POINTS: Final = 10
-"""The lowest number of points that each voter distributes. With more options than that, it is one for each.
-
-All voters distribute the same number, so that no one counts more by using larger numbers.
-"""
 
 
 class Option(NamedTuple):
@@ -116,7 +112,7 @@ def build_ballot_form(question: BallotQuestion, voter: bytes, ballot: bytes, cho
         shape="amounts" if pledge else shape,
         options=options,
         last=has_unnamed_last(rule),
-        points=max(_MIN_POINTS, len(options)),
+        points=max(MIN_POINTS, len(options)),
         answer=choice if isinstance(choice, str) else None,
         nothing=choice is not None and not values and not isinstance(choice, str),
         giving=pledge,

@@ -10,6 +10,7 @@ from node.api.messages.ballots.vote_counts import format_choice
 from node.api.messages.federation import parent_council as words
 from node.api.messages.federation.seat_status import translate_choice
 from node.api.queries.federation.requested_instructions import list_requested_instructions
+from node.api.schemas.answer_totals import AnswerTotals
 from node.api.schemas.ballots import BallotAnswer, VoterAnswer
 from node.api.schemas.mandates import WordAnswer
 from node.i18n.languages import Language
@@ -33,7 +34,12 @@ class PathStep(NamedTuple):
 
 
 def build_decision_path(
-    visit: Visit, ballot: BallotAnswer, seat: VoterAnswer | None, result_text: str, parent: str
+    visit: Visit,
+    ballot: BallotAnswer,
+    seat: VoterAnswer | None,
+    result_text: str,
+    parent: str,
+    totals: AnswerTotals | None,
 ) -> list[PathStep]:
     """Return the steps that a page shows to explain how a parent council's ballot was decided.
 
@@ -41,6 +47,7 @@ def build_decision_path(
 
     seat: this council's entry among the ballot's voters, None if it has none.
     parent: the parent council's id.
+    totals: the members' answers, if the page shows them as advice.
     """
     language = get_reader(visit).language
     proposed = list_requested_instructions(visit.service, visit.council, parse_operation_id(ballot.ballot), visit.me)
@@ -59,7 +66,7 @@ def build_decision_path(
     steps = [PathStep(own_words, None if own_choice is None else _get_item_path(visit, own_choice))]
     if seat is not None and seat.seat is not None:
         address = f"{visit.path}/federation/{parent}/delegate" if adopted is None else _get_item_path(visit, adopted)
-        steps.append(PathStep(words.describe_seat_vote(seat.seat, language), address))
+        steps.append(PathStep(words.describe_seat_vote(seat.seat, language, totals=totals), address))
     if ballot.endorsement is not None:
         return [*steps, PathStep(result_text, "#councils")]
     return [

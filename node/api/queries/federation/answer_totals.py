@@ -1,0 +1,108 @@
+"""Total a council's answers to a ballot above it, and compare them with its delegate's vote."""
+
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any
+
+from msgspec import msgpack
+from msgspec.structs import replace
+
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.federation.answer_totals import describe_totals
+from node.api.messages.people import PeopleNames
+from node.api.queries.federation.advised_choice import Advice, compute_advice, normalize_choice
+from node.api.queries.federation.councils_above import find_item_above
+from node.api.queries.federation.delegate_votes import list_delegate_votes
+from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.api.queries.federation.member_answers import map_member_answers
+from node.api.queries.federation.seat_votes import find_binding_instruction
+from node.api.schemas.answer_totals import AnswerTotals, OptionTotal
+from node.councils.visitor_view import CouncilSource
+from node.errors import Refused
+from node.parsing.ballot_question import get_rule
+from node.parsing.choice import format_choice
+from node.parsing.elections import TickedElection, is_election
+from node.parsing.pledges import read_pledge_question
+from protocol.codec import decode, encode
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.tellers.ballot_close import CastVote
+from protocol.tellers.ballot_question import BallotQuestion
+
+
+def get_answer_totals(service: CouncilSource, council: Council, id: bytes) -> AnswerTotals:
+    """Return the totals for the ballot `id` above a council. Raise `Refused` if it is not for them, or has none."""
+    item = find_item_above(service, council, id)
+    if item is None or (ballot := item.council.box.ballots.get(id)) is None:
+        raise Refused("unknown-ballot", "No common council of this council has such a ballot on this node.")
+    if (totals := build_answer_totals(service, council, ballot)) is None:
+        raise Refused("no-totals", "There are no totals for approvals of a decision, lots, pledges or hidden votes.")
+    return totals
+
+
+def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot) -> AnswerTotals | None:
+    """Total the answers that the members of `council` signed before the end of a ballot above it.
+
+    None for an endorsement, a lot, a pledge round, and for hidden or secret votes. The caller checks who may read this.
+    """
+    if ballot.endorsing or ballot.drawn or ballot.body.hidden or ballot.secret:
+        return None
+    top = service.councils[ballot.council]
+    names = PeopleNames(service, top)
+    question = build_shown_question(names, ballot)
+    if read_pledge_question(question) is not None:
+        return None
+    end = ballot.current.deadline
+    answers = map_member_answers(service, council, ballot, end)
+    answered, advice = _add_up(question, ballot, answers)
+    options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
+    is_bound, holder, cast = _find_vote(service, council, ballot)
+    totals = AnswerTotals(
+        answered=answered,
+        measure=advice.measure,
+        options=sorted(options, key=lambda one: -one.total),
+        choice=advice.choice,
+        words=None if advice.choice is None else format_choice(question, advice.choice),
+        tied=advice.is_tied,
+        bound=is_bound,
+    )
+    if cast is not None and (delegate := list_seat_delegates(holder, Membership(cast.voter)).get(cast.device)):
+        before = map_member_answers(service, council, ballot, min(cast.time, end))
+        earlier = _add_up(question, ballot, before)[1].choice
+        advised = earlier, advice.choice
+        totals = replace(
+            totals,
+            delegate=get_delegate_name(service, holder, council.id, delegate[0]),
+            voted=cast.choice,
+            later=sum(before.get(who) != answers.get(who) for who in before.keys() | answers.keys()),
+            earlier=earlier,
+            differs=None not in advised and normalize_choice(question, cast.choice) not in advised,
+        )
+    return replace(totals, summary=describe_totals(totals, question, names.language))
+
+
+def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[bool, Council, CastVote | None]:
+    """Return whether an instruction is a council's vote, the council in which its delegate votes, and that vote."""
+    top = service.councils[ballot.council]
+    seat = next((id for id, one in ballot.roll.items() if one.seat and one.person == council.id), None)
+    if seat is None:
+        return False, top, None
+    instruction = find_binding_instruction(service, top, ballot, seat, ballot.obedience().get(seat))
+    if instruction is not None and instruction.split:
+        return True, top, None
+    return False, top, next(one.counted for one in list_delegate_votes(top, ballot) if one.seat == seat)
+
+
+def _add_up(question: BallotQuestion, ballot: Ballot, answers: Mapping[bytes, Any]) -> tuple[int, Advice]:
+    """Return the number of valid answers, and their advice. A count is slow, so it is cached: do not change it."""
+    choices = tuple(sorted(map(encode, answers.values())))
+    return _add_up_encoded(msgpack.encode(ballot.body.question), is_election(question), choices, ballot.id)
+
+
+@lru_cache(maxsize=256)
+def _add_up_encoded(data: bytes, is_ticked: bool, choices: tuple[bytes, ...], seed: bytes) -> tuple[int, Advice]:
+    question = msgpack.decode(data, type=TickedElection if is_ticked else BallotQuestion)
+    normal = {one: normalize_choice(question, decode(one, len(one))) for one in set(choices)}
+    valid = [normal[one] for one in choices if normal[one] is not None]
+    return len(valid), compute_advice(question, valid, seed)

@@ -1,0 +1,27 @@
+"""Fetch and print the totals of members' answers to a ballot above their council."""
+
+from node.api.messages.federation.answer_totals import MEASURE_LABELS
+from node.api.schemas.answer_totals import AnswerTotals
+from node.cli.terminal.formatting import one_line
+from node.client.connection import Client, UnknownPath
+from node.errors import Refused
+
+
+def fetch_totals(client: Client, council: str, ballot: str) -> AnswerTotals | None:
+    """Return a council's totals. None if the ballot has none, a log is missing, or the node is of an earlier release."""
+    try:
+        return client.get(f"/v1/councils/{council}/totals/{ballot}", AnswerTotals)
+    except UnknownPath:
+        return None
+    except Refused as refused:
+        if refused.rule not in ("no-totals", "unknown-ballot", "unknown-council"):
+            raise
+        return None
+
+
+def format_totals(totals: AnswerTotals | None, indent: str = "") -> list[str]:
+    """Return the lines that give the advice and its totals. Empty if there is no advice."""
+    if totals is None or not totals.summary:
+        return []
+    figures = ", ".join(f"{one_line(one.name)} {one.total}" for one in totals.options)
+    return [f"{indent}Advice: {one_line(totals.summary, 4000)}", f"{indent}{MEASURE_LABELS[totals.measure]}: {figures}"]

@@ -1,0 +1,51 @@
+"""Show members and their delegate the totals of the answers to a ballot above."""
+
+from typing import Any, NamedTuple
+
+from node.api.messages.federation.answer_totals import MEASURE_LABELS
+from node.api.messages.federation.seat_status import translate_choice
+from node.api.queries.federation.answer_totals import build_answer_totals
+from node.api.queries.federation.seat_votes import is_against_instruction
+from node.api.schemas.answer_totals import AnswerTotals
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+
+
+class TotalsView(NamedTuple):
+    """The values for answer_totals.html. rows: each option's name, total, and the length of its bar in percent."""
+
+    totals: AnswerTotals
+    caption: str
+    rows: list[tuple[str, int, int]]
+
+
+def build_totals_view(visit: Visit, council: Council, ballot: Ballot) -> TotalsView | None:
+    """Return the totals of a council that the reader belongs to or represents. None unless they are advice."""
+    totals, language = build_answer_totals(visit.service, council, ballot), visit.names.language
+    if totals is None or not totals.summary:
+        return None
+    is_people = totals.measure in ("answers", "first places")
+    whole = totals.answered if is_people else max(1, *(one.total for one in totals.options))
+    rows = [(translate_choice(one.name, language), one.total, 100 * one.total // whole) for one in totals.options]
+    return TotalsView(totals, language.gettext(MEASURE_LABELS[totals.measure]), rows)
+
+
+def build_delegate_totals(visit: Visit, ballot: Ballot) -> TotalsView | None:
+    """Return the totals of the council for which the reader votes in a ballot, if its log is here.
+
+    A commune's yeses and noes are among the notes on its seat instead.
+    """
+    voter = ballot.roll.get(visit.me)
+    child = visit.service.councils.get(voter.person) if voter and voter.seat else None
+    if child is None or not (ballot.body.question.options or child.head.refers):
+        return None
+    return build_totals_view(visit, child, ballot)
+
+
+def choose_filled_vote(visit: Visit, ballot: Ballot, advice: TotalsView | None) -> Any:
+    """Return the choice with which a delegate's form starts. None if she has voted, or an instruction forbids it."""
+    if advice is None or advice.totals.voted is not None:
+        return None
+    choice = advice.totals.choice
+    return None if is_against_instruction(visit.service, visit.council, ballot, visit.me, choice) else choice
