@@ -26,7 +26,11 @@ def propose_up(signer: MemberSigner, version: str, parent: str | None) -> str:
 def ask_delegate(member: MemberSigner, plan: UpwardPlanAnswer) -> None:
     """Ask the delegate to take a text up, unless someone has."""
     if plan.status.by is None:
-        member.sign("talk.about", council=parse_operation_id(plan.status.parent), on=plan.status.version)
+        member.sign(
+            "talk.about",
+            council=parse_operation_id(plan.status.destination or plan.status.parent),
+            on=plan.status.version,
+        )
 
 
 def read_original(signer: MemberSigner, plan: UpwardPlanAnswer) -> list[bytes]:
@@ -35,8 +39,9 @@ def read_original(signer: MemberSigner, plan: UpwardPlanAnswer) -> list[bytes]:
 
 
 def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes]) -> str:
-    """Copy a text into the parent council and move its adoption, as far as that is not done. Return the copy's id.
+    """Copy a text into the parent council, as far as that is not done. Return the copy's id.
 
+    In its destination, move its adoption. On the way there, make it a draft and ask the next delegate.
     Raise `Refused` if the node names an earlier copy that differs from `original`.
     """
     (title, text, *files), copy = original, plan.status.copy
@@ -47,8 +52,17 @@ def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes
     if plan.status.state != "taken up":
         if any(file.name for file in plan.files):
             delegate.sign("talk.names", on=copy, names="\n".join(file.name or "" for file in plan.files))
-        delegate.sign("motion.move", effect=build_first_adoption(copy), needs=[copy])
+        if goes_further(plan):
+            delegate.sign("talk.draft", on=copy, draft=True)
+            delegate.sign("talk.about", council=parse_operation_id(plan.status.destination), on=copy)
+        else:
+            delegate.sign("motion.move", effect=build_first_adoption(copy), needs=[copy])
     return copy
+
+
+def goes_further(plan: UpwardPlanAnswer) -> bool:
+    """Return whether the parent council only passes a text on."""
+    return plan.status.destination not in ("", plan.status.parent)
 
 
 def _read_parts(signer: MemberSigner, council: str, parts: list[tuple[str, int]]) -> list[bytes]:

@@ -10,7 +10,7 @@ export async function proposeUp(signer, version, parent) {
   readId(version, "version");
   const plan = await signer.get(`/upward-proposals/${version}`, { member: signer.me.membership, parent }), { status } = plan;
   if (status.parent === signer.council) return takeUp(signer, plan);
-  if (!status.by) await signer.sign("talk.about", { council: status.parent, on: version }, { needs: [version] });
+  if (!status.by) await signer.sign("talk.about", { council: status.destination || status.parent, on: version }, { needs: [version] });
   return version;
 }
 
@@ -23,6 +23,11 @@ async function takeUp(signer, plan) {
   if (status.state === "taken up") return copy;
   const names = plan.files.map(({ name }) => name);
   if (names.some(Boolean)) await signer.sign("talk.names", { on: copy, names: names.join("\n") });
+  if (status.destination && status.destination !== status.parent) {
+    await signer.sign("talk.draft", { on: copy, draft: true });
+    await signer.sign("talk.about", { council: status.destination, on: copy }, { needs: [copy] });
+    return copy;
+  }
   await signer.sign("motion.move", { effect: { kind: "adopt", proposal: copy, version: copy } }, { needs: [copy] });
   return copy;
 }

@@ -27,12 +27,13 @@ from node.api.queries.discussion.amendments import Carried
 from node.api.queries.discussion.drafts import is_draft
 from node.api.queries.discussion.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.api.queries.discussion.suggestions import list_unanswered_suggestions
+from node.api.queries.federation.upward_proposals import list_upward_proposals
 from node.i18n.languages import gettext_noop
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.record import GoverningOperation
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 _CHANGED_SINCE_COMMENT: Final = gettext_noop("%(name)s changed the text after you commented on it. Do you agree now?")
 _CHANGED_SINCE_OBJECTION: Final = gettext_noop("%(name)s changed the text after you disagreed. Do you agree now?")
@@ -52,8 +53,11 @@ _MAX_ASKED: Final = 3
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council, statuses = snapshot.council, ProposalStatuses(snapshot.service, snapshot.council, snapshot.names)
     quiet = _QuietProposals(snapshot, statuses)
+    # If both tiers adopted a text, the communes would have to endorse it twice.
+    upward = list_upward_proposals(snapshot.service, council) if council.head.refers else ()
+    gone_up = {parse_operation_id(one.version) for one in upward if one.state == "taken up"}
     for proposal in council.talk.proposals.values():
-        if (quick_item := quiet.build_item(proposal)) is not None:
+        if proposal.id not in gone_up and (quick_item := quiet.build_item(proposal)) is not None:
             yield quick_item
             continue
         adopted = council.head.adopted.get(proposal.id)
@@ -64,6 +68,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         carried = [] if adopted is None or _is_final(council, proposal) else statuses.list_carried(proposal)
         wordings = statuses.list_open(proposal)
         item = _build_item(snapshot, statuses, proposal, wordings) if wordings else None
+        if item is not None and all(gone_up.intersection(one.ids) for one in wordings):
+            item = item._replace(requests=(), is_optional=True)
         if carried:
             yield _add_carried(snapshot, statuses, proposal, carried, item)
         elif item is not None:

@@ -26,7 +26,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             if above.id == parent
         ]
         is_old = snapshot.has_passed(text.time + _ASKING_PERIOD)
-        request = ActionRequest("take-up", delegates, text.time, text.by, text.parent_name, fresh=is_old)
+        request = ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old)
         page = f"p/{text.proposal}?text={text.version}"
         yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True)
 

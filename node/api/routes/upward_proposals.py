@@ -3,10 +3,11 @@
 from litestar import get
 from litestar.params import FromPath, FromQuery
 
+from node.api.queries.federation.destinations import map_destinations
 from node.api.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
 from node.api.routes.dependencies import NodeDependency
-from node.api.schemas.upward_proposals import UpwardPlanAnswer, UpwardProposalAnswer
-from protocol.ids import parse_operation_id
+from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
+from protocol.ids import format_operation_id, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}/upward-proposals"
 
@@ -29,10 +30,17 @@ def plan_proposing_up(
 
     version: the id of the exact version, in the member's own council.
     member: the id of the membership, or of the delegate's seat.
-    parent: the parent council's id, if there are several.
+    parent: the id of the council that is to decide, at any tier; by default the one that was asked for, or the parent.
     """
     me, above = parse_operation_id(member), None if parent is None else parse_operation_id(parent)
     return build_upward_plan(local.service, local.get_council(council), me, parse_operation_id(version), above)
 
 
-ROUTES = [list_proposed_up, plan_proposing_up]
+@get("/v1/councils/{council:str}/destinations", sync_to_thread=False)
+def list_destinations(local: NodeDependency, council: FromPath[str]) -> list[DestinationAnswer]:
+    """List the councils above this one that the logs on this node mention, the nearest first."""
+    found = map_destinations(local.service, local.get_council(council))
+    return [DestinationAnswer(format_operation_id(id), name) for id, name in found.items()]
+
+
+ROUTES = [list_destinations, list_proposed_up, plan_proposing_up]

@@ -15,7 +15,7 @@ class UpwardProposalAnswer(Answer, frozen=True):
     council_name: str
     """That council's name."""
     parent: str
-    """The id of the parent council."""
+    """The id of the parent council to which it goes first."""
     parent_name: str
     """The parent council's name."""
     proposal: str
@@ -29,7 +29,8 @@ class UpwardProposalAnswer(Answer, frozen=True):
     time: int
     """When that member asked, or 0."""
     state: Literal["waiting", "taken up", "unknown"]
-    """`taken up`: `copy` has a delegate's agreement, was put to a vote, or was adopted.
+    """`taken up`: `copy` has a delegate's agreement, was put to a vote, or was adopted. If `parent` is not the
+    `destination`, the next delegate has been asked instead.
 
     `unknown`: this node lacks the parent's log, or a part of the text.
     """
@@ -37,6 +38,23 @@ class UpwardProposalAnswer(Answer, frozen=True):
     """The id of the delegate's proposal in `parent` that has the same title, text and files; null if there is none."""
     changed: str | None
     """The id of a proposal in `parent` that began as a copy, but has other words now; null if there is a `copy`."""
+    destination: str = ""
+    """The id of the council that is to decide: `parent`, or one above it."""
+    destination_name: str = ""
+    """That council's name."""
+    reached: str = ""
+    """The name of the highest council that has the text, as far as the logs on this node show."""
+    arrived: str | None = None
+    """The id of the copy in `destination` once it is taken up there; otherwise null."""
+
+
+class DestinationAnswer(Answer, frozen=True):
+    """A council above, to which members can propose a text."""
+
+    council: str
+    """Its id."""
+    name: str
+    """Its name."""
 
 
 class UpwardPlanAnswer(Answer, frozen=True):

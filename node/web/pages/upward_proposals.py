@@ -22,11 +22,12 @@ class CheckablePlan(msgspec.Struct, frozen=True):
 
 @post("/c/{council:str}/up/{parent:str}/{version:str}", status_code=200, sync_to_thread=False)
 def plan_taking_up(visit: VisitDependency, parent: FromPath[str], version: FromPath[str]) -> CheckablePlan:
-    """Tell the delegate what is left to do. Nothing is stored."""
-    above = parse_operation_id(parent)
-    plan = build_upward_plan(visit.service, visit.council, visit.me, parse_operation_id(version), above)
+    """Tell the delegate what is left to do. Nothing is stored. parent: the text's destination."""
+    destination = parse_operation_id(parent)
+    plan = build_upward_plan(visit.service, visit.council, visit.me, parse_operation_id(version), destination)
     if not plan.is_delegate:
         raise AccessDenied
+    above = parse_operation_id(plan.status.parent)
     salts = {
         f"{id}/{index}": content.salt.hex()
         for council, parts in ((visit.council.id, plan.parts), (above, plan.copied_parts))

@@ -1,23 +1,41 @@
 """The steps of `moot propose --up`."""
 
+import re
+
 from node.api.schemas import ProposalAnswer
 from node.api.schemas.seats import SeatsAnswer
-from node.api.schemas.upward_proposals import UpwardPlanAnswer, UpwardProposalAnswer
+from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import indent, one_line, print_notes
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
-from node.client.upward_proposals import ask_delegate, fetch_upward_plan, read_original, take_up
+from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
+from node.support.name_matching import find_by_name
 
 
 def pick_destination(signer: Signer, query: str | None) -> str:
-    """Return the id of the parent council that `--to` names, or of the only one."""
+    """Return the id of the council above that `--to` names, or of the only parent."""
     seats = signer.client.get(f"{signer.path}/seats", SeatsAnswer)
     if query is None and len(seats.parents) > 1:
         raise Refused("upward-parent", "This council belongs to several common councils. Name one with --to.")
-    return pick_parent(seats, query).council
+    try:
+        return pick_parent(seats, query).council
+    except Refused:
+        known = signer.client.get(f"{signer.path}/destinations", list[DestinationAnswer])
+        if query is None or len(known) <= len(seats.parents):
+            raise
+    named = find_by_name(known, query, lambda one: [one.name], lambda one: [one.council])
+    if len(named) == 1:
+        return named[0].council
+    if re.fullmatch("b[a-z2-7]{58}", query):
+        return query
+    names = ", ".join(one_line(one.name) for one in known)
+    raise Refused(
+        "upward-parent", f"With --to, name one of these: {names}. For a council further up, give its full id."
+    )
 
 
 def plan_existing_text(signer: Signer, query: str, to: str | None) -> UpwardPlanAnswer:
@@ -44,18 +62,39 @@ def plan_existing_text(signer: Signer, query: str, to: str | None) -> UpwardPlan
 def send_up(signer: Signer, plan: UpwardPlanAnswer) -> None:
     """Ask the delegate, take the text up if the signer is the delegate, and print how far it has come."""
     status = plan.status
-    title, parent = one_line(status.title or ""), one_line(status.parent_name)
+    title, destination = one_line(status.title or ""), one_line(status.destination_name or status.parent_name)
     copy = status.copy if status.state == "taken up" else None
-    if copy is not None:
-        words = f"'{title}' has already been taken up to {parent}."
+    if copy is not None and (status.arrived or not goes_further(plan)):
+        words = f"'{title}' has already been taken up to {destination}."
     elif plan.is_delegate:
-        delegate, original = unlock_signer(signer.caller, status.parent), read_original(signer, plan)
-        delegate.show_summary({"Agree to": format_title("adopt", title=title)})
-        print_notes([indent(original[1].decode(errors="replace"))])
-        copy = take_up(delegate, plan, original)
-        words = f"You took '{title}' up to {parent}, word for word, and agreed to it there."
+        copy, words = _carry(signer, plan)
+    elif copy is not None:
+        words = _describe_way(status, status.reached)
     else:
-        words = f"You proposed '{title}' to {parent}. Our delegate is asked to take it up."
+        words = f"You proposed '{title}' to {destination}. Our delegate is asked to take it up."
     ask_delegate(signer, plan)
     answer = {"proposal": status.proposal, "title": status.title, "parent": status.parent, "copy": copy}
     signer.caller.print_answer(answer, [words])
+
+
+def _carry(signer: Signer, plan: UpwardPlanAnswer) -> tuple[str, str]:
+    """Take a text up as far as the signer is the delegate. Return its id in the parent, and a sentence."""
+    status, title = plan.status, one_line(plan.status.title or "")
+    delegate, original = unlock_signer(signer.caller, status.parent), read_original(signer, plan)
+    passing = {"Pass on": title, "To": one_line(status.destination_name)}
+    delegate.show_summary(passing if goes_further(plan) else {"Agree to": format_title("adopt", title=title)})
+    print_notes([indent(original[1].decode(errors="replace"))])
+    copy = take_up(delegate, plan, original)
+    if not goes_further(plan):
+        return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."
+    if is_dry_run():  # The node has not seen the copy.
+        return copy, _describe_way(status, status.parent_name)
+    onward = fetch_upward_plan(delegate, copy, status.destination)
+    return copy, _carry(delegate, onward)[1] if onward.is_delegate else _describe_way(status, onward.status.reached)
+
+
+def _describe_way(status: UpwardProposalAnswer, reached: str) -> str:
+    title, destination = one_line(status.title or ""), one_line(status.destination_name)
+    return (
+        f"'{title}' is on its way to {destination}. As far as this computer knows, it has reached {one_line(reached)}."
+    )
