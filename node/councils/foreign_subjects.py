@@ -27,6 +27,16 @@ def find_subject(councils: Mapping[bytes, Council], council: bytes, on: bytes) -
     return About(council, on)
 
 
+def find_asking_council(councils: Mapping[bytes, Council], parent: bytes, ballot: bytes) -> Council | None:
+    """Return the council that holds the ballot of an instruction for `parent`, or else `parent`, if its log is here.
+
+    A commune also answers the votes one tier further up, if it may read them.
+    """
+    council = councils.get(parent)
+    above = () if council is None else (councils[id] for id in council.head.parents & councils.keys())
+    return next((one for one in above if ballot in one.box.ballots and one.charter.visibility != "members"), council)
+
+
 def can_pass(*path: Council) -> bool:
     """Return whether the rules of all these councils let an argument travel through them."""
     return all(council.charter.behaviour.arguments_travel for council in path)

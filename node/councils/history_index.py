@@ -58,6 +58,8 @@ class _Endorsements:
 
     read: int = 0
     ids: dict[bytes | None, dict[bytes, None]] = field(default_factory=dict)
+    instructing: dict[bytes, dict[bytes, None]] = field(default_factory=dict)
+    """The ids of the other ballots that decide an instruction, by the parent's ballot."""
 
 
 _ENDORSEMENTS = WeakKeyDictionary[Council, _Endorsements]()
@@ -66,14 +68,27 @@ _APPLICATIONS = WeakKeyDictionary[Council, CachedValue[dict[bytes, bytes]]]()
 
 def list_endorsements_about(council: Council, id: bytes | None) -> list[Ballot]:
     """List the ballots that ask to endorse the subject `id`, or that relay the parent council's ballot `id`."""
+    ballots = council.box.ballots
+    return [ballots[one] for one in _index_ballots(council).ids.get(id, ()) if one in ballots]
+
+
+def list_instructing_ballots(council: Council, id: bytes) -> list[Ballot]:
+    """List the ballots, other than relays, that decide how a council votes in its parent's ballot `id`."""
+    ballots = council.box.ballots
+    return [ballots[one] for one in _index_ballots(council).instructing.get(id, ()) if one in ballots]
+
+
+def _index_ballots(council: Council) -> _Endorsements:
     box, index = council.box, _ENDORSEMENTS.setdefault(council, _Endorsements())
     for changed in dict.fromkeys(box.changed[index.read :]):
         if (ballot := box.ballots.get(changed)) is not None and ballot.endorsing:
             index.ids.setdefault(ballot.body.endorses, {})[changed] = None
             if isinstance(effect := read_effect(ballot.body.effect), Instruct):
                 index.ids.setdefault(effect.ballot, {})[changed] = None
+        elif ballot is not None and ballot.body.effect and ballot.body.effect["kind"] == "instruct":
+            index.instructing.setdefault(ballot.body.effect["ballot"], {})[changed] = None
     index.read = len(box.changed)
-    return [box.ballots[one] for one in index.ids.get(id, ()) if one in box.ballots]
+    return index
 
 
 def map_applications(council: Council) -> Mapping[bytes, bytes]:

@@ -17,6 +17,7 @@ from node.api.queries.motions.assent_history import RECENT_MS, get_effect, list_
 from node.api.queries.motions.assent_lines import describe_assent_fate
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas.pending import TurnAnswer
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.visitor_view import CouncilSource
 from node.parsing.ballot_question import describe_answer_format
 from protocol.council.council import Council
@@ -84,7 +85,9 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
     """Return the kind of request that asks again about a motion, and an item with its title and page."""
     service, council, id = snapshot.service, snapshot.council, format_operation_id(motion)
     effect = get_effect(council, motion)
-    parent = service.councils.get(effect.parent) if isinstance(effect, Instruct) else None
+    parent = (
+        find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
+    )
     if isinstance(effect, Instruct) and parent is not None and (ballot := parent.box.ballots.get(effect.ballot)):
         id, deadline = format_operation_id(ballot.id), ballot.current.deadline
         item = PendingItem(id, until=None if snapshot.has_passed(deadline) else deadline, page=f"question/{id}")

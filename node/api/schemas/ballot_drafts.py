@@ -1,6 +1,6 @@
 """The API's request and answer for planning a new ballot."""
 
-from typing import Annotated, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
@@ -80,3 +80,21 @@ class AnswerVotes(Answer, frozen=True):
     """The ballot to open and to vote in; null if none is needed or possible."""
     ballots: list[str]
     """The open ballots for a yes in which the member's vote is missing, or differs from the answer."""
+
+
+class TierAnswerAsked(Answer, frozen=True, forbid_unknown_fields=True):
+    """An answer to an ordinary vote above a middle tier, from one of its delegates or from a commune's member."""
+
+    membership: str
+    """The member or seat that will sign."""
+    choice: Any
+    """The answer, as it would be cast in that vote."""
+
+
+class TierVotes(Answer, frozen=True):
+    """The votes that stand for such an answer in the middle tier's ballots, of which each answer has its own."""
+
+    votes: dict[str, str]
+    """The id of an open ballot -> `yes` or `no`. A delegate casts these, and a member moves them as instructions."""
+    openings: list[tuple[Any, BallotDraft]]
+    """The answers for which a delegate opens a ballot. She votes yes for her own answer, and no for the others."""

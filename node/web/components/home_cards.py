@@ -41,6 +41,7 @@ _READ_KINDS: Final = (
     "motion",
     "rules-carried",
     "instruct",
+    "instruct-by-vote",
     "endorse",
     "question",
     "agree-again",

@@ -11,7 +11,7 @@ import msgspec
 from node.api.messages.audience_language import audience_language
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.discussion.attachments import attachment_text, format_version_title, load_title, proposal_title
-from node.api.messages.federation.answer_title import find_answered_question, has_standard_words
+from node.api.messages.federation.answer_title import find_answered_question, has_standard_words, read_tier_instruction
 from node.api.messages.federation.instructed_answers import describe_instructed_answer
 from node.api.messages.federation.referrals import find_referral
 from node.api.messages.federation.sheet_formats import SheetFormats
@@ -97,6 +97,9 @@ def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ball
         )
         asker = language.gettext("%(name)s asks us", name=format_one_line(parent.charter.name))
         return f"{asker}: {about}" if about else asker
+    tier = read_tier_instruction(service, council, ballot)
+    if tier is not None and (vote := _find_parent_ballot(service, tier)) and vote[0].charter.visibility != "members":
+        return format_effect_title(build_sheet(service, council, tier.data()), language)
     if asked is None:
         own = load_title(service, council, ballot.id, ballot.body.title)
         text = None if language.is_precise else _find_text_title(service, council, ballot)

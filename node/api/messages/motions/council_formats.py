@@ -17,6 +17,7 @@ from node.api.messages.motions.effect_formats import EffectFormats, Items, read_
 from node.api.messages.motions.effect_sentences import TABLE, word_sentence
 from node.api.messages.people import PeopleNames, normalize_appearance
 from node.api.messages.phrases import format_epoch_code
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.visitor_view import CouncilSource
 from protocol.codec import encode
 from protocol.council.charter import Charter
@@ -176,7 +177,7 @@ class CouncilFormats(EffectFormats):
 
     def format_parent_title(self, id: bytes) -> str:
         """Quote such a title from the parent's log, with its time if another open question there looks the same."""
-        parent = self._service.councils.get(self.effect["parent"])
+        parent = find_asking_council(self._service.councils, self.effect["parent"], id)
         if parent is None or not (title := self._find_title(parent, id)):
             return self._quote_found(None, id)
         rivals = parent.box.running if id in parent.box.ballots else parent.head.waiting()
@@ -292,7 +293,7 @@ class CouncilFormats(EffectFormats):
         return [{"name": self.format_person(one["person"])} for one in changed]
 
     def label_choice(self, choice: Any) -> str:
-        parent = self._service.councils.get(self.effect["parent"])
+        parent = find_asking_council(self._service.councils, self.effect["parent"], self.effect["ballot"])
         if parent is not None and (ballot := parent.box.ballots.get(self.effect["ballot"])) is not None:
             question = build_shown_question(PeopleNames(self._service, parent), ballot)
             if check_choice(question, choice) is None:

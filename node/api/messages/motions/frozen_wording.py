@@ -12,6 +12,7 @@ from node.api.messages.discussion.attachments import describe_version
 from node.api.messages.federation.reviews import describe_question, describe_subject, format_statement
 from node.api.messages.people import PeopleNames, short_council, short_key
 from node.api.messages.phrases import format_epoch_code, format_member_names, format_one_line, format_term
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction
 from node.i18n.english import Language
@@ -179,7 +180,7 @@ def _map_values(
 
 def _find_instruction(service: CouncilSource, effect: Mapping[str, Any], title_of: TitleOf) -> tuple[str, str] | None:
     """Return the title of the parent's ballot, and the council's vote in it. None if the ballot is not here."""
-    parent = service.councils.get(effect["parent"])
+    parent = find_asking_council(service.councils, effect["parent"], effect["ballot"])
     ballot = None if parent is None else parent.box.ballots.get(effect["ballot"])
     instruction = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
     if parent is None or ballot is None or instruction is None:

@@ -10,6 +10,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import find_certificate, is_decision_in_force
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas.mandates import WordAnswer
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.visitor_view import CouncilSource
 from node.documents.instruction_text import describe_instruction
 from protocol.council.council import Council
@@ -43,7 +44,7 @@ def list_requested_instructions(
 
 def describe_instruct_effect(service: CouncilSource, effect: Instruct) -> str:
     """Return the vote that an instruction prescribes, in English."""
-    parent = service.councils.get(effect.parent)
+    parent = find_asking_council(service.councils, effect.parent, effect.ballot)
     ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
     return (

@@ -21,6 +21,7 @@ from node.api.queries.motions.assent_history import (
 )
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
 from node.api.schemas.fates import Fate
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.history_index import list_entries
 from node.councils.visitor_view import CouncilSource
 from protocol.council import lapse_reasons
@@ -156,7 +157,7 @@ def _list_end_reasons(service: CouncilSource, council: Council, motions: Sequenc
     """Return why the pending motions among these are of no use any more. It has None if members can still answer."""
     effect, pending = get_effect(council, motions[0]), council.pending().motions
     if isinstance(effect, Instruct):
-        parent = service.councils.get(effect.parent)
+        parent = find_asking_council(service.councils, effect.parent, effect.ballot)
         ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
         is_open = effect.parent in council.head.parents and (ballot is None or is_running(service, ballot))
         return {None} if is_open else set()

@@ -14,6 +14,7 @@ from node.api.queries.motions.motions import build_motion_answer
 from node.api.queries.motions.obsolete_motions import find_obsolete_reason
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas import AgreeingAnswer
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
@@ -89,7 +90,7 @@ def check_assent_plan(service: CouncilSource, council: Council, target: bytes, m
 
 
 def _check_instruction(service: CouncilSource, council: Council, effect: Instruct) -> None:
-    parent = service.councils.get(effect.parent)
+    parent = find_asking_council(service.councils, effect.parent, effect.ballot)
     if parent is None or (ballot := parent.box.ballots.get(effect.ballot)) is None:
         return  # Members can agree to an instruction before its ballot has reached their node.
     names = PeopleNames(service, council)
@@ -105,7 +106,8 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
         )
     if answer.drawn:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
-    if all(vote.voter.person != format_operation_id(council.id) for vote in answer.votes):
+    voter = council.id if parent.id == effect.parent else effect.parent
+    if all(vote.voter.person != format_operation_id(voter) for vote in answer.votes):
         raise Refused("ballot-roll", f"{names.council(council.id)} cannot take part in that vote of {name}.")
     for choice in [*(choice for _, _, choice in effect.split), *effect.allowed]:
         if (fault := check_choice(ballot.body.question, choice)) is not None:

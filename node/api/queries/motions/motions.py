@@ -11,11 +11,13 @@ from node.api.messages.motions.motion_details import describe_open_motion
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.comments import list_comments
+from node.api.queries.federation.late_instructions import find_referral_failure
 from node.api.queries.motions.decision_status import describe_not_in_force, find_end_reason
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
 from node.api.queries.motions.overtaken_rules import find_overtaken_change
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas import Assent, MotionAnswer, Twin
+from node.councils.foreign_subjects import find_asking_council
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.epoch.motions import can_decide_while_forming, get_matter
@@ -136,8 +138,8 @@ def _follow_referral(
     answer = replace(answer, referred=referral.subject.hex(), done=None)
     if referral.end is None:
         return replace(answer, state="waiting")
-    if referral.failure is not None:
-        return replace(answer, state="lapsed", why=referral.failure, gone=None)
+    if (failure := find_referral_failure(service, council, referral)) is not None:
+        return replace(answer, state="lapsed", why=failure, gone=None)
     return replace(answer, done=describe_effect(service, council, names, referral.end[1]))
 
 
@@ -152,7 +154,10 @@ def _find_late_instruction_reason(service: CouncilSource, effect: Effect) -> str
 
     effect: the change that a motion proposes.
     """
-    if not isinstance(effect, Instruct) or (parent := service.councils.get(effect.parent)) is None:
+    if (
+        not isinstance(effect, Instruct)
+        or (parent := find_asking_council(service.councils, effect.parent, effect.ballot)) is None
+    ):
         return None
     ballot = parent.box.ballots.get(effect.ballot)
     return None if ballot is None or not ballot.certified else "the council above has counted already"

@@ -10,15 +10,15 @@ import { isSame, readPart } from "../proofs/proof_signatures.js";
 import { findRecord } from "../copy/signed_records.js";
 import { Away, call } from "../sending/submit_operation.js";
 
-// As in node/api/messages/federation/answer_title.py and node/api/queries/federation/answer_ballots.py.
+// As in node/api/messages/federation/answer_title.py.
 const TITLE = "Do we say yes to the common council's question?";
 const QUESTION = { rule: "majority-simple/1" };
-const MARGIN_MS = 36 * 3600000;
+export const MARGIN_MS = 36 * 3600000;
 
 // A body may spell out its defaults.
 const isDefault = ([name, value]) => (name === "seats" ? [1] : [null, false, [], {}]).some((empty) => isSame(value, empty));
 const omitDefaults = (fields) => Object.fromEntries(Object.entries(fields).filter((field) => !isDefault(field)));
-const hasOnly = (fields, expected, ...free) => isSame(omitDefaults({ ...fields, ...Object.fromEntries(free.map((name) => [name, null])) }), expected);
+export const hasOnly = (fields, expected, ...free) => isSame(omitDefaults({ ...fields, ...Object.fromEntries(free.map((name) => [name, null])) }), expected);
 
 // Throw unless a ballot decides exactly `effect` by a simple majority. Return whether the member wants to vote in it:
 // its opener's own words could ask anything, so she reads them first.
@@ -48,12 +48,14 @@ export async function planVotes({ path, council, device }, question, choice) {
   return { votes, opening: opening && { question: QUESTION, title: 0, effect, deadline: above.body.deadline - MARGIN_MS } };
 }
 
+export async function castOrThrow(device, voteData, choice) {
+  const { came } = await cast(device, voteData, choice, labelAnswer(choice));
+  if (came.state === "waiting") throw new Away();
+  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+}
+
 export async function signVotes({ council, device, say }, { votes, opening }, choice) {
-  async function vote(voteData) {
-    const { came } = await cast(device, voteData, choice, labelAnswer(choice));
-    if (came.state === "waiting") throw new Away();
-    if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
-  }
+  const vote = (voteData) => castOrThrow(device, voteData, choice);
   for (const voteData of votes) await vote(voteData);
   if (!opening) return;
   const ballot = await say("ballot.open", (at) => ({ ...opening, epoch: unhex(at.epoch_digest) }), { texts: [TITLE] });

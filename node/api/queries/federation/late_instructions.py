@@ -1,0 +1,32 @@
+"""Recognise instructions that come too late for the vote that they answer, if its log is here."""
+
+from node.api.messages.failure_reasons import VOTE_ABOVE_ENDED
+from node.api.messages.federation.referrals import Referral
+from node.councils.visitor_view import CouncilSource
+from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+
+
+def comes_too_late(service: CouncilSource, effect: object) -> bool:
+    """Return whether an effect is an instruction for a vote that has ended."""
+    if not isinstance(effect, Instruct) or (parent := service.councils.get(effect.parent)) is None:
+        return False
+    above = parent.box.ballots.get(effect.ballot)
+    return above is not None and (bool(above.certified) or service.earliest_clock() >= above.current.deadline)
+
+
+def find_referral_failure(service: CouncilSource, council: Council, referral: Referral) -> str | None:
+    """Return `referral.failure`, or that it is an instruction which was endorsed too late for its vote."""
+    effect = referral.effect
+    if referral.end is None or referral.state != "in force" or effect["kind"] != "instruct":
+        return referral.failure
+    parent = service.councils.get(effect["parent"])
+    if parent is None or (above := parent.box.ballots.get(effect["ballot"])) is None:
+        return None
+    if above.certified:
+        seats = parent.branch.seats_of(council.id)
+        told = (one.point.instruction for seat, one in above.obedience().items() if seat in seats)
+        is_late = not any(one is not None and one.number >= referral.end[0] for one in told)
+    else:
+        is_late = council.time_of(council.branch.links[referral.end[0]].operation) >= above.current.deadline
+    return VOTE_ABOVE_ENDED if is_late else None

@@ -1,0 +1,57 @@
+"""Plan the votes by which an answer counts in a middle tier's ballots."""
+
+from typing import Any
+
+from node.api.context import NodeContext
+from node.api.messages.federation.answer_title import TIER_RULE, TIER_TITLE
+from node.api.queries.ballots.ballot_drafts import build_ballot_draft
+from node.api.queries.federation.seats import find_seat
+from node.api.queries.federation.tier_ballots import TierQuestion, find_tier_question
+from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft, TierAnswerAsked, TierVotes
+from node.errors import Refused
+from protocol.codec import encode
+from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+from protocol.ids import format_operation_id, parse_operation_id
+from protocol.tellers.ballot_question import check_choice
+
+
+def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAnswerAsked) -> TierVotes:
+    """Return what follows from an answer to the vote `id`. Raise `Refused` if it is invalid, or too late."""
+    question, choice = find_tier_question(local.service, home, id), asked.choice
+    if question is None:
+        raise Refused(
+            "unknown-ballot", "Neither this council nor its common council answers that by a delegates' vote."
+        )
+    if (fault := check_choice(question.above.body.question, choice)) is not None:
+        raise Refused(fault.rule, fault.message)
+    if not question.is_open:
+        raise Refused("ballot-closed", "There is too little time left for the delegates to vote on an answer.")
+    if question.middle is home:
+        me, openings = parse_operation_id(asked.membership), _plan_openings(local, question, asked)
+        due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
+    else:
+        # Members whose budgets differ in details would otherwise block every answer.
+        binds = not question.above.body.question.options or choice == question.find_commune_answer(home)
+        seat, openings = find_seat(question.middle, home.id), []
+        due = [one for one in question.running if binds and seat in one.ballot.roll]
+    return TierVotes({format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}, openings)
+
+
+def _plan_openings(local: NodeContext, question: TierQuestion, asked: TierAnswerAsked) -> list[tuple[Any, BallotDraft]]:
+    """Open both sides at once. Otherwise a late first answer would leave its opponents without a ballot."""
+    above, running = question.above, [one.choice for one in question.running]
+    sides = [one for one in ("yes", "no", "agree", "disagree") if check_choice(above.body.question, one) is None]
+    wanted = [asked.choice, *(one for one in sides if one != asked.choice)]
+
+    def draft(choice: Any) -> BallotDraft:
+        terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, choice)]).data()})
+        request = BallotAsked(asked.membership, TIER_TITLE, rule=TIER_RULE, deadline=question.end, terms=terms)
+        return build_ballot_draft(local, question.middle, request)
+
+    try:
+        return [(one, draft(one)) for one in wanted if one not in running and local.clock() < question.last_opening]
+    except Refused:
+        if not running:
+            raise
+        return []  # A delegate who cannot open a ballot still votes against the other answers.
