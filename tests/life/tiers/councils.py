@@ -6,6 +6,7 @@ from typing import NamedTuple
 from protocol.council.charter import FEDERATION_NOTICE
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from tests.life.busy.councils import BusyCouncil
+from tests.support.councils.real_charters import HOUR
 from tests.support.councils.restored_councils import carry_all
 from tests.support.councils.small_councils import Person, template_charter
 
@@ -56,6 +57,10 @@ class Tier(BusyCouncil):
     def list_acting(self) -> Sequence[Person]:
         """List a commune's members, or those who have an unbroken chain of mandates up to a federation."""
         return [*filter(None, (one.find_delegate() for one in self.below))] if self.below else self.people
+
+    def has_everyone(self) -> bool:
+        """Return whether each member council has a delegate, whose term does not end within hours."""
+        return all(one.find_delegate() and one.term.until > self.world.clock + 6 * HOUR for one in self.below)
 
     def find_delegate(self) -> Person | None:
         term = self.term

@@ -30,6 +30,7 @@ class Question:
 
     id: that of the text's version, or of the budget's ballot.
     answers: each member's last answer, by name.
+    standing: the motions that were not withdrawn, each with its mover's name and choice.
     decided: the answer that more than half of a commune gave.
     """
 
@@ -39,12 +40,24 @@ class Question:
     until: int
     words: str = ""
     answers: dict[str, Any] = field(default_factory=dict)
+    standing: dict[bytes, tuple[str, Any]] = field(default_factory=dict)
     decided: dict[Tier, Any] = field(default_factory=dict)
 
     def find_ballot(self, tier: Tier) -> Ballot | None:
         """Return the ballot in which a federation asks about this."""
         ballots = tier.council.box.ballots.values()
         return next((one for one in ballots if self.id in (one.id, one.body.endorses)), None)
+
+
+@dataclass
+class Idea:
+    """A member's text on its way to `destination`. at, version: the highest council that has it, and its copy there."""
+
+    title: str
+    words: str
+    destination: Tier
+    at: Tier
+    version: bytes
 
 
 class Region:
@@ -57,6 +70,7 @@ class Region:
         self.top, self.hall, self.laptop = top, hall, laptop
         self.tiers, self.communes = list(top.walk()), top.list_communes()
         self.questions, self.phones = list[Question](), list[tuple[Person, int]]()
+        self.ideas = list[Idea]()
         self.diary, self.counts, self.numbers = list[str](), Counter[str](), count(1)
         self._start, self._sent = self.now, Counter[tuple[int, str]]()
 
