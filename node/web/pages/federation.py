@@ -17,7 +17,13 @@ from node.api.queries.federation.federation_questions import list_federation_que
 from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
 from node.api.queries.federation.seats import find_seat, is_common_council
 from node.api.schemas.asked import AskedLine
-from node.web.components.federation.federation_overview import describe_counting, list_seat_rows, list_upper_tiers
+from node.web.components.federation.federation_overview import (
+    TierRow,
+    describe_counting,
+    find_upper_tier,
+    list_seat_rows,
+    list_upper_tiers,
+)
 from node.web.components.federation.federation_picture import draw_federation
 from node.web.components.federation.parent_council import (
     describe_missing_vote,
@@ -25,7 +31,7 @@ from node.web.components.federation.parent_council import (
     get_mandate,
     list_waiting_proposals,
 )
-from node.web.components.federation.question_rows import build_question_row
+from node.web.components.federation.question_rows import build_question_row, list_record
 from node.web.components.tellers.tellers import describe_parent_silence, list_leaving_warnings
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
@@ -41,6 +47,8 @@ _MAX_DEBATED: Final = 20
 async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: FromQuery[int] = 0) -> Response[str]:
     """Show a parent of this council, or this council itself. skip: how many questions to leave out, for paging."""
     id, language = parse_operation_id(parent), get_reader(visit).language
+    if (upper := find_upper_tier(visit, id)) is not None:
+        return await _show_upper_tier(visit, *upper, max(skip, 0))
     council, name, is_inside = visit.service.councils.get(id), visit.names.council(id), id == visit.council.id
     if is_inside and not is_common_council(visit.council):
         raise AccessDenied
@@ -86,6 +94,30 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         surveys=hooks.list_commune_questions.collect(visit.service.faults, visit) if is_inside and not skip else [],
         debated=[] if skip or is_inside else await _fetch_other_debates(visit, id),
         **_describe_questions(visit, council, max(skip, 0)),
+    )
+
+
+async def _show_upper_tier(visit: Visit, middle: Council, row: TierRow, skip: int) -> Response[str]:
+    """Show members the council above their federation `middle`, with the record of that federation's delegate."""
+    service, id, end = visit.service, parse_operation_id(row.id), skip + _PAGE_LENGTH
+    top = None if row.tier is None else service.councils[id]
+    below = list_federation_questions(service, middle, visit.council)
+    relays = [one for one in below if one.relays is not None and one.relays.parent == id]
+    above = [] if top is None else list_federation_questions(service, top, middle)
+    return render_page(
+        visit,
+        "upper_tier.html",
+        "us",
+        parent=row.id,
+        name=row.name,
+        row=row,
+        middle=format_operation_id(middle.id),
+        middle_name=visit.names.council(middle.id),
+        seats=[] if top is None else list_seat_rows(visit, top, middle),
+        questions=[build_question_row(visit, middle, one) for one in relays[skip:end]],
+        debated=[] if skip else [one for one in await _fetch_other_debates(visit, middle.id) if one.council == row.id],
+        record=None if top is None else list(list_record(visit, top, middle, above[skip:end], row.delegate)),
+        older=end if max(len(relays), len(above)) > end else None,
     )
 
 

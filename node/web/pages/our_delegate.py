@@ -1,6 +1,5 @@
 """The page of our delegate in a parent council: her term and record, and how to renew, replace or recall her."""
 
-from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 import msgspec
@@ -10,11 +9,7 @@ from litestar.response import Redirect
 
 from node.api.queries.ballots.ballot_drafts import build_ballot_draft
 from node.api.queries.councils import count_voters
-from node.api.queries.federation.federation_questions import (
-    FederationQuestion,
-    find_delegate_assent,
-    list_federation_questions,
-)
+from node.api.queries.federation.federation_questions import list_federation_questions
 from node.api.queries.federation.lost_delegate_keys import is_delegate_key_lost
 from node.api.queries.federation.mandate_renewal import (
     Term,
@@ -27,7 +22,6 @@ from node.api.queries.federation.mandate_renewal import (
     select_substitutes,
 )
 from node.api.queries.federation.mandates import MANDATE_WARNING_MS, list_delegates, list_retired_keys
-from node.api.queries.federation.seat_votes import build_seat_vote
 from node.api.queries.federation.seats import find_seat
 from node.api.queries.motions.motion_drafts import build_motion_plan
 from node.api.schemas import AgreeingAnswer
@@ -35,6 +29,7 @@ from node.api.schemas.ballot_drafts import BallotAsked
 from node.api.schemas.mandates import MandateAnswer
 from node.councils.representation import limit_mandate_end
 from node.errors import Refused
+from node.web.components.federation.federation_overview import find_upper_tier
 from node.web.components.federation.parent_council import (
     describe_missing_vote,
     find_sitting_delegate,
@@ -42,7 +37,7 @@ from node.web.components.federation.parent_council import (
     list_waiting_proposals,
 )
 from node.web.components.federation.parent_membership import encode_delegates
-from node.web.components.federation.question_rows import QuestionRow, build_question_row, find_own_seat
+from node.web.components.federation.question_rows import list_record
 from node.web.delegate_roles import find_represented_council
 from node.web.rendering import render_page
 from node.web.visits import Visit, VisitDependency
@@ -85,6 +80,8 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     """Show who represents us in a parent council. skip: how many lines of the record to leave out, for paging."""
     if parse_operation_id(parent) == visit.council.id and (home := find_represented_council(visit)) is not None:
         return Redirect(f"{home.path}/federation/{parent}/delegate")
+    if find_upper_tier(visit, parse_operation_id(parent)) is not None:
+        return Redirect(f"{visit.path}/federation/{parent}#record")
     mandate, id, me = get_mandate(visit, parent), parse_operation_id(parent), format_did_key(visit.person)
     council, delegate = visit.service.councils.get(id), find_sitting_delegate(mandate)
     consents, renewal = list_delegates(visit.council, id), plan_renewal(visit.service, visit.council, id, visit.person)
@@ -112,7 +109,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         soon=mandate.until is not None and mandate.until - MANDATE_WARNING_MS <= visit.service.clock(),
         enters=council is not None and visit.hall.find_membership(council, visit.device) is not None,
         standing=describe_missing_vote(visit, id, council, mandate.parent_name),
-        record=[] if council is None else list(_list_record(visit, council, shown, name)),
+        record=[] if council is None else list(list_record(visit, council, visit.council, shown, name)),
         older=end if len(questions) > end else None,
         waiting=list_waiting_proposals(visit, parent),
         needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),
@@ -130,19 +127,6 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         renewal_ballot=_offer_ballot(visit, renewal) if renewal else None,
         recall_ballot=_offer_ballot(visit, Recall(id, consents[0].person)) if consents else None,
     )
-
-
-def _list_record(
-    visit: Visit, parent: Council, questions: Sequence[FederationQuestion], delegate: str
-) -> Iterator[tuple[QuestionRow, str | None]]:
-    """Yield each question's row, with the name of the person who voted or agreed for us unless that is `delegate`."""
-    for question in questions:
-        assent = find_delegate_assent(visit.service, parent, visit.council, question)
-        name = assent.name if assent else None
-        if question.vote is not None and (seat := find_own_seat(visit, question.vote)) is not None:
-            vote = build_seat_vote(visit.service, parent, question.vote, seat)
-            name = name if vote.said is None else vote.delegate
-        yield build_question_row(visit, parent, question), None if name == delegate else name
 
 
 def _offer_ballot(visit: Visit, effect: Mandated | Recall) -> BallotOffer | None:

@@ -95,7 +95,9 @@ async def check_ideas(region: Region, chance: Random) -> None:
         carrier, version = idea.at.find_delegate(), format_operation_id(idea.version)
         others = [one for one in idea.at.list_acting() if one != carrier]
         if others:
-            items = [one.attributes["data-item"] for one in (await region.read(chance.choice(others))).select(".turn")]
+            items = [
+                one.attributes.get("data-item") for one in (await region.read(chance.choice(others))).select(".turn")
+            ]
             assert version not in items, f"ideas: {idea.at.name} is asked about {idea.title}"
         if carrier:
             forms = (await region.read(carrier, f"/p/{version}", idea.at)).select("form")

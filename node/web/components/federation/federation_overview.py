@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.api.messages.people import PeopleNames
+from node.api.queries.federation.councils_above import list_paths, shares_debate
 from node.api.queries.federation.federation_state import map_seat_tellers
 from node.api.queries.federation.quiet_seats import list_quiet_seats
 from node.api.queries.federation.seats import find_seat
@@ -36,14 +37,17 @@ class Counting(NamedTuple):
 class TierRow(NamedTuple):
     """A council in which the federation has a seat.
 
+    tier: None if its log is not here, or is not for the reader.
     sender: the name of the commune from which the federation's delegate comes; empty if from none.
     until: the end of that delegate's term in ms; None if there is no delegate.
     """
 
     id: str
-    tier: UpperTier
-    sender: str
-    until: int | None
+    name: str
+    tier: UpperTier | None
+    delegate: str = ""
+    sender: str = ""
+    until: int | None = None
 
 
 def describe_counting(visit: Visit, parent: Council) -> Counting:
@@ -52,10 +56,10 @@ def describe_counting(visit: Visit, parent: Council) -> Counting:
     return Counting(len(tellers), parent.charter.profile().q, [one for one in tellers if not one.reached])
 
 
-def list_seat_rows(visit: Visit, parent: Council) -> list[SeatRow]:
-    """List a federation's member councils by name. Ours is the reader's council, or the one that she represents."""
+def list_seat_rows(visit: Visit, parent: Council, child: Council | None = None) -> list[SeatRow]:
+    """List a federation's member councils by name. Ours is `child`, the reader's, or the one that she represents."""
     names, quiet = PeopleNames(visit.service, parent), list_quiet_seats(parent, visit.service.clock())
-    ours = visit.me if parent is visit.council else find_seat(parent, visit.council.id)
+    ours = visit.me if parent is visit.council else find_seat(parent, (child or visit.council).id)
     tellers, rows = map_seat_tellers(visit.hall.local, parent), []
     for seat, link in parent.head.seats.items():
         commune = _describe_seat(visit, parent, names, seat)
@@ -77,23 +81,37 @@ def _describe_seat(visit: Visit, parent: Council, names: PeopleNames, seat: byte
 
 
 def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
-    """Yield the councils in which a federation has a seat, as far as their logs are on this node."""
-    service = visit.service
-    for id in sorted(parent.head.parents & service.councils.keys()):
-        top = service.councils[id]
-        if (own_seat := find_seat(top, parent.id)) is None:
+    """Yield the councils that a federation has joined, except those known not to have given it a seat."""
+    service, names = visit.service, PeopleNames(visit.service, parent)
+    for id in sorted(parent.head.parents):
+        top, mandate, tier = service.councils.get(id), parent.head.mandates.get(id), None
+        if top is not None and (parent is visit.council or shares_debate(top)):
+            if (own_seat := find_seat(top, parent.id)) is None:
+                continue
+            districts = {seat: _describe_seat(visit, top, PeopleNames(service, top), seat) for seat in top.head.seats}
+            others = sorted((one for seat, one in districts.items() if seat != own_seat), key=lambda one: one.name)
+            tier = UpperTier(names.council(id), sum(one.people for one in districts.values()), others)
+            mandate = mandate if districts[own_seat].has_delegate else None
+        row = TierRow(format_operation_id(id), names.council(id), tier)
+        if mandate is None or mandate.until < service.clock():
+            yield row
             continue
-        names = PeopleNames(service, top)
-        districts = {seat: _describe_seat(visit, top, names, seat) for seat in top.head.seats}
-        others = sorted((one for seat, one in districts.items() if seat != own_seat), key=lambda one: one.name)
-        tier = UpperTier(names.council(id), sum(one.people for one in districts.values()), others)
-        mandate = parent.head.mandates.get(id)
-        if mandate is None or not districts[own_seat].has_delegate:
-            yield TierRow(format_operation_id(id), tier, "", None)
-            continue
+        person = mandate.delegates[0][0]
         senders = (
-            PeopleNames(service, parent).council(link.council)
+            names.council(link.council)
             for link in parent.head.seats.values()
-            if parent.id in link.mandates and mandate.delegates[0][0] in dict(link.mandates[parent.id].delegates)
+            if parent.id in link.mandates and person in dict(link.mandates[parent.id].delegates)
         )
-        yield TierRow(format_operation_id(id), tier, next(senders, ""), mandate.until)
+        yield row._replace(delegate=names.key_holder(person), sender=next(senders, ""), until=mandate.until)
+
+
+def find_upper_tier(visit: Visit, id: bytes) -> tuple[Council, TierRow] | None:
+    """Return the federation through which the reader's council belongs to the council `id`, and its row for that.
+
+    None if there is none, or if no federation lies in between.
+    """
+    if id == visit.council.id or id in visit.council.head.parents:
+        return None
+    parents = (path[0] for path in list_paths(visit.service, visit.council) if id in path[0].head.parents)
+    rows = ((parent, row) for parent in parents for row in list_upper_tiers(visit, parent))
+    return next((one for one in rows if one[1].id == format_operation_id(id)), None)
