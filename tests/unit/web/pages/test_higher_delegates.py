@@ -4,11 +4,12 @@ import json
 import re
 from contextlib import asynccontextmanager
 from html import unescape
-from itertools import pairwise
+from itertools import pairwise, product
 
 import pytest
 
 from node.api.queries.federation.mandate_renewal import plan_renewal
+from node.web.app import build_litestar_app
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -100,6 +101,13 @@ async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_pa
         assert "For Province, in Union." in now
         assert format_operation_id(vote) not in await pages.page(other)
         assert "You represent us in Union." in await pages.page(she, "/away")
+
+        province = tiers[-2]
+        text = province.world.proposal(province.people[0])
+        province.world.say(province.people[0], "talk.about", {"council": top.id, "on": text}, (text,))
+        await deliver(pages, tiers)
+        assert "asks you to take this up to Union." in await pages.page(she)
+        assert list_forms(await pages.page(she, f"{get_path(province)}/p/{format_operation_id(text)}"), "takeUp")
 
         title = pages.node.service.find_attachment(top.id, vote, 0).data.decode()
         for who in (she, other):
@@ -233,3 +241,29 @@ async def test_one_card_asks_about_joining_and_the_delegate_there(tmp_path, is_s
         )
         await pages.hears()
         assert await list_asked() == {(mandate,)}
+
+
+@pytest.mark.long
+async def test_no_page_shows_other_members_the_fourth_tier(tmp_path):
+    """This holds even if their commune decides to join a council whose log is here, which gives it no seat there."""
+    home, *_, top = tiers = build_tower(4)
+    coast = found_federation(name="Coast")
+    text = coast.world.proposal(coast.people[0], "Confidential title", "Confidential text")
+    coast.enact({"kind": "adopt", "proposal": text, "version": text, "replaces": None}, text)
+    end, question = set_clocks(tiers) + 9 * DAY, {"rule": "majority-simple/1"}
+    vote = open_ballot(top.world, top.tellers, question, title="Confidential vote", deadline=end)
+    draft = top.world.proposal(top.people[0], "Confidential draft", "Confidential words")
+    top.world.say(top.people[0], "comment.write", {"on": draft, "text": 0}, (draft,), texts=("Confidential comment",))
+    for council in (top, coast):
+        home.decide({"kind": "join", "parent": council.id})
+    ids, addresses = [format_operation_id(id) for id in (top.id, draft, vote)], set()
+    for route in build_litestar_app(secure=True).routes:
+        if "GET" in route.methods and route.path.startswith("/c/") and not route.path.endswith("events"):
+            pattern = re.sub(r"{\w+:\w+}", "{}", re.sub(r"{\w+:int}", "0", route.path))
+            for rest in product(ids, repeat=pattern.count("{}") - 1):
+                addresses |= {"/" + pattern.format(format_operation_id(one.id), *rest) for one in (home, top)}
+    assert len(addresses) > 200
+    async with open_hall(tmp_path, [*tiers, coast]) as pages:
+        assert "Confidential" in await pages.page(home.people[0], f"{get_path(top)}/p/{ids[1]}")
+        answers = {address: await pages.asks(home.people[1], address) for address in sorted(addresses)}
+    assert [address for address, (status, page) in answers.items() if status >= 500 or "Confidential" in page] == []

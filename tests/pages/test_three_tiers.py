@@ -1,0 +1,96 @@
+"""Test: a commune's delegate founds a third tier, stands for it and votes there, on real nodes and pages alone."""
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from node.home.recovery_words import seed_to_words
+from protocol.council.charter import NEWEST_RULES
+from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.test_new_federation import QUESTIONS, count_answers
+from tests.pages.valleys import (
+    LEA,
+    MAX,
+    NIA,
+    OTTO,
+    Commune,
+    follow_links,
+    found_valley,
+    press_button,
+    propose_joining,
+    run_commune,
+    says_yes,
+)
+from tests.pages.votes import expect_sent
+from tests.support.harness.clocks import Clock, use_clock
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = [pytest.mark.long, pytest.mark.slow]
+
+BUDGET = "What do we buy?"
+
+
+def found_region(hill: Commune, dock: Commune, clock: Clock) -> None:
+    """Let Otto, whose hall does not count for Valley, found Region for it. Hill takes the second seat directly."""
+    otto = dock.of(OTTO, "Valley")
+    follow_links(otto, "Us", "Decide with other communes", "Start a federation")
+    expect(otto.get_by_text("when your term in Valley ends.")).to_be_visible()
+    assert find_barriers(otto) == []
+    otto.get_by_label("What is this council called?").fill("Region")
+    otto.get_by_label("What is this council for?").fill("What the river and the road bring us all.")
+    otto.get_by_role("textbox", name="Your 24 recovery words").fill(seed_to_words(OTTO.seed))
+    press_button(otto, "Start")
+    invitation, start = otto.get_by_label("The text to send").input_value(), otto.url
+    says_yes(hill, LEA, seen=True)
+
+    for commune, who in ((dock, NIA), (dock, OTTO), (hill, LEA), (hill, MAX)):
+        phone = commune.of(who)
+        card = phone.locator(QUESTIONS, has_text="Your answer counts for both questions.")
+        expect(card).to_be_visible()
+        expect(phone.locator(QUESTIONS)).to_have_count(1)
+        assert who is not NIA or find_barriers(phone) == []
+        press_button(phone, "Yes")
+        expect(phone.locator(QUESTIONS)).to_have_count(0)
+    hill.until(lambda: count_answers(hill) == [2, 2])
+    clock.pass_by(590)  # Nothing happens for ten minutes after the last answer.
+    clock.wait_for(lambda: not hill.asked("Valley") or None)
+
+    propose_joining(hill, invitation)
+    says_yes(hill, MAX, seen=True)
+    otto.goto(start)
+    expect(otto.get_by_text("You stay only as Valley’s delegate.")).to_be_visible()
+    press_button(otto, "Start with these communes")
+    expect(otto.get_by_role("heading", name="We now decide in Region too.")).to_be_visible()
+
+
+def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    with (
+        use_clock(warm_moot.clock),
+        run_commune(tmp_path, warm_moot, browser, "Hill", LEA, MAX, rules=[NEWEST_RULES]) as hill,
+        run_commune(tmp_path, warm_moot, browser, "Dock", OTTO, NIA, rules=[NEWEST_RULES]) as dock,
+    ):
+        hill.phones.copies = dock.phones.copies = 0
+        found_valley([hill, dock], offers=False)
+        found_region(hill, dock, warm_moot.clock)
+
+        otto = dock.of(OTTO, "Region")
+        region = otto.url
+        otto.goto(f"{region}/new?what=vote")
+        otto.get_by_label("What do you want to know?").fill(BUDGET)
+        otto.get_by_label("What can people answer?").fill("Battery = 4000\nVan = 4500")
+        otto.get_by_label("Share out money").check()
+        otto.get_by_label("How much is there to spend?").fill("9000")
+        press_button(otto, "Ask everyone")
+        otto.wait_for_url("**/b/*")
+
+        otto = dock.of(OTTO)
+        open_pending_item(otto, "For Valley, in Region.")
+        otto.get_by_role("checkbox", name="Van").check()
+        press_button(otto, "Vote")
+        expect_sent(otto)
+        follow_links(otto, "Go to Valley", "Go to Dock", "Us", "Valley")
+        otto.locator("a[href$='/delegate']").first.click()
+        otto.get_by_text("Propose to recall Otto").click()
+        expect(otto.get_by_text("Otto would also stop representing Valley in Region.")).to_be_visible()
+        assert find_barriers(otto) == []
