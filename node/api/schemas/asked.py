@@ -94,3 +94,9 @@ class AskedItem(_Heading, frozen=True):
     """The computer that supplied all but the discussion at home, unchecked; null if it is from logs on this node."""
     aliases: list[_Id] = field(default_factory=list)
     """Other operations of `council` by which anchors at home name the same subject."""
+    origin: str | None = None
+    """As in `EndorsementAnswer`. That council can be further up than `council`."""
+    caution: str | None = None
+    """As in `EndorsementAnswer`."""
+    missing: str | None = None
+    """As in `EndorsementAnswer`."""

@@ -10,7 +10,7 @@ from litestar import Response, get
 from litestar.params import FromPath
 
 from node.api.queries.ballots.ballot_texts import list_ballot_versions
-from node.api.queries.federation.councils_above import list_paths, list_questions
+from node.api.queries.federation.councils_above import list_questions, list_readable_paths
 from node.api.queries.federation.reviews import list_reviews
 from node.federation.parent_councils import find_announcement
 from node.web.visits import Visit, VisitDependency
@@ -54,7 +54,7 @@ def _find_naming(visit: Visit, key: bytes) -> bytes | None:
 
 def _list_readable(visit: Visit) -> Iterator[_Readable]:
     service, home = visit.service, visit.council
-    for *_, top in list_paths(service, home):
+    for *_, top in list_readable_paths(service, home):
         yield top, top.id
     for other in service.councils.values():  # A council that has left a parent still needs its name.
         if other.branch.seats_of(home.id):

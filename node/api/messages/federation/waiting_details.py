@@ -5,6 +5,7 @@ from typing import Final
 
 from node.api.messages.federation.majorities import describe_applicant_share
 from node.api.messages.federation.referrals import find_referral
+from node.api.messages.federation.relay_notes import COPY_NOTE
 from node.api.messages.federation.sheet_formats import SheetFormats
 from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, fill_in, find_asked_effect
 from node.api.messages.motions.effect_formats import read_charter
@@ -37,9 +38,6 @@ _CONSEQUENCES: Final = {
     "take-back": gettext_noop("What %(parent)s decides on this subject no longer applies to %(council)s."),
 }  # fmt: skip
 """A variant of a waiting effect -> what it means for the communes, beyond its rows."""
-_COPY_NOTE: Final = gettext_noop(
-    "Our computer has checked that this is the decision we are asked about. It cannot check names or earlier rules, which our federation passed on."
-)
 
 
 def word_asked_effect(asked: AskedEffect, language: Language) -> EffectWording:
@@ -64,7 +62,7 @@ def describe_asked_effect(asked: AskedEffect, language: Language, *, is_frozen: 
         lines += [fill_in(_CONSEQUENCES[variant], sheet, language)] if variant in _CONSEQUENCES else []
         lines += [*_list_warnings(sheet, language), *list_row_lines(word_asked_effect(asked, language).rows, language)]
     lines += _list_local_notes(asked)
-    lines += [language.gettext(_COPY_NOTE)] if asked.is_copy else []
+    lines += [language.gettext(COPY_NOTE)] if asked.is_copy else []
     return "\n\n".join(" ".join(line.split()) for line in lines)
 
 
@@ -75,7 +73,7 @@ def list_asked_notes(asked: AskedEffect, language: Language) -> list[str]:
         *([fill_in(consequence, asked.sheet, language)] if consequence else []),
         *_list_warnings(asked.sheet, language),
         *_list_local_notes(asked),
-        *([language.gettext(_COPY_NOTE)] if asked.is_copy else []),
+        *([language.gettext(COPY_NOTE)] if asked.is_copy else []),
     ]
 
 

@@ -18,6 +18,7 @@ from node.api.messages.federation.sheet_formats import SheetFormats
 from node.api.messages.motions.frozen_wording import SHEET_TITLES, get_variant
 from node.api.messages.people import PeopleNames, find_name_at_home
 from node.api.messages.phrases import format_one_line
+from node.councils.relayed_words import format_relay_title, is_relay, list_relayed_ballots, read_relayed_words
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
 from node.parsing.effect_sheet import EffectSheet, read_sheet
@@ -44,7 +45,7 @@ from protocol.light_client.instruction import apply_instruction
 class AskedEffect(NamedTuple):
     """The effect that a ballot asks about.
 
-    is_copy: whether the sheet came with the ballot, so that this node has checked only its effect.
+    is_copy: whether the sheet came with the ballot, so that this node could only compare it with the ballot's subject.
     source: the deciding council and its motion or certificate, if its log can say more than the sheet.
     """
 
@@ -90,16 +91,16 @@ def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ball
     """
     asked, language = find_asked_effect(service, council, ballot), audience_language(service)
     if (above := find_answered_question(service, ballot)) and has_standard_words(service, council, ballot):
-        parent, subject = service.councils[above.council], above.body.endorses or b""
-        is_text = subject in parent.talk.proposal_of
-        about = (
-            format_version_title(service, parent, subject) if is_text else describe_ballot_title(service, parent, above)
-        )
-        asker = language.gettext("%(name)s asks us", name=format_one_line(parent.charter.name))
+        parent, words = service.councils[above.council], read_relayed_words(service, above)
+        is_text = find_asked_effect(service, parent, above) is None
+        about = words.title if is_text else describe_ballot_title(service, parent, above)
+        asker = language.gettext("%(name)s asks us", name=format_one_line(words.origin or parent.charter.name))
         return f"{asker}: {about}" if about else asker
     tier = read_tier_instruction(service, council, ballot)
     if tier is not None and (vote := _find_parent_ballot(service, tier)) and vote[0].charter.visibility != "members":
         return format_effect_title(build_sheet(service, council, tier.data()), language)
+    if asked is None and is_relay(ballot) and ballot.opener is None:
+        return format_relay_title(read_relayed_words(service, ballot))
     if asked is None:
         own = load_title(service, council, ballot.id, ballot.body.title)
         text = None if language.is_precise else _find_text_title(service, council, ballot)
@@ -120,10 +121,12 @@ def find_asked_effect(service: CouncilSource, council: Council, ballot: Ballot) 
     """Return the effect or charter that a ballot asks the member councils about. None for other ballots."""
     if not ballot.endorsing:
         return None
-    relay = read_effect(ballot.body.effect)
-    if isinstance(relay, Instruct):
-        above = _find_parent_ballot(service, relay)
-        return _read_copy(service, council, ballot) if above is None else find_asked_effect(service, *above)
+    if is_relay(ballot):
+        words = read_relayed_words(service, ballot)
+        if words.dropped_by is not None:
+            return None
+        source = words.copy or list_relayed_ballots(service.councils, ballot)[-1]
+        return (_read_copy if words.copy else find_asked_effect)(service, service.councils[source.council], source)
     referral = find_referral(council, ballot.body.endorses, ballot.epoch)
     if referral is None:
         return None

@@ -4,6 +4,7 @@ from typing import Final
 
 from node.api.messages.discussion.attachments import attachment_text, find_missing_part, format_version_title
 from node.api.messages.discussion.change_lines import NOT_ARRIVED, format_differences
+from node.api.messages.federation.relay_notes import build_relay_notes, describe_blind_yes
 from node.api.messages.motions.objections import list_objections
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.text_votes import format_blocks
@@ -20,6 +21,7 @@ from node.api.queries.discussion.text_changes import (
 from node.councils.visitor_view import CouncilSource
 from node.texts.places import shorten
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
 
 _HEADINGS: Final = {
     "in_force": "Differences from the text in force:",
@@ -34,6 +36,10 @@ async def summarize_change(service: CouncilSource, council: Council, id: bytes, 
     is_version = id in council.talk.proposal_of
     is_missing = (is_version or id in council.box.ballots) and find_missing_part(service, council, id)
     lines = await _describe_version(service, council, id, me) if is_version else []
+    if (ballot := council.box.ballots.get(id)) is not None:
+        notes = build_relay_notes(service, ballot)
+        lines += [notes.caution] if notes.caution else []
+        is_missing = is_missing or bool(notes.missing or describe_blind_yes(service, read_effect(ballot.body.effect)))
     return [*lines, NOT_ARRIVED] if is_missing else lines
 
 

@@ -9,6 +9,7 @@ import msgspec
 from msgspec.structs import asdict, replace
 
 from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.federation.relay_notes import RelayNotes, build_relay_notes
 from node.api.messages.federation.waiting_details import describe_asked_effect
 from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet
 from node.api.messages.people import PeopleNames
@@ -22,8 +23,8 @@ from node.api.queries.federation.councils_above import (
     ItemAbove,
     find_item_above,
     is_running,
-    list_paths,
     list_questions,
+    list_readable_paths,
     shares_debate,
 )
 from node.api.queries.federation.endorsements import get_endorsement
@@ -55,7 +56,8 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
     if not is_here and (report := await _fetch_report(ask, home, id, AskedItem)):
         # A teller must not replace the question that a member is about to answer.
-        own = {"id": answer.id, "title": answer.title, "text": answer.text} if answer and answer.asks else {}
+        kept = ("id", "title", "text", *RelayNotes._fields) if answer and answer.asks else ()
+        own = {name: getattr(answer, name) for name in kept}
         answer = replace(report[1], reported_by=names.computer(report[0]), **own)
     if answer is None:
         return None
@@ -69,7 +71,7 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
 
 async def fetch_asked_lines(service: CouncilSource, ask: AskTeller | None, home: Council) -> list[AskedLine]:
     """List the ballots and proposals above that the members of `home` may read, one for each subject."""
-    parents = [path[0] for path in list_paths(service, home)]
+    parents = [path[0] for path in list_readable_paths(service, home)]
     is_here = all(_has_log(service, id) for one in (home, *parents) for id in one.head.parents)
     report = None if is_here else await _fetch_report(ask, home, None, list[AskedLine])
     return list({line.id: line for line in (*(report[1] if report else ()), *_list_lines(service, home))}.values())
@@ -122,7 +124,7 @@ async def _fetch_report(
 
 def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     found, questions = dict[About, tuple[Council, bytes, bool]](), list(list_questions(service, home))
-    shared = [path[-1] for path in list_paths(service, home) if shares_debate(path[-1])]
+    shared = [path[-1] for path in list_readable_paths(service, home) if shares_debate(path[-1])]
     for top in shared:
         unsettled = _list_open_proposals(service, top)
         found |= {About(top.id, id): (top, id, id in unsettled) for id in top.talk.proposals}
@@ -166,6 +168,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
         **asdict(line),
+        **build_relay_notes(service, ballot)._asdict(),
         on=format_operation_id(about.on),
         text=text,
         changes=changes,
@@ -193,7 +196,7 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
         answer = build_ballot_answer(service, council, ballot)
         texts, words = answer.texts, [answer.effect_words, answer.text]
         if ballot.endorsing:
-            words = [] if texts else [get_endorsement(service, council, id).text]
+            words = [] if texts else [get_endorsement(service, item.council, item.id).text]
     changes = [] if ballot is None else list_voted_rules(service, council, ballot)
     # These lines name drafts and objectors, which belong to the debate.
     for text in texts if council in item.path and shares_debate(council) else ():

@@ -43,7 +43,7 @@ def build_endorsement_draft(
         # The member councils may not have the parent council's log, so send the text with the question.
         worded = word_question(local.service, source, named, source.box.ballots.get(named))
         parts.append(decision.text if worded is None else worded[1])
-        title = f"{decision.council_name} asks: do we endorse {decision.title}?"
+        title = f"{decision.asker} asks: do we endorse {decision.title}?"
         notice = charter.durations.notice if charter.behaviour.delegates_only_propose else charter.endorsement.notice
     elif named != subject and council.talk.proposal_of.get(named, named) != named:
         raise Refused("unknown-endorsement", "That is not the version that the council has adopted.")

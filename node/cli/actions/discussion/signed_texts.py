@@ -1,4 +1,4 @@
-"""Show a person at a terminal the text behind a motion or a ballot, before they sign. Scripts get no output."""
+"""Show a person at a terminal the text behind a motion or a ballot, before they sign. Scripts get no text."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -6,11 +6,14 @@ from typing import Any
 from node.api.messages.discussion.change_lines import NOT_ARRIVED
 from node.api.schemas import CouncilLine, MotionAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.endorsements import EndorsementAnswer
 from node.cli.actions.discussion.version_output import fetch_changes, format_for_signing
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal
-from node.cli.terminal.consent import get_consent
-from node.cli.terminal.formatting import indent, print_notes
+from node.cli.terminal.consent import get_consent, is_in_script
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import clean_text, indent, print_notes
+from node.errors import Refused
 from protocol.ids import format_operation_id
 
 OVERRULE = "Agree in spite of the vote?"
@@ -24,7 +27,9 @@ def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
         parent, ballot = (format_operation_id(bytes.fromhex(motion.effect[key])) for key in ("parent", "ballot"))
         is_here = any(line.council == parent for line in signer.client.get("/v1/councils", list[CouncilLine]))
         if is_here and signer.client.get("/v1/resolve", list[object], what=ballot, council=parent):
-            show_voted_texts(signer, signer.client.get(f"/v1/councils/{parent}/ballots/{ballot}", BallotAnswer))
+            above = signer.client.get(f"/v1/councils/{parent}/ballots/{ballot}", BallotAnswer)
+            check_wording(signer.caller, above.endorsement, motion.effect)
+            show_voted_texts(signer, above)
         else:
             print_notes(["The common council's vote is not on this computer, so its text cannot be shown."])
     print_notes(lines := list(_format_versions(signer, motion.council, _list_adopted(motion.effect))))
@@ -43,6 +48,19 @@ def show_voted_texts(signer: Signer, ballot: BallotAnswer) -> None:
         missing = fetch_changes(signer.client, ballot.council, [ballot.ballot])
         print_notes(lines := [*_format_versions(signer, ballot.council, versions), *missing])
         confirm_missing(signer, lines)
+
+
+def check_wording(caller: CommandContext, question: EndorsementAnswer | None, instruction: Mapping[str, Any]) -> None:
+    """Raise `Refused` if a person at a terminal would say yes to a question that was passed on without its wording.
+
+    A script goes on, with a warning on standard error. instruction: the answer's effect, as plain data.
+    """
+    choices = [*instruction.get("allowed", ()), *(part[2] for part in instruction.get("split", ()))]
+    if question is None or question.missing is None or "yes" not in choices:
+        return
+    if is_at_terminal(caller, yes=caller.yes) and not is_in_script():
+        raise Refused("endorsement-wording", clean_text(question.missing))
+    print_notes(["Warning: this says yes to a question whose wording is not on this computer."])
 
 
 def confirm_missing(signer: Signer, lines: Sequence[str]) -> None:

@@ -8,9 +8,10 @@ from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
+from node.cli.actions.federation.endorsement_output import list_relay_notes
 from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
 from node.cli.actions.motions.last_answer import show_last_answer
-from node.cli.terminal.formatting import format_time, indent, one_line, print_wrapped, short_id
+from node.cli.terminal.formatting import format_time, indent, one_line, print_notes, print_wrapped, short_id
 from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
 from node.client import Client
@@ -53,8 +54,9 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         one_line(answer.council_name, 80),
         f"{short_id(answer.id)} -c {council_argument(client, council) if client else short_id(council)}",
     )
+    origin = one_line(answer.origin or answer.council_name, 80)
     print_wrapped(one_line(answer.title or "(title missing)", 200), bold=True)
-    print_wrapped(f"  From {name}", dim=True)
+    print_wrapped(f"  From {origin}", dim=True)
     if answer.reported_by:
         print_wrapped(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
     progress = fetch_progress(client, council, answer.id) if client else None
@@ -65,10 +67,11 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_wrapped("")
     print_wrapped([indent(part) for part in (*answer.changes, answer.text) if part], hang=0)
     print_wrapped([f"    - {one_line(option, 200)}" for option in answer.options])
+    print_notes(list_relay_notes(answer))
     if endorsement:
         show_answers(endorsement, council)
     if not answer.readable:
-        print_wrapped(["", f"The debate in {name} cannot be read here."])
+        print_wrapped(["", f"The debate in {origin} cannot be read here."])
     for debate in answer.debates:
         print_wrapped(["", f"The debate in {one_line(debate.name, 80)}:"] if debate.comments else [])
         print_wrapped([f"  (earlier comments left out: {debate.earlier})"] if debate.earlier else [])
@@ -90,7 +93,9 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_last_answer(client, council, answer.id, me, is_assent=False)
     print_wrapped(["", f"To comment: moot comment {label} --text TEXT"])
     print_wrapped([f"Add --pass to tell {name} too."] if answer.can_pass else [])
-    if answer.asks and answer.open and endorsement:
+    if answer.asks and answer.open and answer.missing:
+        print_wrapped(f"To answer no or abstain: moot endorse {label} no")
+    elif answer.asks and answer.open and endorsement:
         print_wrapped(f"To answer yes, no or abstain: moot endorse {label} yes")
     elif answer.asks and answer.open:
         print_wrapped(f"To answer: moot mandate instruct {label} CHOICE")

@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, Any
 from node.api.schemas import CouncilLine
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
-from node.cli.actions.discussion.signed_texts import confirm_missing
+from node.cli.actions.discussion.signed_texts import check_wording, confirm_missing
 from node.cli.actions.discussion.version_output import fetch_changes
+from node.cli.actions.federation.endorsement_output import list_relay_notes
 from node.cli.actions.federation.instructions import instruct_seat
 from node.cli.actions.federation.mandates import find_own_council, put_to_ballot
 from node.cli.actions.signing import Signer, unlock_signer
@@ -203,25 +204,24 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
     effect = build_endorsement(row.endorsement, answer, params["why"] or "")
     endorsement, reason = row.endorsement, effect.why
     assert endorsement.deadline is not None
+    check_wording(caller, endorsement, effect.data())
     signer = unlock_signer(caller, row.council)
     if not caller.as_json:
         print_lines(
-            f"{clean_text(endorsement.council_name)} asks for an answer by {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
+            f"{clean_text(endorsement.asker)} asks for an answer by {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
         )
     if is_at_terminal(caller) or (endorsement.kind != "adopt" and not caller.as_json):
-        text = signer.client.get(
+        whole = signer.client.get(
             f"/v1/councils/{endorsement.council}/endorsements/{endorsement.ballot}", EndorsementAnswer
-        ).text
+        )
         lines = fetch_changes(signer.client, endorsement.council, [endorsement.subject] if endorsement.proposal else [])
-        print_notes([*lines, indent(text)] if text else lines)
+        print_notes([*lines, indent(whole.text), *list_relay_notes(whole)] if whole.text else lines)
         confirm_missing(signer, lines)
     signer.show_summary({"Question": f"Should {endorsement.title} come into force?", "Answer": answer})
     params = {**params, "reason": reason or None}
     if params["within"] is not None or params["deadline"] is not None:
         because = f", because: {reason}" if reason else ""
-        title = (
-            f"{endorsement.council_name} asks whether we endorse {endorsement.title}: shall we say {answer}{because}?"
-        )
+        title = f"{endorsement.asker} asks whether we endorse {endorsement.title}: shall we say {answer}{because}?"
         return put_to_ballot(signer, title, effect.data(), params)
     if params["vote"]:
         _vote_for_answer(signer, effect, answer)

@@ -6,6 +6,7 @@ from dataclasses import replace
 from msgspec import structs
 
 from node.api.messages.discussion.attachments import attachment_text, find_missing_part
+from node.api.messages.federation.relay_notes import describe_blind_yes
 from node.api.queries.ballots.ballot_texts import build_pinned_texts
 from node.api.queries.ballots.text_votes import find_overruling_warning
 from node.api.queries.discussion.proposal_status import find_proposed_matter
@@ -76,6 +77,8 @@ def can_show_all(texts: Sequence[ChangeView]) -> bool:
 
 def can_vote_yes(visit: Visit, ballot: Ballot, texts: Sequence[ChangeView]) -> bool:
     """Return whether voters can read the versions of a ballot, and all its own words and files."""
+    if describe_blind_yes(visit.service, read_effect(ballot.body.effect)):
+        return False
     is_long = len(attachment_text(visit.service, visit.council, ballot.id, ballot.body.text) or "") > MAX_TEXT_LENGTH
     return can_show_all(texts) and not is_long and not find_missing_part(visit.service, visit.council, ballot.id)
 

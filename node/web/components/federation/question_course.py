@@ -5,6 +5,7 @@ from typing import Any, Literal, NamedTuple
 
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.parent_council import describe_seat_vote
+from node.api.messages.federation.relay_notes import build_relay_notes
 from node.api.messages.federation.waiting_effects import AskedEffect, build_sheet, find_asked_effect
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.text_changes import compare_in_thread
@@ -124,9 +125,10 @@ def list_first_steps(language: Language, proposer: str, *, needs_communes: bool)
 def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> list[Step]:
     """List the stages of a question. Those of the communes are left out if the delegates decide alone."""
     language, names = visit.names.language, PeopleNames(visit.service, parent)
-    proposer = names.council(question.relays.parent) if question.relays else names.person(question.proposer).name
+    origin = build_relay_notes(visit.service, question.asking).origin
+    proposer = origin if question.relays else names.person(question.proposer).name
     steps = [
-        Step(language.gettext("Proposed"), language.gettext("by %(name)s", name=proposer), "done"),
+        Step(language.gettext("Proposed"), language.gettext("by %(name)s", name=proposer) if proposer else "", "done"),
         _build_delegates_step(language, question),
     ]
     if not question.needs_communes:

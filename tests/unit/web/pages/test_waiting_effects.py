@@ -206,7 +206,7 @@ def test_a_relay_has_to_carry_the_effect_that_it_asks_about(valley, tmp_path_fac
     with open_service(tmp_path_factory.mktemp("commune"), world) as service:
         first, *forged = (get_endorsement(service, service.councils[valley.id], id) for id in relays)
         assert first.title == "'Stop Coast from voting in Region for now'"
-        assert "It cannot check names" in first.text
+        assert "cannot compare it with the original" in first.text
         assert all(one.kind != "suspend" for one in forged)
 
 
