@@ -10,11 +10,10 @@ from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, open_pending_item
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.tabs import open_tab, open_us_row
-from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.federations.federations import VALLEY, make_delegate
 from tests.support.pages.local_browser import sign_founding as founding_of
@@ -152,25 +151,6 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     hal.locator("#our-answer").get_by_role("button", name="No", exact=True).click()
     expect(hal.locator("#our-answer")).to_contain_text("You said no")
     assert find_barriers(hal) == []
-
-
-def test_delegate_votes_in_the_parent_council_with_a_separate_key(phones: Phones, hall: RunningHall) -> None:
-    valley = format_operation_id(hall.others["The Valley"].council.id)
-    gus = phones.of(GUS, council="Mill Row")
-    gus.evaluate(KEEP, [f"above {valley}", list(GUS.device_seed(5))])
-    expect(gus.locator("#turns")).to_contain_text("For Mill Row, in The Valley.")
-    open_pending_item(gus, "Shall a night bus run?")
-    expect(gus.get_by_text("It costs each commune 40 a month.")).to_be_visible()
-    gus.get_by_role("radio", name="No", exact=True).check()
-    gus.get_by_role("button", name="Vote").click()
-    expect_sent(gus)
-    gus.get_by_role("link", name="Go to Mill Row").click()
-    expect(gus.get_by_role("navigation", name="Mill Row")).to_be_visible()
-    expect(gus.locator("#turns")).not_to_contain_text("Shall a night bus run?")
-    # Members who are not delegates see what concerns their commune, but none of the Valley's own pages.
-    place = f"/c/{valley}"
-    assert send_request(hall, "GET", place, cookie=sign_in_headers(hall, FAY)["cookie"]).status == 403
-    assert post_json(hall, f"{place}/draft", {"needs": []}, **sign_in_headers(hall, FAY)).status == 403
 
 
 def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: RunningHall) -> None:

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 from node.api.messages.discussion.attachments import format_version_title
 from node.api.messages.phrases import format_one_line
 from node.api.queries.federation.matters import group_seats_by_matter, group_texts_by_matter, list_bound_councils
+from node.web.delegate_roles import is_closed_to_reader
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -107,7 +108,7 @@ def describe_texts(visit: Visit, council: Council | None, matter: str) -> str:
     council: None if its log is not on this node.
     """
     versions = [] if council is None else group_texts_by_matter(council).get(matter, [])
-    if council is None or not versions:
+    if council is None or not versions or is_closed_to_reader(visit, council):
         return ""
     language, rest = get_reader(visit).language, len(versions) - _MAX_TITLES
     titles = [

@@ -12,6 +12,7 @@ from node.api.queries.federation.mandate_renewal import plan_renewal
 from node.web.app import build_litestar_app
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
+from protocol.council.operations.seats import HandUp
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, revoke
 from tests.support.councils.small_councils import World, wire
@@ -249,13 +250,16 @@ async def test_no_page_shows_other_members_the_fourth_tier(tmp_path):
     home, *_, top = tiers = build_tower(4)
     coast = found_federation(name="Coast")
     text = coast.world.proposal(coast.people[0], "Confidential title", "Confidential text")
-    coast.enact({"kind": "adopt", "proposal": text, "version": text, "replaces": None}, text)
+    coast.enact({"kind": "adopt", "proposal": text, "version": text, "replaces": None, "matter": "water"}, text)
     end, question = set_clocks(tiers) + 9 * DAY, {"rule": "majority-simple/1"}
     vote = open_ballot(top.world, top.tellers, question, title="Confidential vote", deadline=end)
     draft = top.world.proposal(top.people[0], "Confidential draft", "Confidential words")
     top.world.say(top.people[0], "comment.write", {"on": draft, "text": 0}, (draft,), texts=("Confidential comment",))
     for council in (top, coast):
         home.decide({"kind": "join", "parent": council.id})
+    home.decide(HandUp(coast.id, "water", True).data())
+    survey = {"title": 0, "statements": ["One", "Two"], "until": end}
+    top.world.say(top.people[0], "survey.ask", survey, texts=("Confidential survey",))
     ids, addresses = [format_operation_id(id) for id in (top.id, draft, vote)], set()
     for route in build_litestar_app(secure=True).routes:
         if "GET" in route.methods and route.path.startswith("/c/") and not route.path.endswith("events"):
@@ -266,4 +270,5 @@ async def test_no_page_shows_other_members_the_fourth_tier(tmp_path):
     async with open_hall(tmp_path, [*tiers, coast]) as pages:
         assert "Confidential" in await pages.page(home.people[0], f"{get_path(top)}/p/{ids[1]}")
         answers = {address: await pages.asks(home.people[1], address) for address in sorted(addresses)}
-    assert [address for address, (status, page) in answers.items() if status >= 500 or "Confidential" in page] == []
+    wrong = [address for address, (status, page) in answers.items() if status >= 500 or "Confidential" in page]
+    assert not wrong, " ".join(wrong)
