@@ -104,6 +104,10 @@ def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site) -> N
             open_pictures(phone, hall, code)
             expect(phone.locator("svg.chart")).to_have_count(12)
             assert phone.evaluate(FIND_FAULTS) == [], code
+        phone.goto(address)
+        phone.locator("#glance a", has_text="Riverland").click()
+        expect(phone.locator("#glance").get_by_text("Coast", exact=True)).to_be_visible()
+        assert find_barriers(phone) == []
 
 
 def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
