@@ -84,8 +84,8 @@ class AddressExchange:
         self._partners: dict[bytes, _Partner] = {}
         self._receiving: Counter[bytes] = Counter()
         self._limiter = KeyedRateLimiter(_FRAME_BURST, _FRAME_RATE, trio.current_time)
-        self._rolls: dict[bytes, tuple[object, set[bytes], set[bytes]]] = {}
-        """Council -> its latest epoch, the nodes that it lists, and those that may read it."""
+        self._rolls: dict[bytes, tuple[object, set[bytes]]] = {}
+        """Council -> its latest epoch, and the nodes that it lists."""
         self._offered = trio.CancelScope()
         """Cancelled to make the book look at new records or rolls."""
         self._is_stopped = False
@@ -110,14 +110,15 @@ class AddressExchange:
             finally:
                 self._is_stopped = True
 
-    def _list_rolls(self) -> list[tuple[set[bytes], set[bytes]]]:
+    def _list_rolls(self) -> list[tuple[set[bytes], frozenset[bytes]]]:
         """Return the nodes that each council lists and those that may read it, if this node is one of the latter."""
         for id, council in self._service.councils.items():
             if id not in self._rolls or self._rolls[id][0] is not council.head:
-                self._rolls[id] = (council.head, council.head.listed(), council.head.entitled())
+                self._rolls[id] = (council.head, council.head.listed())
         for id in self._rolls.keys() - self._service.councils.keys():
             del self._rolls[id]
-        return [(listed, entitled) for _, listed, entitled in self._rolls.values() if self._host.peer in entitled]
+        rolls = ((self._rolls[id][1], self._service.list_readers(one)) for id, one in self._service.councils.items())
+        return [(listed, readers) for listed, readers in rolls if self._host.peer in readers]
 
     def _list_shared_nodes(self, peer: bytes) -> set[bytes]:
         """Return the nodes whose records may pass between this node and a peer."""

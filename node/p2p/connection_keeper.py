@@ -94,9 +94,11 @@ class ConnectionKeeper:
         failed = {peer for peer, route in self._routes.items() if route.has_failed}
         states = PeerStates(self._host.list_direct_peers(), failed, self._resting.is_resting)
         for _, council in sorted(self._service.councils.items()):
-            if council.entitled(node):
+            if self._service.may_read(council, node):
                 refusing = self._service.peer_branches.list_refusing_peers(council.id)
                 plan.add_council(council, node, self._secret, states.without(unusable.union(refusing)))
+                # A hosted council that reads by a pass only learns of news if someone wakes it.
+                plan.require(set(filter(self._resting.is_resting, self._service.passes.list_holders(council))))
         return plan
 
     def update_plan(self) -> None:

@@ -104,7 +104,7 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         """
         return (
             peer in self.named
-            or any(peer in council.head.entitled() for council in self._service.councils.values())
+            or any(peer in self._service.list_readers(council) for council in self._service.councils.values())
             or any(peer in self.list_ticket_nodes(pending) for pending in self._service.list_pending_joins())
         )
 
@@ -146,8 +146,9 @@ class PeerRoutes(dict[bytes, PeerRoute]):
         for peer in possible:
             if peer in self._local_peers:
                 self.set_addresses(peer, "mdns", self._local_peers[peer])
-            if peer in self._announced:
-                self._adopt_resting_peer(peer)
+        holders = (self._service.passes.list_holders(council) for council in self._service.councils.values())
+        for peer in self._announced.keys() & set(possible).union(*holders):
+            self._adopt_resting_peer(peer)
 
     def note_local(self, peer: bytes, addresses: tuple[str, ...]) -> None:
         """Remember a peer's announcement on the local network, for the next `refresh`."""

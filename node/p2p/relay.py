@@ -159,7 +159,7 @@ class Relay:
         A roll is a council's list of members and their nodes.
         """
         nodes = {self._host.peer, *peers}
-        return any(nodes <= council.head.entitled() for council in self._service.councils.values())
+        return any(nodes <= self._service.list_readers(council) for council in self._service.councils.values())
 
     def _has_room(self, ends: tuple[bytes, bytes]) -> bool:
         """Return whether the limits allow another connection from the first of these peers to the second."""
@@ -182,7 +182,7 @@ class Relay:
         """
         if not self._serves:
             return []
-        rolls = [council.head.entitled() for council in self._service.councils.values()]
+        rolls = [self._service.list_readers(council) for council in self._service.councils.values()]
         shared = set[bytes]().union(*(roll for roll in rolls if {self._host.peer, peer} <= roll))
         return sorted(shared & self._host.list_direct_peers() - {peer})[:_MAX_NODES]
 

@@ -17,6 +17,7 @@ from node.home.keystore import NodeKeys
 from node.p2p.address_book import AddressBook
 from node.p2p.address_exchange import AddressExchange
 from node.p2p.gossip import Gossip
+from node.p2p.pass_exchange import PassExchange
 from node.p2p.peer_connections import PeerConnections
 from node.p2p.retry_interval import RetryIntervals
 from node.p2p.steady_peers import SteadyPeers
@@ -96,6 +97,7 @@ class PeerProtocols:
         )
         teller.recovery.request_sync = self.syncer.resync
         self.gossip = Gossip(host, service, self.syncer.sync_soon, connections.handle_violation, faults)
+        self.pass_exchange = PassExchange(host, service, state.keys.host_seed, connections, self.syncer, intervals)
         self.address_book = AddressBook(store, state.keys.host_seed, clock)
         self.address_exchange = AddressExchange(
             host, service, self.address_book, connections.handle_record, connections.handle_violation, faults

@@ -157,7 +157,8 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
         audience_language(service),
     )
     # In a precise language, texts contain the names that this node's users have given people.
-    key = (council.id, zone, language.code, language.is_precise)
+    # Items that were built for a delegate may quote logs that only she may read.
+    key = (council.id, zone, language.code, language.is_precise, frozenset(service.councils))
     cached = by_key.get(key)
     if cached is None or cached.size != size or not cached.since <= now < cached.until:
         snapshot = CouncilSnapshot(service, council, zone)

@@ -88,7 +88,7 @@ def _build_seat(
         until=member.seat.until,
         speaks=bool(member.devices) and member.seat.speaks(service.clock()),
         sole=link.sole,
-        here=child is not None and child.entitled(service.node),
+        here=child is not None and service.may_read(child, service.node),
         behind=None if child is None else count_missing_epochs(council, child, seat),
         rivals=[
             SeatRival(number=links[0].number, digests=[rival.digest.hex() for rival in links])
@@ -249,7 +249,7 @@ def list_parents(service: CouncilSource, council: Council, names: PeopleNames) -
             ParentAnswer(
                 council=format_operation_id(id),
                 name=names.council(id),
-                here=parent is not None and parent.entitled(service.node),
+                here=parent is not None and service.may_read(parent, service.node),
                 way=id in addresses,
                 seat=None if seat is None else format_operation_id(seat),
                 behind=None if parent is None or seat is None else count_missing_epochs(parent, council, seat),
@@ -304,7 +304,7 @@ def _build_branch(
         name=PeopleNames(service, council).council(council.id),
         people=min(MAX_PEOPLE, sum(1 if member.seat is None else _count_people(member.seat) for member in members)),
         epoch=council.head.number,
-        here=council.entitled(service.node),
+        here=service.may_read(council, service.node),
         suspended=_is_suspended(parent, council.id),
         reviews=_is_reviewer(parent, council.id),
         delegates=[] if parent is None or link is None else _list_delegate_names(service, parent, link),
