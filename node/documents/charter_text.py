@@ -50,7 +50,7 @@ def describe_endorsement(endorsement: Mapping[str, Any] | None) -> list[str]:
     time = f", for which they have at least {format_duration(notice)}" if notice else ""
     share = format_threshold(endorsement["threshold"])
     return [
-        f"decisions come into force once {share} of the member councils agree, and represent {share} of the people{time}"
+        f"texts, rules and seats come into force once {share} of the member councils agree, and represent {share} of the people{time}"
     ]
 
 

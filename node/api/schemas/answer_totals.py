@@ -31,6 +31,8 @@ class AnswerTotals(Answer, frozen=True):
     """The same vote as a voter would type it."""
     tied: bool
     """True if a tie had to be broken to find that vote."""
+    of_delegates: bool = False
+    """True if the council has member councils, whose delegates gave these answers."""
     bound: bool = False
     """True if an instruction is the council's vote, so that neither this advice nor the delegate decides."""
     delegate: str | None = None
@@ -40,7 +42,7 @@ class AnswerTotals(Answer, frozen=True):
     later: int = 0
     """The number of members who gave, changed or withdrew an answer after that vote, by the signers' clocks."""
     earlier: Any = None
-    """What `choice` was when the delegate voted."""
+    """What `choice` was when the delegate voted; null if there was none, or it is unknown."""
     differs: bool = False
     """True if the delegate had advice when they voted, and their vote is neither `earlier` nor `choice`."""
     summary: str = ""

@@ -70,6 +70,18 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
     valley.decide("mandate", "instruct", "A ferry", "--allow", "no", "--allow", "abstain")
     assert [valley.sign("ben", *cast, one, "--json").json["counts"] for one in ("abstain", "yes")] == [True, False]
 
+    ballot = valley.asks("Which paint?", "--option", "Red", "--option", "Blue", "--option", "Green", runs="1h")
+    for who, choice in (("ana", "Red, Blue"), ("cleo", "Red, Green")):
+        valley.sign(who, "mandate", "instruct", "Which paint", choice)
+    advice = "Advice: 2 of us answered. We chose Red."
+    assert advice in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
+    shown = terminal.run(Step("moot --as ben -c valley ballot cast 'Which paint'", ["Your vote: "]))
+    assert f"{advice}\nHow many chose each: Red 2, Blue 1, Green 1\n" in shown
+    assert "You voted for Mill in 'Which paint?': Red" in shown
+    valley.sign("ben", "-c", "valley", "ballot", "cast", "Which paint", "Blue")
+    for command in (("mandate", "check"), ("show", ballot)):
+        assert f"{advice} ben voted for Blue." in valley.look(*command, "-c", "mill")
+
 
 @needs_agent
 def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkeypatch: pytest.MonkeyPatch) -> None:

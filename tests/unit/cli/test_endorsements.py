@@ -65,7 +65,7 @@ def wait_for_result(valley: TwoComputers, council: str = "valley") -> None:
 def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(valley: TwoComputers) -> None:
     assert valley.look("endorse") == "Nothing is waiting for endorsement.\n"
     charter = valley.look("council", "charter", "-c", "valley")
-    assert "Decisions come into force once more than 1/2 of the member councils agree" in charter
+    assert "Texts, rules and seats come into force once more than 1/2 of the member councils agree" in charter
     output = adopt(valley, "Heat the hall")
     assert (
         "was adopted, and holds once enough of the councils that belong to us agree. If no one has asked them yet: moot endorse ask"
@@ -258,7 +258,7 @@ def test_two_texts_with_the_same_title_have_to_be_told_apart_by_their_ids(valley
 def test_the_charter_determines_whether_texts_need_endorsement(valley: TwoComputers) -> None:
     change = ("motion", "charter", "-c", "barn", *WAIT)
     moved = valley.sign("vera", *change, "--endorsement", "at_least:2/3").out
-    assert "our rules were changed: A decision takes two thirds of the communes" in moved
+    assert "our rules were changed: Texts, rules and seats need two thirds of the communes" in moved
     # The Barn has no member councils, so its texts need no endorsement.
     assert "moot endorse ask" not in adopt(valley, "A lamp", "barn")
     assert "'A lamp' does not need an endorsement" in valley.above.moot("endorse", "A lamp", "-c", "barn").err

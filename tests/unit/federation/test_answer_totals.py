@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from node.api.messages.federation.answer_title import TIER_RULE, TIER_TITLE, compute_answer_deadline
 from node.api.queries.federation.advised_choice import compute_advice, normalize_choice
 from node.api.queries.federation.answer_totals import get_answer_totals
 from node.api.queries.federation.instructions import list_proposed_instructions
@@ -25,7 +26,7 @@ from tests.support.federations.federations import decide
 from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.rescues import enrol_device
-from tests.vectors.council_histories import open_ballot
+from tests.vectors.council_histories import open_ballot, run_tellers
 
 OPTIONS = ["Battery", "Van", "Meters", "Roof"]
 MONEY = {"budget": 9000, "costs": [4000, 6000, 1000, 3000]}
@@ -255,3 +256,49 @@ async def test_a_member_without_a_vote_is_not_counted(tmp_path):
     async with open_pages(tmp_path, us.world) as hall:
         ballot = vote.top.world.council.box.ballots[vote.id]
         assert map_member_answers(hall.node.service, us.world.council, ballot, vote.end) == {us.member(ADA): [1]}
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("height", [3, 4])
+async def test_a_vote_above_the_third_tier_says_that_it_stays_with_the_delegates(tmp_path, height):
+    vote = Vote(APPROVAL, height)
+    top = f"//c/{format_operation_id(vote.top.id)}"
+    async with open_pages(tmp_path, vote.world) as hall:
+        await hall.node.service.submit([wire(one) for tier in vote.tiers for one in tier.world.said])
+        for page in (f"/b/{format_operation_id(vote.id)}", vote.page):
+            assert ("stays with the delegates" in await hall.page(vote.people[0], top + page)) == (height == 4)
+        assert 'value="approval/1" checked' in await hall.page(vote.people[0], f"{top}/new?what=vote")
+
+
+@pytest.mark.trio
+async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_step(tmp_path):
+    vote = Vote(APPROVAL, 3)
+    _, district, region = vote.tiers
+    vote.answer(1, [0])
+    vote.answer(2, [0, 2])
+    set_clocks(vote.tiers)
+    terms = {
+        "epoch": district.world.council.head.digest,
+        "question": {"rule": TIER_RULE},
+        "deadline": compute_answer_deadline(region.world.council.box.ballots[vote.id]),
+        "effect": Instruct(region.id, vote.id, [(1, 1, [3])]).data(),
+    }
+    roof = district.world.say(vote.people[0], "ballot.open", {"title": 0, **terms}, texts=(TIER_TITLE,), device=5)
+    run_tellers(district.world, district.tellers, 0, "teller.accept")
+    district.world.say(
+        vote.people[0], "ballot.cast", {"ballot": roof, "revision": 0, "choice": "yes"}, (roof,), device=5
+    )
+    middle, top = format_operation_id(district.id), format_operation_id(region.id)
+    async with open_pages(tmp_path, vote.world) as hall:
+        totals = await vote.total(hall)
+        assert totals.summary == f"2 of us answered. We chose Battery. {totals.delegate} voted for Roof."
+        assert list_ticks(await hall.page(vote.people[0], f"//c/{top}/b/{format_operation_id(vote.id)}")) == [3]
+        vote.cast([1])
+        district.world.clock = terms["deadline"] - 600_000
+        district.count(roof)
+        vote.finish()
+        assert await vote.total(hall) == totals
+        for who, page in ((0, f"//c/{middle}/federation/{top}/delegate"), (1, f"/federation/{top}")):
+            record = await hall.page(vote.people[who], page)
+            assert re.search(r"<b>One of our delegates answered\. We chose Roof\. [^<]+ voted for Van\.</b>", record)
+        assert f"<b>{totals.summary}</b>" in await hall.page(vote.people[1], vote.record)

@@ -23,9 +23,13 @@ def describe_totals(totals: AnswerTotals, question: BallotQuestion, language: La
 
 
 def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: Language) -> Iterator[str]:
-    yield language.ngettext(
-        "One of us answered.", "%(number)s of us answered.", totals.answered, number=totals.answered
-    )
+    number = totals.answered
+    if totals.of_delegates:
+        yield language.ngettext(
+            "One of our delegates answered.", "%(number)s of our delegates answered.", number, number=number
+        )
+    else:
+        yield language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
     if totals.choice is not None:
         yield language.gettext("We chose %(what)s.", what=format_choice(question, totals.choice, language))
     if totals.tied or totals.choice is None:

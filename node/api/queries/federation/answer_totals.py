@@ -1,5 +1,6 @@
 """Total a council's answers to a ballot above it, and compare them with its delegate's vote."""
 
+import dataclasses
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
@@ -16,6 +17,7 @@ from node.api.queries.federation.delegate_votes import list_delegate_votes
 from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.federation.member_answers import map_member_answers
 from node.api.queries.federation.seat_votes import find_binding_instruction
+from node.api.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.api.schemas.answer_totals import AnswerTotals, OptionTotal
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
@@ -53,11 +55,18 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     question = build_shown_question(names, ballot)
     if read_pledge_question(question) is not None:
         return None
-    end = ballot.current.deadline
-    answers = map_member_answers(service, council, ballot, end)
+    end, tier = ballot.current.deadline, find_tier_question(service, council, ballot.id)
+
+    def map_answers(until: int) -> dict[bytes, Any]:
+        by_ballot = tier.map_answers(until) if tier is not None and tier.middle is council else {}
+        return map_member_answers(service, council, ballot, until) | by_ballot
+
+    answers = map_answers(end)
     answered, advice = _add_up(question, ballot, answers)
     options = map(OptionTotal, get_rule(question).answers or question.options, advice.totals)
     is_bound, holder, cast = _find_vote(service, council, ballot)
+    if tier is not None and tier.middle is not council:
+        holder, cast = tier.middle, _find_tier_answer(tier, council)
     totals = AnswerTotals(
         answered=answered,
         measure=advice.measure,
@@ -66,10 +75,13 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
         words=None if advice.choice is None else format_choice(question, advice.choice),
         tied=advice.is_tied,
         bound=is_bound,
+        of_delegates=bool(council.head.seats),
     )
     if cast is not None and (delegate := list_seat_delegates(holder, Membership(cast.voter)).get(cast.device)):
-        before = map_member_answers(service, council, ballot, min(cast.time, end))
-        earlier = _add_up(question, ballot, before)[1].choice
+        before = map_answers(min(cast.time, end))
+        # A middle tier's ballots only give each delegate's last answer, so the advice before a change is unknown.
+        is_known = tier is None or tier.middle is not council or before == answers
+        earlier = _add_up(question, ballot, before)[1].choice if is_known else None
         advised = earlier, advice.choice
         totals = replace(
             totals,
@@ -92,6 +104,16 @@ def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tupl
     if instruction is not None and instruction.split:
         return True, top, None
     return False, top, next(one.counted for one in list_delegate_votes(top, ballot) if one.seat == seat)
+
+
+def _find_tier_answer(tier: TierQuestion, commune: Council) -> CastVote | None:
+    """Return the yes by which a commune's delegate freely answered in the middle tier, with that answer as its choice."""
+    seats = set(tier.middle.branch.seats_of(commune.id)) & tier.map_answers().keys()
+    for one in tier.leading:
+        for vote in list_delegate_votes(tier.middle, one.ballot) if seats & one.supporters else ():
+            if vote.seat in seats and vote.instruction is None and vote.counted is not None:
+                return dataclasses.replace(vote.counted, choice=one.choice)
+    return None
 
 
 def _add_up(question: BallotQuestion, ballot: Ballot, answers: Mapping[bytes, Any]) -> tuple[int, Advice]:

@@ -121,7 +121,8 @@ def cast(
             click.echo(f"{text}:", err=True)
             choice = read_line(0).decode(errors="replace")
         else:
-            choice = click.prompt(text, default=offered, err=True)
+            print_notes([f"Press Enter to vote as advised: {offered}"] if offered else [])
+            choice = click.prompt(text, default=offered, show_default=False, err=True)
         if answer.secret:
             erase_line(f"{_PROMPT}: {choice}")
     elif answer.secret:

@@ -43,6 +43,18 @@ def build_delegate_totals(visit: Visit, ballot: Ballot) -> TotalsView | None:
     return build_totals_view(visit, child, ballot)
 
 
+def describe_unasked_members(visit: Visit, ballot: Ballot) -> str:
+    """Say that an ordinary vote above the third tier stays with the delegates, if the logs here show that it is one."""
+    councils, below = visit.service.councils, {ballot.council}
+    for _ in range(3):
+        below = {link.council for id in below if id in councils for link in councils[id].head.seats.values()}
+    if not below or ballot.endorsing or ballot.drawn:
+        return ""
+    return visit.names.language.gettext(
+        "This vote stays with the delegates: communes more than two tiers below are not asked."
+    )
+
+
 def choose_filled_vote(visit: Visit, ballot: Ballot, advice: TotalsView | None) -> Any:
     """Return the choice with which a delegate's form starts. None if she has voted, or an instruction forbids it."""
     if advice is None or advice.totals.voted is not None:

@@ -41,7 +41,7 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
             "Will you join us in %(council)s, to decide together what affects us all?", council=name
         )
     endorsement_note = language.gettext(
-        "What is decided there only comes into force once enough of the communes agree."
+        "Texts and rules only come into force once enough communes agree. In other votes, such as budgets, each commune can tell its delegate how to vote."
     )
     instructions = language.gettext(
         "On your pages, open “Us” and “Decide with other communes”, and paste this whole invitation there."

@@ -44,7 +44,7 @@ async def test_a_council_of_communes_invites_communes(tmp_path: Path) -> None:
         question_page = await hall.page(ADA, "/communes")
         assert "Will you join us in The valley, to decide together what affects us all?" in question_page
         assert "to test" in question_page
-        assert "only comes into force once enough of the communes agree" in question_page
+        assert "Texts and rules only come into force once enough communes agree. In other votes" in question_page
         assert "mootway1" in question_page
         assert "This invitation may only work in your own network." in question_page
         assert "Who would like to decide with us" not in question_page

@@ -101,7 +101,9 @@ def test_a_charter_shows_what_the_communes_would_lose(valley, tmp_path):
         "The delegates decide everything else": {
             "rules": [one.replace("folkmoot/7", "folkmoot/6") for one in charter["rules"]]
         },
-        "After: A decision takes three quarters": {"endorsement": {"threshold": ["at_least", 3, 4], "notice": 0}},
+        "After: Texts, rules and seats need three quarters": {
+            "endorsement": {"threshold": ["at_least", 3, 4], "notice": 0}
+        },
         "wait 1 minute and 17 seconds": {"durations": {**charter["durations"], "grace": 77}},
         "These rules are invalid": {"size": "large", "check": {"council": "?"}},
         "need a newer version": {"rules": ["folkmoot/99"]},
