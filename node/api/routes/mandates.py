@@ -1,15 +1,17 @@
 """API routes for delegates: who represents a council in others, and whether they vote as their council decided."""
 
-from litestar import get
-from litestar.params import FromPath, FromQuery
+from litestar import get, post
+from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.queries.federation import mandates
 from node.api.queries.federation.answer_totals import get_answer_totals
 from node.api.queries.federation.delegate_assents import list_delegate_assents
 from node.api.queries.federation.requested_instructions import list_requested_instructions
 from node.api.queries.federation.seat_status import list_seat_standings
+from node.api.queries.federation.tier_drafts import plan_tier_votes
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.answer_totals import AnswerTotals
+from node.api.schemas.ballot_drafts import TierAnswerAsked, TierVotes
 from node.api.schemas.mandates import (
     DelegateAssentAnswer,
     MandateAnswer,
@@ -92,4 +94,24 @@ def show_totals(local: NodeDependency, council: FromPath[str], ballot: FromPath[
     return get_answer_totals(local.service, local.get_council(council), parse_operation_id(ballot))
 
 
-ROUTES = [show_totals, get_mandate_end, list_assents_above, list_mandates, list_said, list_stands, list_voices]
+@post(f"{_BASE}/said/{{ballot:str}}/votes", status_code=200, sync_to_thread=False)
+def draft_tier_votes(
+    local: NodeDependency, council: FromPath[str], ballot: FromPath[str], data: JSONBody[TierAnswerAsked]
+) -> TierVotes:
+    """Return the votes in a middle tier's ballots that stand for an answer to a vote above it. Nothing is stored.
+
+    ballot: the id of that vote.
+    """
+    return plan_tier_votes(local, local.get_council(council), parse_operation_id(ballot), data)
+
+
+ROUTES = [
+    draft_tier_votes,
+    show_totals,
+    get_mandate_end,
+    list_assents_above,
+    list_mandates,
+    list_said,
+    list_stands,
+    list_voices,
+]

@@ -98,3 +98,5 @@ class TierVotes(Answer, frozen=True):
     """The id of an open ballot -> `yes` or `no`. A delegate casts these, and a member moves them as instructions."""
     openings: list[tuple[Any, BallotDraft]]
     """The answers for which a delegate opens a ballot. She votes yes for her own answer, and no for the others."""
+    offered: bool
+    """False if this answer has no ballot and gets none, so that it only counts against the others."""

@@ -12,6 +12,7 @@ from litestar.params import FromPath
 from node.api.queries.ballots.ballot_texts import list_ballot_versions
 from node.api.queries.federation.councils_above import list_questions, list_readable_paths
 from node.api.queries.federation.reviews import list_reviews
+from node.api.queries.federation.tier_ballots import list_tier_questions
 from node.federation.parent_councils import find_announcement
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
@@ -33,7 +34,9 @@ def send_foreign_record(visit: VisitDependency, id: FromPath[str]) -> Response[b
 
 
 def _find_record(visit: Visit, id: bytes) -> dict[str, Any]:
-    council = next((council for council, readable in _list_readable(visit) if readable == id and id in council), None)
+    council = next(
+        (council for council, readable in _list_readable(visit, id) if readable == id and id in council), None
+    )
     if council is None or (envelope := visit.service.find_envelope(council.id, id)) is None:
         if (naming := _find_naming(visit, id)) is not None:
             return {"naming": naming}
@@ -52,7 +55,7 @@ def _find_naming(visit: Visit, key: bytes) -> bytes | None:
     return membership or find_announcement(visit.service, visit.council, key)
 
 
-def _list_readable(visit: Visit) -> Iterator[_Readable]:
+def _list_readable(visit: Visit, id: bytes) -> Iterator[_Readable]:
     service, home = visit.service, visit.council
     for *_, top in list_readable_paths(service, home):
         yield top, top.id
@@ -62,6 +65,10 @@ def _list_readable(visit: Visit) -> Iterator[_Readable]:
     for parent, ballot in list_questions(service, home):
         yield parent, ballot.id
         yield from _list_subjects(visit, parent, ballot)
+    for tier in list_tier_questions(service, home, id):
+        yield tier.origin, id
+    for tier in list_tier_questions(service, home):
+        yield from _list_subjects(visit, tier.origin, tier.above)
     for review in list_reviews(service, home):
         if review.proposal is not None:
             yield from _list_names(

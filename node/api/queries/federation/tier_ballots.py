@@ -132,12 +132,15 @@ class TierQuestion:
         return choice if check_choice(self.above.body.question, choice) is None else None
 
     def list_contrary(self, commune: Council) -> list[TierBallot]:
-        """List the running ballots in which a commune's delegate votes against its answer, without being overruled."""
+        """List the running ballots in which a commune's delegate votes against its answer, without being overruled.
+
+        Once the members' time is over, her silence counts as against it too.
+        """
         choice, seat = self.find_commune_answer(commune), find_seat(self.middle, commune.id)
         return [
             one
             for one in (() if choice is None else self.running)
-            if seat in one.votes
+            if seat in (one.ballot.roll if self.service.clock() >= self.communes_deadline else one.votes)
             and (seat in one.supporters) != (choice == one.choice)
             and own_instruction(commune, self.middle.id, one.ballot.id) is None
         ]

@@ -26,7 +26,7 @@ def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAns
     if (fault := check_choice(question.above.body.question, choice)) is not None:
         raise Refused(fault.rule, fault.message)
     if not question.is_open:
-        raise Refused("ballot-closed", "There is too little time left for the delegates to vote on an answer.")
+        raise Refused("answer-late", "There is too little time left for the delegates to vote on an answer.")
     if question.middle is home:
         me, openings = parse_operation_id(asked.membership), _plan_openings(local, question, asked)
         due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
@@ -35,7 +35,10 @@ def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAns
         binds = not question.above.body.question.options or choice == question.find_commune_answer(home)
         seat, openings = find_seat(question.middle, home.id), []
         due = [one for one in question.running if binds and seat in one.ballot.roll]
-    return TierVotes({format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}, openings)
+    offered = [*(one.choice for one in question.running), *(answer for answer, _ in openings)]
+    return TierVotes(
+        {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}, openings, choice in offered
+    )
 
 
 def _plan_openings(local: NodeContext, question: TierQuestion, asked: TierAnswerAsked) -> list[tuple[Any, BallotDraft]]:

@@ -18,6 +18,7 @@ from node.api.queries.federation.federation_questions import (
     find_delegate_assent,
     find_question_title,
 )
+from node.api.queries.federation.late_instructions import find_referral_failure
 from node.api.queries.federation.seat_votes import build_seat_vote
 from node.api.schemas.endorsements import EndorsementAnswer
 from node.i18n.languages import Language
@@ -47,7 +48,8 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
         _find_endorsement(visit, parent, question),
         parent is visit.council or shares_debate(parent),
     )
-    failure = question.referral.failure if question.referral and not question.is_open else None
+    referral = None if question.is_open else question.referral
+    failure = None if referral is None else find_referral_failure(service, parent, referral)
     # Inside the federation, the rows also say which answers are on their way or came too late.
     detailed = [vote, question.asking if parent is visit.council else None] if is_readable else []
     seat = None if vote is None or question.asking is None else find_own_seat(visit, vote)

@@ -20,6 +20,7 @@ export * from "../federation/endorsement.js";
 export * from "../deciding/paper_votes.js";
 export * from "../deciding/tellers.js";
 export * from "../federation/matters.js";
+export * from "../federation/tier_answers.js";
 export * from "../federation/upward_proposals.js";
 export * from "../deciding/motions.js";
 export * from "../deciding/rule_form.js";

@@ -27,9 +27,17 @@ async function describeBallot(verb, records, id) {
   return { verb, title: await readTitle(records, id), sentences, page: `b/${operationText(id)}` };
 }
 
+// Return the instruction of a middle tier's ballot on one answer (tier_answers.js), or null for other ballots.
+function readTierEffect({ body: { effect, question } }) {
+  const isWhole = effect?.kind === "instruct" && effect.split?.length === 1 && isSame(effect.split[0].slice(0, 2), [1, 1]);
+  return isWhole && !effect.why && question.rule === "majority-absolute/1" ? effect : null;
+}
+
 // The header of a sealed vote does not have its answer.
 async function describeCast(records, { author, body }) {
   const { ballot, choice = null } = body, answer = choice !== null && formatChoice(await withShownOptions(await records.find(ballot), records), choice);
+  const effect = choice === "yes" && !body.for && readTierEffect(await records.find(ballot));
+  if (effect) return { verb: gettext("You agreed:"), title: (await records.describeEffect(effect)).title, effect, page: `question/${operationText(effect.ballot)}` };
   const entry = await describeBallot(answer ? gettext("You voted “%(answer)s”:", { answer }) : gettext("You voted:"), records, ballot);
   if (body.for) entry.sentences.unshift(gettext("By proxy, for %(name)s.", { name: await nameMember(body.for, records) }));
   return { ...entry, key: hex(ballot) + hex(body.for ?? author) };
@@ -81,6 +89,20 @@ async function findAnswer(records, ballot, entries) {
   return entries.find(({ operation, effect: own }) => operation.kind !== "motion.withdraw" && own?.kind === "instruct" && isSame([own.parent, own.ballot], [effect.parent, effect.ballot]));
 }
 
+// Do as `findMainEntry` for a step in a middle tier's ballot, or return null. A vote or an instruction there is only a
+// step if it stands for the answer that this press gave to the original question.
+async function findTierEntry(records, { operation: { id, kind, body }, effect: own }, entries) {
+  const isTold = kind.startsWith("motion.") && own?.kind === "instruct" && entries.length > 1;
+  const ballot = isTold ? await records.findForeign(own.ballot) : ["ballot.open", "ballot.cast"].includes(kind) && (await records.find(body.ballot ?? unhex(id)));
+  const effect = ballot && readTierEffect(ballot);
+  if (!effect) return null;
+  const main = entries.find((one) => one.operation.id !== id && one.operation.kind !== "motion.withdraw" && one.effect?.kind === "instruct" && isSame(one.effect.ballot, effect.ballot));
+  const vote = main && isSame(main.effect.split, effect.split) ? "yes" : "no";
+  if (isTold) return isSame(own.split, [[1, 1, vote]]) === (kind === "motion.withdraw") ? [] : [main, gettext("If enough of us agree, this binds our delegate.")];
+  if (kind === "ballot.open") return [main, gettext("You also started the delegates’ vote.")];
+  return body.choice === vote ? [main, gettext("This counts against the other answers.")] : [];
+}
+
 // Return [the entry of which an operation is only a step, the sentence that says so there]. Without such an entry, the
 // operation keeps its own.
 async function findMainEntry(records, { id, kind, body }, entries) {
@@ -99,8 +121,8 @@ export async function describePress(records, operations) {
   const entries = new Set(new Map(all.map((entry) => [entry.key ?? [entry.verb, entry.title, entry.page].join(), entry])).values());
   const readable = () => [...entries].filter(({ isUnread }) => !isUnread);
   for (const entry of readable()) {
-    const [main, sentence] = await findMainEntry(records, entry.operation, readable()).catch(() => []);  // it then keeps its own line
-    if (main && entries.delete(entry)) main.sentences.push(sentence);
+    const [main, sentence] = (await findTierEntry(records, entry, readable()).catch(() => null)) ?? (await findMainEntry(records, entry.operation, readable()).catch(() => []));  // it then keeps its own line
+    if (main && entries.delete(entry) && !main.sentences.includes(sentence)) main.sentences.push(sentence);
   }
   return [...entries].map(({ verb, title = "", sentences, page, text }) => ({ verb, title, details: joinSentences(title, sentences).slice(title.length), page, text }));
 }

@@ -1,0 +1,82 @@
+"""The steps of `moot mandate instruct` for a vote above a middle tier, whose delegates answer by ballots."""
+
+from typing import TYPE_CHECKING
+
+from node.api.schemas import CharterAnswer
+from node.api.schemas.ballot_drafts import AnswerVotes, TierAnswerAsked, TierVotes
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.mandates import MandateAnswer
+from node.api.schemas.seats import SeatsAnswer
+from node.cli.actions.federation.instructions import pick_parent_ballot
+from node.cli.actions.motions.motions import confirm_and_sign
+from node.cli.actions.signing import Signer
+from node.cli.terminal.formatting import one_line, print_notes
+from node.client import Client
+from node.client.answer_votes import sign_votes
+from node.client.motions import plan_motion
+from node.errors import Refused
+from protocol.ids import format_operation_id, parse_operation_id
+
+if TYPE_CHECKING:
+    from protocol.council.operations.seats import Instruct
+
+
+def pick_ballot_above(client: Client, mandate: MandateAnswer, query: str) -> tuple[MandateAnswer, BallotAnswer]:
+    """Return the ballot that `query` names in the parent or else one tier further up, and the mandate there."""
+    try:
+        return mandate, pick_parent_ballot(client, mandate, query)
+    except Refused as refused:
+        if refused.rule != "id-unknown":
+            raise
+        for higher in client.get(f"/v1/councils/{mandate.parent}/mandates", list[MandateAnswer]):
+            try:
+                return higher, pick_parent_ballot(client, higher, query)
+            except Refused as other:
+                if other.rule not in ("id-unknown", "parent-log"):
+                    raise
+        raise
+
+
+def fetch_tier_votes(signer: Signer, effect: "Instruct") -> TierVotes:
+    """Ask the node which votes stand for an answer. Raise `Refused` unless it is one whole answer, in time."""
+    if [part[:2] for part in effect.split] != [(1, 1)]:
+        raise Refused("instruction", "Give one answer to this vote, without --share or --allow.")
+    asked = TierAnswerAsked(signer.me.membership, effect.split[0][2])
+    return signer.client.post(f"{signer.path}/said/{format_operation_id(effect.ballot)}/votes", asked, TierVotes)
+
+
+def warn_of_waiting_motion(signer: Signer) -> None:
+    """Tell the delegates of a middle tier that their motion may outlast the vote that it answers."""
+    is_federation = signer.client.get(f"{signer.path}/seats", SeatsAnswer).seats
+    if is_federation and signer.client.get(f"{signer.path}/charter", CharterAnswer).charter.get("endorsement"):
+        print_notes(
+            ["This motion may have to wait for the member councils until after that vote. To avoid that, use --vote."]
+        )
+
+
+def vote_as_delegate(signer: Signer, effect: "Instruct", plan: TierVotes, description: str) -> None:
+    """Open the planned ballots, cast the votes, and print what they mean."""
+    choice, ballots = effect.split[0][2], list[str]()
+    steps = [(vote, AnswerVotes(None, [id])) for id, vote in plan.votes.items()]
+    steps += [("yes" if answer == choice else "no", AnswerVotes(draft, [])) for answer, draft in plan.openings]
+    for vote, step in sorted(steps, key=lambda one: one[0] == "yes"):
+        ballots += sign_votes(signer, step, vote)
+    words = (
+        f"You answered {description}. If more than half of the delegates do, it is the vote of {one_line(signer.council.name)}."
+        if plan.offered
+        else "You cannot start a vote on this answer now. Your vote counts against the other answers."
+    )
+    signer.caller.print_answer({"ballots": ballots}, [words])
+
+
+def instruct_as_member(signer: Signer, effect: "Instruct", plan: TierVotes) -> None:
+    """Support the instructions by which an answer binds the commune's delegate in the ballots that are open."""
+    from protocol.council.operations.seats import Instruct
+
+    effects = [Instruct(effect.parent, parse_operation_id(id), [(1, 1, vote)]) for id, vote in plan.votes.items()]
+    if effects:
+        confirm_and_sign(signer, [plan_motion(signer, one) for one in effects], None)
+    else:
+        print_notes(
+            ["This answer is advice for your delegate. If your council agrees on it, you can insist on it later."]
+        )

@@ -1,0 +1,95 @@
+"""How delegates and members answer a vote above a middle tier: what is answered so far, and the form."""
+
+import json
+from typing import Any, NamedTuple
+
+from node.api.messages.ballots.opener_choices import describe_counting_choices
+from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.api.messages.discussion.attachments import find_missing_part
+from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballots import build_ballot_answer
+from node.api.queries.federation.member_answers import map_member_answers
+from node.api.queries.federation.tier_ballots import TierQuestion
+from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
+from node.web.components.ballots.voted_texts import can_show_all
+from node.web.components.discussion.change import ChangeView
+from node.web.components.federation.answer_totals import TotalsView, build_totals_view
+from node.web.delegate_roles import find_represented_council
+from node.web.visits import Visit
+from protocol.tellers.ballot_question import check_choice
+
+
+class TierView(NamedTuple):
+    """The values for tier_answer.html.
+
+    is_delegate: whether the reader answers in the middle tier, and not in a commune.
+    own: her answer in words; empty if she only voted against the others' answers; None if she has given none.
+    rows: each answer that a delegate supports, how many do, and how many have to.
+    end: when the delegates' ballots end (ms), or None if there are none.
+    totals: the answers in her commune, or in the council that she represents.
+    insist: the commune's answer as JSON, if its delegate votes otherwise.
+    commune: the name of the council whose totals these are.
+    binds: whether a member's answer is also an instruction in the delegates' ballots.
+    is_instructed: whether such an instruction replaces the reader's vote as a delegate.
+    """
+
+    middle: str
+    origin: str
+    is_delegate: bool
+    own: str | None
+    rows: list[tuple[str, int, int]]
+    end: int | None
+    totals: TotalsView | None
+    insist: str | None
+    has_insisted: bool
+    commune: str
+    binds: bool
+    is_instructed: bool
+
+
+def describe_tier_answer(
+    visit: Visit, tier: TierQuestion, texts: list[ChangeView], blank: BallotForm | None
+) -> dict[str, Any]:
+    """Return the values of question.html. blank: the seat's usual form, which may have the sums of pledges."""
+    service, home, language, above = visit.service, visit.council, visit.names.language, tier.above
+    names, is_delegate, now = PeopleNames(service, tier.origin), tier.middle is home, service.clock()
+    question, answer = build_shown_question(names, above), build_ballot_answer(service, tier.origin, above)
+    answers = tier.map_answers() if is_delegate else map_member_answers(service, home, above, above.current.deadline)
+    choice, own = None, "" if is_delegate and visit.me in tier.list_answered() else None
+    if visit.me in answers and check_choice(question, answers[visit.me]) is None:
+        choice, own = answers[visit.me], format_choice(question, answers[visit.me], language)
+    below = find_represented_council(visit) if is_delegate else visit
+    totals = None if below is None else build_totals_view(visit, below.council, above)
+    if choice is None and is_delegate and totals is not None:
+        choice = totals.totals.choice
+    form = build_ballot_form(question, visit.me, above.id, choice)
+    can_agree = can_show_all(texts) and find_missing_part(service, tier.origin, above.id) != "text"
+    supported = [one for one in tier.leading if one.supporters]
+    compliances = [one.ballot.obedience().get(visit.me) for one in tier.leading]
+    view = TierView(
+        visit.names.council(tier.middle.id),
+        visit.names.council(tier.origin.id),
+        is_delegate,
+        own,
+        [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported],
+        max((one.ballot.current.deadline for one in tier.ballots), default=None),
+        totals,
+        json.dumps(tier.find_commune_answer(home)) if tier.list_contrary(home) else None,
+        visit.me in tier.list_insisting(home) and choice in (None, tier.find_commune_answer(home)),
+        "" if below is None else visit.names.council(below.council.id),
+        bool(tier.running) and not question.options,
+        any(one is not None and one.point.instruction is not None for one in compliances),
+    )
+    values = {
+        "tier": view,
+        "it": answer,
+        "asked": form._replace(amounts=form.amounts or (blank or form).amounts, can_agree=can_agree),
+        "notes": [*answer.notes, *describe_counting_choices(names, above)],
+        "answers": ANSWER_LABELS,
+        "open": tier.is_open,
+    }
+    if tier.is_open:
+        until = tier.deadline if is_delegate or view.insist or now >= tier.communes_deadline else tier.communes_deadline
+        values["stage"] = f"{language.gettext('%(name)s asks us', name=view.origin)} · {language.until(until, now)}"
+    return values

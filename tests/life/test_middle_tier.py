@@ -1,0 +1,196 @@
+"""A district answers the region's votes in time, and passes ideas on. Everyone is asked once, about the original."""
+
+import pytest
+
+from node.api.messages.federation.answer_title import TIER_RULE, TIER_TITLE
+from node.api.pending.inbox import list_inbox_items
+from node.api.queries.federation.destinations import find_next_council, map_destinations
+from node.api.queries.federation.instructions import own_instruction
+from node.api.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import list_forms, open_planned_ballot, sign, sign_motion
+from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_vote
+from tests.life.tiers.region import build_instruction, open_region
+from tests.support.councils.real_charters import DAY, HOUR
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+IDEA = ("One night tariff", "The same price everywhere.")
+
+
+@pytest.fixture
+async def region(tmp_path):
+    async with open_region(tmp_path) as region:
+        region.north, (region.mill, region.barn, region.dock, _) = region.top.below[0], region.communes
+        yield region
+
+
+async def list_asked(region, who, tier=None):
+    """List what a person has to answer in her commune, or as its delegate in `tier`."""
+    await region.sync()
+    home, service = region.get_home(who), region.hall.node.service
+    me = home.seat if tier else home.council.head.persons()[who.key]
+    items = list_inbox_items(service, service.councils[(tier or home).council.id], me)
+    return [one for one in items if one.kind.startswith(("instruct", "vote", "endorse", "proposal", "take-up"))]
+
+
+async def read(region, who, id, tier=None, page="question"):
+    return " ".join((await region.read(who, f"/{page}/{format_operation_id(id)}", tier)).read())
+
+
+def get_counted(region, vote):
+    ballot = region.top.council.box.ballots[vote]
+    assert ballot.certified
+    return list(ballot.obedience()[region.north.seat].point.instruction.choices)
+
+
+async def test_delegates_answer_once_and_their_no_is_counted(region):
+    north, vote = region.north, open_vote(region.top, 7)
+    end, member = region.top.council.box.ballots[vote].body.deadline, region.barn.people[1]
+    for who, choice in zip(north.list_acting(), ("yes", "no", "yes"), strict=True):
+        (item,) = await list_asked(region, who, north)
+        assert (item.title, item.words, item.until < end) == (FERRY, "Riverland", True)
+        await answer_as_delegate(region, who, vote, choice)
+        assert await list_asked(region, who, north) == await list_asked(region, who) == []
+    await answer_as_delegate(region, who, vote, "no")
+    assert "Your answer: No" in await read(region, who, vote, north)
+    (own,) = await list_asked(region, member)
+    assert (own.title, own.words, own.until < item.until) == (FERRY, "Riverland", True)
+    for ballot in north.council.box.running:
+        assert await read(region, member, ballot) == await read(region, member, vote)
+    await region.wait(8 * DAY)
+    assert get_counted(region, vote) == ["no"]
+    assert await list_asked(region, member) == []
+    for reader, tier in ((member, None), (who, north)):
+        assert not list_forms(await region.read(reader, f"/question/{own.id}", tier), "answerThroughTier", "tell")
+
+
+@pytest.mark.parametrize("is_early", [False, True])
+async def test_communes_overrule_their_delegates(region, is_early):
+    vote, members = open_vote(region.top, 14), [*region.barn.people[1:], *region.dock.people[1:]]
+
+    async def say_no():
+        for who in members:
+            assert [one.title for one in await list_asked(region, who)] == [FERRY]
+            await answer_as_member(region, who, vote, "no")
+            assert await list_asked(region, who) == []
+        await region.wait()
+
+    if is_early:
+        await say_no()
+    for who in region.north.list_acting():
+        await answer_as_delegate(region, who, vote, "yes")
+    assert ("Insist on our answer" in await read(region, members[0], vote)) is is_early
+    await say_no()
+    await region.wait(15 * DAY)
+    assert get_counted(region, vote) == ["no"]
+
+
+async def test_members_can_insist_if_their_delegate_stays_silent(region):
+    vote = open_vote(region.top, 7)
+    for who in region.barn.people[1:]:
+        await answer_as_member(region, who, vote, "no")
+    await answer_as_delegate(region, region.dock.people[0], vote, "no")
+    await region.wait(3 * DAY)
+    assert await list_asked(region, who) == []
+    await region.wait(DAY)
+    assert len(await list_asked(region, who)) == 1
+
+
+async def test_members_advice_fills_the_form_and_a_minority_does_not_bind(region):
+    vote = open_vote(region.top, 7, {"rule": "approval/1", "options": ["Battery", "Van", "Roof"]})
+    first, second, _ = region.north.list_acting()
+    await answer_as_delegate(region, first, vote, [1])
+    for who in region.barn.people[1:]:
+        await answer_as_member(region, who, vote, [0])
+    page = await region.read(second, f"/question/{format_operation_id(vote)}", region.north)
+    assert [one.attributes["value"] for one in page.select("input") if "checked" in one.attributes] == ["0"]
+    await answer_as_delegate(region, second, vote, [0])
+    await region.wait()
+    assert await list_asked(region, first, region.north) == await list_asked(region, who) == []
+    await region.wait(6 * DAY)
+    assert own_instruction(region.north.council, region.top.council.id, vote) is None
+
+
+async def test_too_little_time_is_said_and_no_one_is_asked(region):
+    vote, (delegate, member, _) = open_vote(region.top, 5), region.barn.people
+    for is_late in (False, True):
+        for who, tier in ((delegate, region.north), (member, None)):
+            assert ("too little time left for North" in await read(region, who, vote, tier)) is is_late
+            assert bool(await list_asked(region, who, tier)) is not is_late
+        await region.wait(DAY)
+    path = f"//c/{region.north.id}/asked/{format_operation_id(vote)}/tier"
+    assert "too little time" in str(await region.hall.press(delegate, path, {"choice": "no"}))
+
+
+async def test_a_ballot_with_other_terms_is_not_hidden_behind_the_question(region):
+    vote, (delegate, member, _) = open_vote(region.top, 7), region.barn.people
+    end, effect = region.top.council.box.ballots[vote].body.deadline, build_instruction(region.top, vote, "no")
+    body = {"title": 0, "question": {"rule": TIER_RULE}, "deadline": end - 36 * HOUR, "effect": effect}
+    changes = ({}, {"question": {"rule": "majority-simple/1"}}, {"deadline": end + 9 * DAY})
+    for number, change in enumerate(changes, 1):
+        open_planned_ballot(region.north, delegate, body | change, {"needs": [], "texts": [TIER_TITLE]})
+        assert len(await list_asked(region, member)) == len(await list_asked(region, delegate, region.north)) == number
+    await region.wait(8 * DAY)
+    assert await list_asked(region, member) == await list_asked(region, delegate, region.north) == []
+
+
+@pytest.mark.parametrize("days", [5, 10])
+async def test_an_instructing_motion_takes_effect_only_before_the_vote_ends(region, days):
+    north, vote, member = region.north, open_vote(region.top, days), region.dock.people[1]
+    sign_motion(north, north.list_acting(), build_instruction(region.top, vote, "no"))
+    await region.wait()
+    (asking,) = north.council.box.running
+    for commune in north.below[:2]:
+        sign_motion(commune, commune.people, build_instruction(north, asking, "yes"))
+    assert [one.kind for one in await list_asked(region, member)] == ["endorse"]
+    await region.wait(6 * DAY)
+    assert bool(await list_asked(region, member)) is (days == 10)
+    await region.wait(5 * DAY)
+    for who, tier in ((member, None), (region.dock.people[0], north)):
+        page = await read(region, who, asking, tier)
+        assert ("took effect" in page, "the vote that it answers ended first" in page) == (days == 10, days == 5)
+    assert ("took effect" in (await region.read(member, "/decided")).select("li")[0].read()[-1]) is (days == 10)
+
+
+def propose(tier, who, destination=None, *, is_draft=True):
+    text = sign(tier, who, "proposal.open", {"title": 0, "text": 1}, texts=IDEA)
+    if is_draft:
+        sign(tier, who, "talk.draft", {"on": text, "draft": True}, text)
+    else:
+        sign_motion(tier, [who], {"kind": "adopt", "proposal": text, "version": text}, text)
+    if destination:
+        sign(tier, who, "talk.about", {"council": destination.council.id, "on": text}, text)
+    return text
+
+
+@pytest.mark.parametrize("is_draft", [True, False])
+async def test_an_idea_for_the_region_asks_each_delegate_once(region, is_draft):
+    north, top, (delegate, member, _) = region.north, region.top, region.barn.people
+    regional, bystander, idea = north.term.who, region.dock.people[0], propose(region.barn, member, top)
+    assert [(one.kind, one.words) for one in await list_asked(region, delegate)] == [("take-up", "Riverland")]
+    assert "You do not agree to it" in await read(region, delegate, idea, page="p")
+    service = region.hall.node.service
+    plan = build_upward_plan(service, service.councils[north.council.id], region.barn.seat, idea, None)
+    assert (plan.status.parent, plan.status.destination) == (north.id, top.id)
+    propose(north, delegate, top, is_draft=is_draft)
+    assert "it has reached North" in await read(region, member, idea, page="p")
+    assert await list_asked(region, delegate) == []
+    assert "take-up" in [one.kind for one in await list_asked(region, regional, north)]
+    assert bool(await list_asked(region, bystander, north)) is not is_draft
+    copy = propose(top, regional, is_draft=False)
+    assert "Taken up to Riverland" in await read(region, member, idea, page="p")
+    assert await list_asked(region, regional, north) == await list_asked(region, bystander, north) == []
+    sign_motion(top, top.list_acting(), {"kind": "adopt", "proposal": copy, "version": copy}, copy)
+    await region.wait()
+    assert [one.kind for one in await list_asked(region, member)] == ["endorse"]
+
+
+async def test_a_laptop_sends_ideas_beyond_its_logs(region):
+    propose(region.mill, region.mill.people[1], region.top)
+    await region.sync()
+    laptop, hall, mill = region.laptop.node.service, region.hall.node.service, region.mill.council.id
+    assert [*map_destinations(laptop, laptop.councils[mill]).values()] == ["North", "Riverland"]
+    assert [one.destination_name for one in list_upward_proposals(laptop, laptop.councils[mill])] == ["Riverland"]
+    assert find_next_council(laptop, laptop.councils[mill], bytes(32)) == region.north.council.id
+    assert find_next_council(hall, hall.councils[mill], bytes(32)) is None

@@ -1,0 +1,50 @@
+"""What phones sign when people answer a vote of the region (tier_answers.js)."""
+
+from base64 import b64decode
+from typing import Any
+
+from protocol.codec import decode
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.life.busy.phones import open_planned_ballot, sign
+from tests.life.tiers.councils import Tier
+from tests.life.tiers.region import Region, build_instruction
+from tests.support.councils.real_charters import DAY
+from tests.support.councils.small_councils import Person
+
+FERRY = "A ferry?"
+
+
+def open_vote(top: Tier, days: int, question: dict[str, Any] | None = None, title: str = FERRY) -> bytes:
+    """Open a vote among the region's delegates, by default for yes or no."""
+    body = {"title": 0, "question": question or {"rule": "majority-simple/1"}, "deadline": top.world.clock + days * DAY}
+    return open_planned_ballot(top, top.list_acting()[-1], body, {"needs": [], "texts": [title]})
+
+
+async def answer_as_delegate(region: Region, who: Person, vote: bytes, choice: Any) -> None:
+    home = region.get_home(who)
+    district = home.above
+    plan = await region.plan(who, f"/asked/{format_operation_id(vote)}/tier", district, choice=choice)
+    votes = {parse_operation_id(id): side for id, side in plan["votes"].items()}
+    for answer, draft in plan["openings"]:
+        ballot = open_planned_ballot(district, who, decode(b64decode(draft["body"]), 4096), draft)
+        votes[ballot] = "yes" if answer == choice else "no"
+    for ballot, side in votes.items():
+        body, earlier = {"ballot": ballot, "revision": 0, "choice": side}, []
+        for cast in district.council.box.ballots[ballot].latest(home.seat):
+            body, earlier = body | {"revision": cast.revision + 1, "replaces": cast.id}, [cast.id]
+        sign(district, who, "ballot.cast", body, ballot, *earlier)
+
+
+async def answer_as_member(region: Region, who: Person, vote: bytes, choice: Any) -> None:
+    home, id = region.get_home(who), format_operation_id(vote)
+    votes = (await region.plan(who, f"/asked/{id}/tier", choice=choice))["votes"]
+    for ballot, answer in {**votes, id: choice}.items():
+        plan = await region.plan(who, f"/asked/{ballot}", choice=answer)
+        for assent in map(parse_operation_id, plan["back"]):
+            sign(home, who, "motion.withdraw", {"assent": assent}, assent)
+        for motion in map(parse_operation_id, plan["assent"]):
+            sign(home, who, "motion.assent", {"motion": motion}, motion)
+        if plan["effect"]:
+            assert plan["effect"]["parent"] == home.above.council.id.hex()
+            effect = build_instruction(home.above, parse_operation_id(ballot), answer)
+            sign(home, who, "motion.move", {"effect": effect})

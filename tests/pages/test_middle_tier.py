@@ -1,0 +1,81 @@
+"""In a browser, a district answers the region's vote, and an idea passes through it."""
+
+import time
+
+import pytest
+import trio
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id
+from tests.life.tiers.district_answers import FERRY, open_vote
+from tests.life.tiers.region import open_region
+from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.test_parent_council import KEEP
+from tests.pages.valleys import press_button, run_hall
+
+pytestmark = [pytest.mark.long, pytest.mark.slow]
+
+
+async def found_region(folder):
+    async with open_region(folder, days=(36_500,) * 4) as region:
+        region.top.world.clock = time.time_ns() // 1_000_000 - 60_000
+        open_vote(region.top, 14)
+        return region
+
+
+def answer(phone, choice, card="Riverland asks us", fold=None):
+    open_pending_item(phone, card)
+    if fold:
+        phone.get_by_text(fold).click()
+    expect(phone.get_by_role("heading", name=FERRY)).to_be_visible()
+    phone.get_by_role("radio", name=choice, exact=True).check()
+    assert find_barriers(phone) == []
+    press_button(phone, "Send")
+    expect(phone.locator("#wishes")).to_contain_text(f"Your answer: {choice}")
+    expect(phone.locator("#signed")).to_contain_text(f"Answer “{choice}” to")
+    expect(phone.locator("#signed")).not_to_contain_text("Do we give this answer")
+
+
+def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_time_moot):
+    region = trio.run(found_region, tmp_path)
+    mill, top = region.communes[0], region.top
+    north, (delegate, member, third) = mill.above, mill.people
+    with run_hall(tmp_path, real_time_moot, browser, mill.world, north.world, top.world) as hall:
+        hall.phones.copies = 0
+
+        def list_effects(tier, kind):
+            motions = hall.hall.client.get(f"/v1/councils/{tier.id}/motions", list)
+            return [one["effect"] for one in motions if one["kind"] == kind and one["state"] == "open"]
+
+        for who in (member, third):
+            answer(hall.of(who), "No")
+        phone = hall.of(delegate)
+        for tier in (north, top):
+            phone.evaluate(KEEP, [f"above {tier.id}", list(delegate.device_seed(tier.get_device(delegate)))])
+        answer(phone, "Yes")
+        expect(hall.of(delegate).locator("[data-item]", has_text="Riverland asks us")).to_have_count(0)
+        phone = hall.of(member)
+        open_pending_item(phone, "not following our answer")
+        assert find_barriers(phone) == []
+        press_button(phone, "Insist on our answer")
+        expect(phone.locator("#wishes")).to_contain_text("You insist on it.")
+        for told in (instructions := list_effects(mill, "instruct")):
+            path = f"/v1/councils/{north.id}/ballots/{format_operation_id(bytes.fromhex(told['ballot']))}"
+            ballot = hall.hall.client.get(path, dict)
+            cast = next(one["cast"]["choice"] for one in ballot["votes"] if one["cast"])
+            assert cast == ballot["effect"]["split"][0][2] != told["split"][0][2]
+        assert (len(instructions), list_effects(north, "instruct")) == (2, [])
+        answer(hall.of(third), "Abstain", "not following our answer", "Change my answer")
+
+        phone.goto(f"{hall.phones.url}/c/{mill.id}/new?what=proposal")
+        phone.locator("#title").fill("One night tariff")
+        phone.locator("#text").fill("The same price everywhere.")
+        phone.get_by_role("button", name="Preview").last.click()
+        press_button(phone, "Propose to Riverland")
+        expect(phone.locator("#upward")).to_contain_text("Not yet taken up")
+        other = hall.of(delegate)
+        open_pending_item(other, "take this up to Riverland")
+        assert find_barriers(other) == []
+        press_button(other, "Take it up")
+        expect(phone.locator("#upward")).to_contain_text("Taken up to Riverland, word for word")
+        assert [len(list_effects(tier, "adopt")) for tier in (north, top)] == [0, 1]
