@@ -13,8 +13,9 @@ import trio
 from node.councils.council_service import CouncilService
 from node.councils.lost_epochs import find_followed_epoch
 from node.councils.visitor_view import CouncilSource
+from node.federation.inner_seats import list_inner_seats
 from node.serialization.seat_application import pack_offer, read_offer
-from node.support.peer_addresses import is_public_address
+from node.support.peer_addresses import name_hosts
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.operations.kinds import TellerKeys, teller_message
@@ -23,6 +24,8 @@ from protocol.keys import TELLER_DOMAIN, derive_public_key, sign
 from protocol.light_client.epoch_link import EpochLink
 
 _FACT_NAME: Final = "teller offers"
+ENOUGH_SEATS: Final = 4
+"""The number of seats from which each supplies at most one teller. Two from one seat exceed the one tolerated fault."""
 _MAX_ADDRESSES: Final = 16
 _REPEAT_SECONDS: Final = 600.0
 
@@ -70,24 +73,36 @@ def sign_offer(teller_seed: bytes, node: bytes, addresses: list[str], parent: by
     return TellerKeys(key, node, possession, addresses[:_MAX_ADDRESSES] or None)
 
 
-def list_offers(
+def list_all_offers(
     service: CouncilSource, parent: Council, communes: Container[bytes] | None = None
-) -> list[CommuneOffer]:
-    """Return at most one offer for each seated or applying commune, those of the present tellers first.
+) -> Iterator[CommuneOffer]:
+    """Yield every valid offer of seated or applying councils, or of those whose ids are in `communes`."""
+    for seat, link in _list_communes(service, parent):
+        if communes is None or link.council in communes:
+            for teller in _list_offered_tellers(service, parent.id, link):
+                yield CommuneOffer(link.council, seat, teller, None)
 
-    communes: the ids of the only communes to consider.
+
+def list_offers(
+    service: CouncilSource, parent: Council, communes: Container[bytes] | None = None, usable: Container[bytes] = ()
+) -> list[CommuneOffer]:
+    """Return one offer for each seated or applying council, those of the present tellers first, and then second ones.
+
+    Only a federation makes a second offer: from another of its seats, on another host, and below `ENOUGH_SEATS`.
+
+    communes: the ids of the only councils to consider.
+    usable: the nodes whose offers are preferred.
     """
-    present = {teller.key for teller in parent.head.tellers}
-    candidates = [
-        CommuneOffer(link.council, seat, teller, None)
-        for seat, link in _list_communes(service, parent)
-        if communes is None or link.council in communes
-        for teller in _list_offered_tellers(service, parent.id, link)
-    ]
+    present, candidates = {one.key for one in parent.head.tellers}, list(list_all_offers(service, parent, communes))
     offers: dict[bytes, CommuneOffer] = {}
     suppliers: dict[bytes | str, bytes] = {}
     doubtful = _find_doubtful_keys([offer.teller for offer in candidates])
-    candidates.sort(key=lambda offer: (offer.teller.key in doubtful, offer.teller.key not in present, not offer.seat))
+
+    def rank(offer: CommuneOffer) -> tuple[bool, ...]:
+        keys = offer.teller
+        return keys.key in doubtful, keys.node not in usable, keys.key not in present, not offer.seat
+
+    candidates.sort(key=rank)
     for offer in candidates:
         if offer.council in suppliers.values():
             continue
@@ -96,7 +111,27 @@ def list_offers(
         offers[offer.council] = offer._replace(shares_with=other)
         if other is None:
             suppliers.update(dict.fromkeys(names, offer.council))
-    return list(offers.values())
+    links = [link for _, link in _list_communes(service, parent) if communes is None or link.council in communes]
+    seconds: dict[bytes, CommuneOffer] = {}
+    for offer in candidates if len(links) < ENOUGH_SEATS else ():
+        names = _list_host_names(offer.teller)
+        if offer.council in seconds or not suppliers.keys().isdisjoint(names):
+            continue
+        pair = {offers[offer.council].teller.node, offer.teller.node}
+        inner = list_inner_seats(service, parent, next(link for link in links if link.council == offer.council))
+        if pair <= set().union(*inner) and not any(pair <= nodes for nodes in inner):
+            seconds[offer.council] = offer
+            suppliers.update(dict.fromkeys(names, offer.council))
+    return [*offers.values(), *seconds.values()]
+
+
+def list_doubled_tellers(service: CouncilSource, parent: Council) -> Iterator[tuple[bytes, list[bytes]]]:
+    """Yield each seat of a member federation that supplies several of a council's tellers, with their nodes."""
+    counting = {teller.node for teller in parent.head.tellers}
+    for seat, link in sorted(parent.head.seats.items()):
+        nodes = counting & {*link.nodes, *(node for _, node in link.tellers)}
+        if len(nodes) > 1 and list_inner_seats(service, parent, link):
+            yield seat, sorted(nodes)
 
 
 def list_member_offers(service: CouncilSource, council: Council) -> list[TellerKeys]:
@@ -135,9 +170,8 @@ def _list_offered_tellers(service: CouncilSource, parent: bytes, link: EpochLink
 
 
 def _list_host_names(teller: TellerKeys) -> list[bytes | str]:
-    """Return the keys and public hosts that identify a computer. Private addresses repeat in every household."""
-    hosts = [host for text in teller.addresses or () if is_public_address(text) for host in text.split("/")[2:3]]
-    return [teller.node, teller.key, *hosts]
+    """Return the keys and public hosts that identify a computer. Hosted councils make no offers."""
+    return [teller.node, teller.key, *sorted(name_hosts(teller.addresses or ()))]
 
 
 def _find_doubtful_keys(tellers: list[TellerKeys]) -> set[bytes]:

@@ -18,7 +18,7 @@ _COMMANDS: Final = {
 def examine_federation(margin: FederationMarginAnswer) -> Iterator[Finding]:
     """Yield a federation's margin and warnings. Silence is only evidence, so it gives a note, and not a problem."""
     count = f"Councils that answer: {margin.answering} of {margin.voting}. A decision takes {margin.needed}."
-    if not margin.warnings:
+    if not (margin.warnings or margin.obstacle):
         build = build_ok_finding if margin.spare >= 0 else build_note_finding
         yield build("federation", f"{' '.join(margin.name.split())}: {count}")
     for warning in margin.warnings:
@@ -28,3 +28,6 @@ def examine_federation(margin: FederationMarginAnswer) -> Iterator[Finding]:
             yield build_problem_finding("federation", message, f"{warning.advice} {_HANDOVER} {command}")
         else:
             yield build_note_finding("federation", message, f"{warning.advice} {command}".strip())
+    if (obstacle := margin.obstacle) is not None:
+        message = f"{' '.join(margin.name.split())}: {count} {obstacle.message}"
+        yield build_note_finding("federation", message, obstacle.advice)

@@ -1,5 +1,8 @@
 """Tests of hosted councils that exchange decisions with other councils while no one opens their pages."""
 
+import html
+import re
+import shutil
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
@@ -10,15 +13,18 @@ from node.councils.council_service import CouncilService
 from node.serialization.key_offers import CouncilAddress
 from node.storage.store import Store
 from protocol.council.council import Council
-from protocol.ids import parse_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from protocol.keys import derive_public_key
 from tests.network.councils import keys_of
 from tests.network.test_hosted_rooms import LANE, MILL, find_sleep
-from tests.support.councils.small_councils import World
+from tests.support.councils.small_councils import Person, World
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, submit_application
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot import PreloadedMoot
+
+BARN = "bbbbbbbbbb"
 
 
 def join_federation(child: World, people: list, parent: World, address: str) -> bytes:
@@ -68,14 +74,27 @@ def find_latest_epoch(parent: Council, seat: bytes) -> int:
     return max((link.number for link, _ in pool.links.values()), default=0) if pool is not None else 0
 
 
+def read_page(host: HostHome, label: str, who: Person, council: bytes, path: str = "") -> str:
+    """Return the words on a page of a hosted council."""
+    phone = host.phone(label, who)
+    assert phone.sign_in() == 200
+    status, body = phone.ask(f"/c/{format_operation_id(council)}{path}")
+    assert status == 200
+    return " ".join(html.unescape(re.sub("<[^>]*>", " ", body.decode())).split())
+
+
 @pytest.mark.long
 @pytest.mark.trio
 async def test_sleeping_councils_exchange_their_decisions(
     tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
 ) -> None:
-    host, parent, (child, people) = HostHome(tmp_path / "host"), found_parent(), found_test_commune("mill")
+    host, parent = HostHome(tmp_path / "host"), found_parent(endorsement=MORE_THAN_HALF)
+    child, people = found_test_commune("mill")
     valley, mill = parent.council.id, child.council.id
     seat = join_federation(child, people, parent, f"/dns/{LANE}.{host.domain}/tcp/{host.port}")
+    barn, barn_people = found_test_commune("barn")
+    join_federation(barn, barn_people, parent, f"/dns/{LANE}.{host.domain}/tcp/{host.port}")
+    await host_council(host, BARN, barn, 2)
     await host_council(host, LANE, parent, 2)
     await host_council(host, MILL, child, 2)
     with host.running(warm_moot):
@@ -96,3 +115,29 @@ async def test_sleeping_councils_exchange_their_decisions(
         assert ada.sign_in() == 200
         comment = ada.say(valley, "comment.write", {"on": valley, "text": 0}, texts=("Who has a boat?",))
         wait_until_asleep(host, village_clock, MILL, valley, lambda council: parse_operation_id(comment) in council)
+
+        def read(path: str = "") -> str:
+            return read_page(host, MILL, people[1], mill, path)
+
+        def let_pass(hours: int) -> None:
+            village_clock.pass_by(hours * 3600)
+            for label in (MILL, BARN, LANE):
+                wait_until_asleep(host, village_clock, label, valley, len)
+
+        # A quiet day is no outage, but sharing a server is a risk.
+        margin = f"/federation/{format_operation_id(valley)}/margin"
+        let_pass(1)
+        let_pass(30)
+        assert "Nothing takes effect" not in read()
+        page = village_clock.wait_for(lambda: None if "Checking" in (text := read(margin)) else text)
+        assert re.search(f"Yes with.*the same server, {host.domain}.*Counting computers: 1 of 1", page), page
+
+        # The teller is destroyed an hour after its last contact.
+        let_pass(1)
+        shutil.rmtree(host.path / "rooms" / LANE)
+        assert "Checking as seen from here" in read(margin)
+        page = village_clock.wait_for(lambda: None if "Checking" in (text := read(margin)) else text)
+        assert re.search("Not now.*Counting computers: 0 of 1", page), page
+        village_clock.pass_by(25 * 3600)
+        wait_until_asleep(host, village_clock, MILL, valley, len)
+        assert "Nothing takes effect" in read()

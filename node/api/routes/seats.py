@@ -7,9 +7,10 @@ from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.queries.federation import seats
 from node.api.queries.federation.federation_state import build_activity, list_instructions
-from node.api.queries.federation.federation_warnings import build_federation_margins
+from node.api.queries.federation.federation_warnings import build_federation_margins, list_federations
 from node.api.queries.federation.seat_repair import build_repair
 from node.api.queries.node_key_proofs import build_application_file
+from node.api.queries.tellers.teller_silence import wait_for_tellers
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
 from node.api.schemas.federation_margin import FederationMarginAnswer
@@ -29,9 +30,13 @@ def list_seats(local: NodeDependency, council: FromPath[str]) -> SeatsAnswer:
     return seats.build_seats(local.service, local.get_council(council), local.network)
 
 
-@get(f"{_BASE}/seats/margins", sync_to_thread=False)
-def list_federation_margins(local: NodeDependency, council: FromPath[str]) -> list[FederationMarginAnswer]:
-    """Say whether this council, if it has member councils, and each of its parent councils can still decide."""
+@get(f"{_BASE}/seats/margins")
+async def list_federation_margins(local: NodeDependency, council: FromPath[str]) -> list[FederationMarginAnswer]:
+    """Say whether this council, if it has member councils, and each of its parent councils can still decide.
+
+    Hosted tellers are woken first, for up to 10 seconds.
+    """
+    await wait_for_tellers(local, *(one for one, _ in list_federations(local.service, local.get_council(council))))
     return build_federation_margins(local, local.get_council(council))
 
 

@@ -13,6 +13,17 @@ class FederationWarning(Answer, frozen=True):
     advice: str
 
 
+class FederationObstacle(Answer, frozen=True):
+    """Why this node cannot say that a federation decides now, whatever its log shows."""
+
+    kind: Literal["tellers", "seats", "checking", "unknown"]
+    """`tellers`: too few answer. `seats`: it needs councils that cannot answer. `checking`: computers are being dialled.
+    `unknown`: it needs federations whose logs are not here.
+    """
+    message: str
+    advice: str
+
+
 class FederationMarginAnswer(Answer, frozen=True):
     """How many of a federation's member councils answer, and how many a decision takes."""
 
@@ -30,3 +41,5 @@ class FederationMarginAnswer(Answer, frozen=True):
     warnings: list[FederationWarning]
     if_replaced: str | None
     """A warning if the council that asked would lock the federation by replacing its tellers with signatures."""
+    obstacle: FederationObstacle | None = None
+    """What the numbers do not show, as seen from this node."""

@@ -2,7 +2,10 @@
 
 from typing import Literal
 
+import msgspec
+
 from node.api.schemas.base import Answer
+from node.api.schemas.federation_margin import FederationWarning
 
 
 class StartApplicant(Answer, frozen=True):
@@ -51,6 +54,8 @@ class StartPlan(Answer, frozen=True):
 
     Until an application is in the log, its council's id stands in for it, and the node refuses the batch.
     """
+    warnings: list[FederationWarning] = msgspec.field(default_factory=list)
+    """Computers whose loss would end the federation, and councils that supply two tellers."""
 
 
 class StartAnswer(Answer, frozen=True):

@@ -10,9 +10,11 @@ from litestar.response import Redirect
 from node.api.messages.federation.majorities import count_majorities, list_voting_communes
 from node.api.messages.people import PeopleNames
 from node.api.queries.federation.federation_margin import FederationMargin, SeatDecision, assess_federation
-from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
+from node.api.queries.federation.federation_verdict import judge_federation, list_own_tiers
+from node.api.queries.federation.federation_warnings import describe_obstacle, describe_shortage, list_risks
 from node.api.queries.federation.quiet_seats import map_last_answers
 from node.api.queries.federation.seats import find_seat
+from node.api.queries.tellers.teller_silence import check_tellers
 from node.web.components.federation.federation_overview import describe_counting
 from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
 from node.web.delegate_roles import list_parent_visits
@@ -53,6 +55,8 @@ def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Res
     names, margin = PeopleNames(visit.service, council), assess_federation(visit.service, council, visit.me)
     me = visit.council.head.members[visit.me]
     can_propose = is_inside and me.has_vote and (me.seat is None or me.seat.speaks(visit.service.clock()))
+    local, homes = visit.hall.local, [one for one, _ in visit.hall.list_person_memberships(visit.person)]
+    verdict = margin and judge_federation(local, margin, list_own_tiers(local, [visit.council, *homes]))
     return render_page(
         visit,
         "federation_margin.html",
@@ -62,8 +66,11 @@ def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Res
         is_inside=is_inside,
         can_propose=can_propose,
         margin=margin,
+        verdict=verdict,
+        obstacle=verdict and describe_obstacle(names, verdict),
+        is_checking=bool(check_tellers(local, council)),
         shortage=margin and describe_shortage(names, margin),
-        risks=list(list_risks(visit.hall.local, names, margin)) if margin else [],
+        risks=list(list_risks(local, names, margin)) if margin else [],
         counting=describe_counting(visit, council),
         seats=sorted(_list_seats(visit, council, margin, can_propose=can_propose), key=lambda one: one.name.casefold()),
         endorsement=council.charter.endorsement,

@@ -77,7 +77,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         is_offered=get_stays_on(local.service),
         offered=_list_offered_computers(visit),
         own=_show_change(visit, plan_own_change(local, council)) if is_eligible else None,
-        reasons=describe_exchange(exchange, visit.names) if exchange else [],
+        reasons=describe_exchange(council, exchange, visit.names) if exchange else [],
         prepared=_show_change(visit, exchange.change) if exchange and exchange.change else None,
         is_waiting=any(isinstance(one.effect, TellersChange) for one in council.head.pending.values()),
         sole_change=sole.data(),

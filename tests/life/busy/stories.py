@@ -37,6 +37,8 @@ async def play_story(seed: int, home: Path) -> Counter[str]:
         communes = [BusyCommune(name, size, voters_decide=size >= 12) for name, size in sizes.items()]
         councils, live = [*communes, BusyFederation(communes)], _live_in_federation
     async with open_pages(home, councils[0].world, is_empty=True) as client:
+        # The tellers run in memory, and are always on.
+        client.node.peer_connections.list_connected_peers = lambda: {one.world.teller.node for one in councils}
         phones = Phones(client, councils)
         try:
             await live(phones, councils[-1], chance)

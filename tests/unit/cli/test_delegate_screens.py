@@ -64,7 +64,9 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
 
         assert "! Counting 1 of 1 reached" in read_screen(mill, "federation", "show")
         valley.look("node", "peers", "away", valley.above.moot("node", "status", "--json").json["peer"])
-        assert "✗ Counting 0 of 1 reached" in read_screen(mill, "federation", "show")
+        screen = read_screen(mill, "federation", "show")
+        assert "✗ Counting 0 of 1 reached" in screen
+        assert "✗ Deciding" in screen
         assert "reaches 0 of 1 teller of The valley" in read_screen(mill)
 
 

@@ -433,7 +433,7 @@ async def test_seat_counts_again_once_the_common_council_accepts_the_new_teller(
     seat = seat_council(parent, world, [member.who for member in members])
     visit(*members)
     async with open_empty(tmp_path, world) as pages:
-        assert "If we belong to a federation" in await pages.page(None, "//rescue")
+        assert "the federation can never decide again" in await pages.page(None, "//rescue")
         await members[0].agree(pages, secret=begin_rescue(pages))
         await members[1].agree(pages)
         council = get_council(pages)

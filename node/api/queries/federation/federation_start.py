@@ -5,17 +5,23 @@ after that epoch the founder no longer decides alone.
 """
 
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from typing import Final, Literal, NamedTuple
 
 from node.api.context import NodeContext
 from node.api.messages.federation.applicant_codes import compute_applicant_code
 from node.api.messages.people import PeopleNames
+from node.api.queries.federation.federation_margin import FederationMargin
+from node.api.queries.federation.federation_warnings import describe_doubled_tellers, list_host_risks
 from node.api.queries.federation.founder_decisions import describe_lone_decisions, lower_minimum
 from node.api.queries.federation.seats import is_common_council, list_missing_rules
+from node.api.schemas.federation_margin import FederationWarning
 from node.api.schemas.federation_start import StartApplicant, StartPlan
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
-from node.federation.teller_offers import list_offers
+from node.federation.teller_offers import CommuneOffer, list_offers
+from node.i18n.english import TERMINAL_LANGUAGE
+from node.i18n.languages import Language
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
@@ -63,12 +69,18 @@ def map_applicant_codes(local: NodeContext, council: Council) -> dict[str, str]:
     return {format_operation_id(one.link.council): one.code for one in _list_applicants(local, council)}
 
 
-def plan_start(local: NodeContext, council: Council, chosen: Collection[bytes] | None = None) -> StartPlan:
+def plan_start(
+    local: NodeContext,
+    council: Council,
+    chosen: Collection[bytes] | None = None,
+    language: Language = TERMINAL_LANGUAGE,
+) -> StartPlan:
     """Plan the start with the tellers that are connected now.
 
     Raise `Refused` unless `can_start` holds and all chosen councils have applied.
 
     chosen: the ids of the councils to seat; None for all. Those with an obstacle are left out.
+    language: that of the warnings.
     """
     if not can_start(local.service, council):
         raise Refused(
@@ -82,21 +94,22 @@ def plan_start(local: NodeContext, council: Council, chosen: Collection[bytes] |
             f"No application of {format_operation_id(id)} has arrived. It is sent once that council has decided to join, and has a delegate.",
         )
     seated = [one for one in applicants if one.obstacle is None and (chosen is None or one.link.council in chosen)]
-    offers = _find_offers(local, council, seated)
     connected = local.network.list_connected_peers() | {local.service.node}
-    tellers = _choose_tellers([teller for teller in offers.values() if teller.node in connected])
+    offers = _find_offers(local, council, seated, connected)
+    tellers = _choose_tellers([offer.teller for offer in offers if offer.teller.node in connected])
     computers: dict[bytes, _Computer] = {
         id: "counts" if teller in tellers else "spare" if teller.node in connected else "unreachable"
-        for id, teller in offers.items()
+        for id, _, teller, _ in reversed(offers)
     }
+    absent = {offer.council for offer in offers if offer.teller.node not in connected}
     answers = [_describe_applicant(one, one in seated, computers.get(one.link.council, "none")) for one in applicants]
-    could_have_more = len(_choose_tellers(list(offers.values()))) > len(tellers)
+    could_have_more = len(_choose_tellers([offer.teller for offer in offers])) > len(tellers)
     least, most = max(1, council.charter.size.min), council.charter.size.max - 1  # The founder leaves last.
     terms = [sorted([one.link.council, one.code.encode()] for one in seated), [teller.key for teller in tellers]]
     return StartPlan(
         applicants=answers,
         profile=_PROFILES[len(tellers)],
-        unreachable=[one.name for one in answers if one.computer == "unreachable" and could_have_more],
+        unreachable=[one.name for one in seated if one.link.council in absent and could_have_more],
         endorsement=council.charter.endorsement is not None,
         minimum=least,
         maximum=most,
@@ -104,7 +117,24 @@ def plan_start(local: NodeContext, council: Council, chosen: Collection[bytes] |
         decided_alone=describe_lone_decisions(local.service, council),
         terms=digest(encode(terms)).hex(),
         effects=[encode(effect.data()).hex() for effect in _list_effects(council, seated, tellers)],
+        warnings=list(
+            _list_warnings(local, language, council, seated, [one for one in offers if one.teller in tellers])
+        ),
     )
+
+
+def _list_warnings(
+    local: NodeContext, language: Language, council: Council, seated: Sequence[_Applicant], taken: list[CommuneOffer]
+) -> Iterator[FederationWarning]:
+    """Yield the warnings about computers that the federation's margin would have after the start."""
+    names = {council.id: " ".join(council.charter.name.split())} | {one.link.council: one.name for one in seated}
+    state = replace(council.head, members={}, seats={one.link.council: one.link for one in seated})
+    seats, none = frozenset(state.seats), frozenset[bytes]()
+    margin = FederationMargin(state, voting=seats, quiet=none, unheard=none, speaking=seats, missing=none)
+    yield from list_host_risks(local, language, margin, names.__getitem__)
+    for one in seated:
+        if sum(offer.council == one.link.council for offer in taken) > 1:
+            yield describe_doubled_tellers(language, one.name)
 
 
 def _describe_applicant(applicant: _Applicant, is_chosen: bool, computer: _Computer) -> StartApplicant:
@@ -132,15 +162,17 @@ def _list_effects(council: Council, seated: Sequence[_Applicant], tellers: list[
     yield from (SeatChild(one.application or one.link.council) for one in seated)
 
 
-def _find_offers(local: NodeContext, council: Council, seated: Sequence[_Applicant]) -> dict[bytes, TellerKeys]:
-    """Map councils to the tellers that they offer, one for each host, beginning with this node."""
+def _find_offers(
+    local: NodeContext, council: Council, seated: Sequence[_Applicant], connected: set[bytes]
+) -> list[CommuneOffer]:
+    """List the offers in the order in which they are taken, one for each host, beginning with this node."""
     links: dict[bytes, EpochLink] = {one.link.council: one.link for one in seated}
-    return {
-        offer.council: offer.teller
-        for offer in list_offers(local.service, council, links)
+    return [
+        offer
+        for offer in list_offers(local.service, council, links, connected)
         # The offer may come from another application than the one whose code the founder compares.
         if offer.shares_with is None and (offer.teller.key, offer.teller.node) in links[offer.council].tellers
-    }
+    ]
 
 
 def _choose_tellers(offers: list[TellerKeys]) -> list[TellerKeys]:

@@ -11,6 +11,7 @@ from node.api.messages.federation.referrals import list_referrals
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.queries.cache import cached_by_epochs
+from node.api.queries.federation.federation_warnings import describe_doubled_tellers
 from node.api.queries.federation.unheard_seats import list_believable_epochs
 from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.queries.tellers.teller_replacements import find_reappointment
@@ -18,7 +19,13 @@ from node.api.queries.tellers.teller_silence import SILENCE_MS, find_silence_sta
 from node.api.queries.tellers.tellers import find_former_administrator
 from node.api.schemas.teller_exchange import TellerExchangeAnswer
 from node.councils.lost_epochs import index_carried_epochs, walk_back
-from node.federation.teller_offers import CommuneOffer, list_member_offers, list_offers
+from node.federation.teller_offers import (
+    ENOUGH_SEATS,
+    list_all_offers,
+    list_doubled_tellers,
+    list_member_offers,
+    list_offers,
+)
 from node.i18n.languages import gettext_noop
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -27,7 +34,7 @@ from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.ids import Membership
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
-Reason = Literal["departed", "replaced", "silent"]
+Reason = Literal["departed", "replaced", "silent", "doubled"]
 _WEEK_MS: Final = 7 * 86_400_000
 _SMALLER_PROFILES: Final = ("7", "4", "3-absence")
 """The profiles to fall back on, the largest first. A sole teller is never advised in place of several."""
@@ -35,6 +42,7 @@ _REASONS: Final = {
     "departed": gettext_noop("%(computer)s still counts, although those who run it have left."),
     "replaced": gettext_noop("%(computer)s has been replaced in its own commune."),
     "silent": gettext_noop("%(computer)s has not been reached from here for a long time."),
+    "doubled": gettext_noop("%(computer)s is one of two from the same federation."),
 }
 
 
@@ -64,7 +72,7 @@ def plan_teller_exchange(local: NodeContext, council: Council) -> TellerExchange
     is_asking = any(isinstance(one.effect, TellersChange) for one in head.pending.values())
     if is_asking and find_silence_start(local, council) is None:
         return None
-    leaving = _find_leaving(local, council)
+    leaving = _find_leaving(local, council) or _find_doubled(local, council)
     if (leaving and is_sole) or (not leaving and len(head.tellers) >= TELLER_PROFILES["4"].n):
         return None
     profiles = ["4"] if len(head.tellers) < TELLER_PROFILES["4"].n else []
@@ -126,12 +134,14 @@ def is_settled(council: Council, change: TellersChange | None) -> bool:
     return any(one.state == "returned" and one.effect == change.data() for one in list_referrals(council))
 
 
-def describe_exchange(exchange: TellerExchange, names: PeopleNames) -> list[str]:
-    """Return a sentence about each computer that would leave or join."""
+def describe_exchange(council: Council, exchange: TellerExchange, names: PeopleNames) -> list[str]:
+    """Return a sentence about each computer that would leave or join, and about each seat that would get a second."""
     lines = [(_REASONS[reason], node) for node, reason in exchange.leaving.items()]
     lines += [(gettext_noop("%(computer)s is ready to count."), node) for node in exchange.joining]
     language = names.language
-    return [capitalize(language.gettext(text, computer=names.computer(node)), language) for text, node in lines]
+    sentences = [capitalize(language.gettext(text, computer=names.computer(node)), language) for text, node in lines]
+    doubled = _list_newly_doubled(council, exchange)
+    return sentences + [describe_doubled_tellers(language, names.council(id)).message for id in doubled]
 
 
 def build_exchange_answer(local: NodeContext, council: Council) -> TellerExchangeAnswer:
@@ -141,11 +151,18 @@ def build_exchange_answer(local: NodeContext, council: Council) -> TellerExchang
         return TellerExchangeAnswer(reasons=[])
     by_signatures = find_silence_start(local, council) is not None
     return TellerExchangeAnswer(
-        reasons=describe_exchange(exchange, PeopleNames(local.service, council)),
+        reasons=describe_exchange(council, exchange, PeopleNames(local.service, council)),
         effect=None if exchange.change is None else encode(exchange.change.data()),
         settled=not by_signatures and is_settled(council, exchange.change),
         by_signatures=by_signatures,
     )
+
+
+def _list_newly_doubled(council: Council, exchange: TellerExchange) -> list[bytes]:
+    """Return the ids of the member councils that an exchange gives a second teller."""
+    nodes = {keys.node for keys in (exchange.change.tellers if exchange.change else ())}
+    supplied = {link.council: nodes & {node for _, node in link.tellers} for link in council.head.seats.values()}
+    return [id for id, own in sorted(supplied.items()) if len(own) > 1 and not own.isdisjoint(exchange.joining)]
 
 
 def _find_leaving(local: NodeContext, council: Council) -> dict[bytes, Reason]:
@@ -163,6 +180,15 @@ def _find_leaving(local: NodeContext, council: Council) -> dict[bytes, Reason]:
     return leaving
 
 
+def _find_doubled(local: NodeContext, council: Council) -> dict[bytes, Reason]:
+    """Return the seats' second tellers for which seats without a teller offer a computer."""
+    if len(council.head.seats) < ENOUGH_SEATS:
+        return {}
+    seconds = [nodes[-1] for _, nodes in list_doubled_tellers(local.service, council)]
+    kept = _find_kept_keys(local, council, ()) if seconds else None
+    return {} if kept is None else dict.fromkeys(seconds[: len(_list_spares(local, council, kept))], "doubled")
+
+
 @cached_by_epochs
 def _find_replaced_nodes(council: Council) -> set[bytes]:
     """Return the nodes that member councils replaced by signatures. A seat only follows that once it is believed."""
@@ -178,7 +204,7 @@ def _find_replaced_nodes(council: Council) -> set[bytes]:
 def _find_kept_keys(local: NodeContext, council: Council, leaving: Container[bytes]) -> list[TellerKeys] | None:
     """Return the tellers that stay. None if one lacks a proof, since those of the founding cannot be used again."""
     appointed = find_reappointment(local, council)
-    known = [_build_own_keys(local, council), *(offer.teller for offer in _list_offers(local, council))]
+    known = [_build_own_keys(local, council), *(offer.teller for offer in list_all_offers(local.service, council))]
     known += list_member_offers(local.service, council)
     proofs = {(keys.key, keys.node): keys for keys in (*known, *(appointed.tellers if appointed else ()))}
     kept = [(teller.key, teller.node) for teller in council.head.tellers if teller.node not in leaving]
@@ -186,18 +212,22 @@ def _find_kept_keys(local: NodeContext, council: Council, leaving: Container[byt
 
 
 def _list_spares(local: NodeContext, council: Council, kept: list[TellerKeys]) -> list[TellerKeys]:
-    """List the offers of reachable computers, from member councils that have a vote and supply no teller."""
+    """List the offers of reachable computers, from member councils that have a vote and may supply a further one."""
     head, kept_nodes = council.head, {keys.node for keys in kept}
     reachable = {local.service.node, *local.network.list_connected_peers()} - {one.node for one in head.tellers}
     taken, spares = {one.key for one in head.tellers}, []
-    communes = {
-        link.council
+    supplied = {
+        link.council: kept_nodes & list_carriers({seat: link})
         for seat, link in head.seats.items()
-        if head.members[Membership(seat)].has_vote and kept_nodes.isdisjoint(list_carriers({seat: link}))
+        if head.members[Membership(seat)].has_vote
     }
-    for offer in _list_offers(local, council):
+    offers = list_offers(local.service, council, {one.council for one in head.seats.values()}, reachable | kept_nodes)
+    for offer in offers:
         keys = offer.teller
-        if offer.council in communes and offer.shares_with is None and keys.node in reachable and keys.key not in taken:
+        # A teller that stays without an offer was not compared with this one.
+        compared = {one.teller.node for one in offers if one.council == offer.council}
+        has_room = offer.council in supplied and supplied[offer.council] <= compared
+        if has_room and offer.shares_with is None and keys.node in reachable and keys.key not in taken:
             taken.add(keys.key)
             spares.append(keys)
     return spares
@@ -213,10 +243,6 @@ def _list_member_spares(local: NodeContext, council: Council, kept: list[TellerK
         if keys.node in reachable and is_independent:
             spares.append(keys)
     return spares
-
-
-def _list_offers(local: NodeContext, council: Council) -> list[CommuneOffer]:
-    return list_offers(local.service, council, {link.council for link in council.head.seats.values()})
 
 
 def _build_own_keys(local: NodeContext, council: Council) -> TellerKeys:

@@ -24,15 +24,23 @@ def fetch_activity(client: Client, council: str) -> FederationActivity | None:
 
 def show_federation(client: Client, root: BranchLine, activity: FederationActivity, *, is_online: bool) -> None:
     """Print a federation whose log is here. Without a running node (`is_online`), tellers are not checked."""
+    margin = next((one for one in fetch_federation_margins(client, root.council) if one.council == root.council), None)
+    activity = fetch_activity(client, root.council) or activity  # Asking for the margin has woken hosted tellers.
+    obstacle = margin.obstacle if margin and is_online else None
     people = "" if root.people is None else f" · {pluralize(root.people, 'person', 'people')}, by their own count"
     print_wrapped(f"{one_line(root.name)} · {pluralize(len(root.seats), 'council')}{people}", bold=True)
     print_wrapped("")
     rows = [[*cells, teller if is_online else ""] for *cells, teller in _list_rows(client, root, activity, "")]
     print_columns(rows, ("council", "people", "delegate", "answered", "teller"))
     print_wrapped("")
-    margin = next((one for one in fetch_federation_margins(client, root.council) if one.council == root.council), None)
     if margin is not None:
-        _show_margin("Deciding", f"{margin.answering} of {margin.voting} active", margin.needed, margin.spare)
+        active = f"{margin.answering} of {margin.voting} active"
+        if obstacle is None or margin.spare < 0:
+            _show_margin("Deciding", active, margin.needed, margin.spare)
+        else:
+            mark = "✗" if obstacle.kind in ("tellers", "seats") else "?"
+            reason = one_line(f"{obstacle.message} {obstacle.advice}", 1000)
+            print_wrapped(f"{mark} Deciding  {active}, {margin.needed} needed. {reason}", hang=12)
         if margin.spare < margin.answering - margin.needed:
             print_wrapped(f"{'':12}Their numbers of people count too.", hang=0, dim=True)
     if is_online:

@@ -46,7 +46,7 @@ def start(
     """Let the first councils into the common council that you founded, and hand over to them.
 
     In one step, the councils get their seats, their computers take over the counting, and you leave. Either all of
-    this happens, or none of it. If fewer than three councils offer a computer, yours goes on counting alone.
+    this happens, or none of it. If fewer than three computers are offered, yours goes on counting alone.
 
     Anyone can apply under any name. So first ask each council for the code that `moot seat list` shows there, and
     compare it with the one that this command shows before you sign. With --dry-run, you only see the plan.
@@ -130,6 +130,8 @@ def _summarize(plan: StartPlan) -> dict[str, str]:
     }[plan.profile]
     if plan.unreachable:
         rows["Not connected"] = ", ".join(plan.unreachable)
+    if plan.warnings:
+        rows["Risk"] = " ".join(f"{one.message} {one.advice}" for one in plan.warnings)
     rows["You"] = "leave, and can take part only through your own council."
     if not plan.endorsement:
         rows["Note"] = NO_ENDORSEMENT

@@ -57,10 +57,10 @@ class StartOverview(NamedTuple):
 def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOverview:
     """Plan the start of the visited federation with all applicants except those whose ids are in `left_out`."""
     local, charter = visit.hall.local, visit.council.charter
-    plan = plan_start(local, visit.council)
+    plan = plan_start(local, visit.council, None, visit.names.language)
     if left_out:
         ids = [parse_operation_id(one.council) for one in plan.applicants if one.chosen and one.council not in left_out]
-        plan = plan_start(local, visit.council, ids)
+        plan = plan_start(local, visit.council, ids, visit.names.language)
     chosen = [one for one in plan.applicants if one.chosen]
     own = [
         _describe_own_commune(visit, council, chosen)

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from node.api.queries.federation.federation_margin import assess_federation
+from node.api.queries.federation.federation_verdict import judge_federation
 from node.api.queries.federation.federation_warnings import build_federation_margins
 from node.api.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
 from node.api.queries.federation.seat_repair import find_repair
@@ -23,6 +24,7 @@ from tests.support.councils.small_councils import Person, Teller, World, seed
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
+from tests.support.federations.towers import build_tower
 from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -67,6 +69,11 @@ def ask_three_times(valley: Valley, delegates: range, communes: range) -> None:
 def run_doctor(hall: PageClient) -> list[tuple[str, str]]:
     margins = build_federation_margins(hall.hall.local, hall.node.service.councils[hall.world.council.id])
     return [(one.state, f"{one.message} {one.advice}") for margin in margins for one in examine_federation(margin)]
+
+
+def connect_tellers(hall: PageClient, *worlds: World) -> None:
+    """Let the node count the tellers of these councils, which run in memory, as connected."""
+    hall.node.peer_connections.list_connected_peers = lambda: {one.node for world in worlds for one in world.tellers}
 
 
 def hand_over(commune: World, teller: Teller) -> None:
@@ -168,9 +175,11 @@ async def test_members_are_warned_before_a_rescue_locks_and_told_afterwards(tmp_
     assert valley.is_heard(1)
 
 
-async def test_shared_host_is_named_and_its_surviving_key_frees_the_federation(tmp_path: Path) -> None:
+async def test_hall_of_two_communes_is_named_and_its_surviving_key_frees_the_federation(tmp_path: Path) -> None:
     valley = Valley(3)
     async with open_pages(tmp_path, valley.world) as hall:
+        assert "Too few counting computers answer" in run_doctor(hall)[0][1]
+        connect_tellers(hall, valley.world)
         assert [state for state, _ in run_doctor(hall)] == ["ok"]
         for number in (0, 1):
             hand_over(valley.communes[number], Teller("shared"))
@@ -235,12 +244,36 @@ async def test_asking_again_about_refused_rules_makes_no_commune_seem_absent() -
     assert not list_missing_seats(valley.council) | list_quiet_seats(valley.council, valley.world.clock + 60 * DAY)
 
 
+async def test_top_decides_only_if_each_tier_that_it_needs_is_known_to(tmp_path: Path) -> None:
+    commune, district, region, top = build_tower(4)
+    async with open_pages(tmp_path, top.world) as hall:
+
+        async def read_margin() -> str:
+            return read_part(await hall.page(top.people[0], get_path(top.world)), "margin")
+
+        connect_tellers(hall, top.world, region.world, district.world)
+        for tier in (region, district):
+            assert re.search("Not known.*Province depends on Region. We cannot see", await read_margin())
+            await add_council(hall, tier.world)
+        assert "Yes with none to spare" in await read_margin()
+        margin = assess_federation(hall.node.service, top.world.council)
+        assert judge_federation(hall.hall.local, margin, {region.id}).obstacle == "unknown", "that log is not hers"
+
+        connect_tellers(hall, top.world, region.world)
+        assert re.search("Not now.*Province depends on Region.*nothing can be decided there", await read_margin())
+        connect_tellers(hall, top.world, region.world, district.world)
+        hall.node.peer_connections.resting.note_resting(commune.world.teller.node)  # It has never answered.
+        assert "Not now" in await read_margin()
+
+
 async def test_large_commune_leaves_none_to_spare(tmp_path: Path) -> None:
     valley = Valley(3)
     valley.communes[2].admit(Person("Member"), valley.communes[2].founder)
     valley.carry(2)
     valley.move({"kind": "office", "office": "chair", "members": [valley.seats[0]]}, range(3))
     async with open_pages(tmp_path, valley.world) as hall:
+        assert "Not now as seen from here" in read_part(await read_page(hall, valley), "margin")
+        connect_tellers(hall, valley.world)
         text = read_part(await read_page(hall, valley), "margin")
     assert "Yes with none to spare" in text
     assert "with 3 of the 4 people Commune 2 can block a decision alone" in text

@@ -107,6 +107,17 @@ async def test_the_page_says_who_will_count(tmp_path, monkeypatch, offers, conne
 
 
 @pytest.mark.trio
+async def test_the_founder_is_warned_if_too_many_communes_share_a_server(tmp_path: Path) -> None:
+    valley = found_valley(endorsement=MORE_THAN_HALF)
+    communes = [build_commune(valley, name) for name in ("Dock", "Elder", "Fern", "Hill", "Mill")]
+    async with open_valley(tmp_path, valley, *communes) as hall:
+        for commune in communes[:3]:
+            assert "the same server" not in await hall.page(LEA, "/communes")
+            hall.node.peer_connections.resting.note_host(commune.teller.node, "lake.example")
+        assert "Dock, Elder and Fern seem to use the same server, lake.example." in await hall.page(LEA, "/communes")
+
+
+@pytest.mark.trio
 async def test_the_founder_is_not_led_to_start_without_her_own_commune(tmp_path: Path) -> None:
     valley = found_valley()
     hill, others = build_commune(valley, "Hill", LEA), [build_commune(valley, name) for name in ("Dock", "Elder")]
