@@ -26,6 +26,7 @@ class CharterChanges(TypedDict, total=False):
     size: `min`, the members needed before the council can decide; `max`; and a `reason`, which a commune needs for
         fewer than 25 or more than 50.
     visibility: who can read the council: `"members"`, `"public"`, or `"seats"` for everyone in its member councils.
+        With `"seats"`, the members of their member councils can read its debate too.
     thresholds: the share that has to agree to `admission`, `adoption`, `charter`, `erasure`, `rekey`, `removal` or
         `tellers`.
     durations: `notice`, the shortest ballot (1 day, in a federation 3); `discussion`, the time from a proposal to its

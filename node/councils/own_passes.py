@@ -15,10 +15,21 @@ _CONFIRMATIONS_FACT: Final = "own reading confirmations"
 
 
 class OwnPasses:
-    """The passes that delegates have given to this node. clock: returns ms since 1970."""
+    """The passes that delegates have given to this node.
 
-    def __init__(self, store: Store, councils: Mapping[bytes, Council], node: bytes, clock: Callable[[], int]) -> None:
+    clock: returns ms since 1970. changed: called after a pass was added.
+    """
+
+    def __init__(
+        self,
+        store: Store,
+        councils: Mapping[bytes, Council],
+        node: bytes,
+        clock: Callable[[], int],
+        changed: Callable[[], None],
+    ) -> None:
         self._store, self._councils, self._node, self._clock = store, councils, node, clock
+        self._changed = changed
         self._passes: dict[tuple[bytes, bytes], ReadingPass] = {}
         """(council, delegate's key) -> her latest pass. Ended ones stay, since they mark the log as borrowed."""
         self._confirmations: list[ReadingPass] = []
@@ -60,6 +71,24 @@ class OwnPasses:
         """Return whether this node has a valid pass for a council, as far as it can tell by itself."""
         return any(own.council == council and self._clock() <= own.until for _, own in self.list_current())
 
+    def may_fetch_from(self, council: bytes, peer: bytes) -> bool:
+        """Return whether to ask a peer for a borrowed log. Asking shows it the ids of the operations that are here.
+
+        A copy that does not know the delegate yet may not know the peer either.
+        """
+        copy = self._councils.get(council)
+        return (
+            any(
+                (peer in child.head.listed() and own.signer not in copy.head.devices_ever)
+                or any(teller.node == peer for teller in child.head.tellers)
+                or copy.entitled(peer)
+                for child, own in self.list_current()
+                if own.council == council
+            )
+            if copy is not None
+            else True
+        )
+
     def list_borrowed(self) -> Set[bytes]:
         """Return the ids of the councils whose logs are only here because of a pass, which may have ended."""
         here = {id for id, _ in self._passes if id in self._councils}
@@ -79,6 +108,7 @@ class OwnPasses:
         save_passes(self._store, _FACT_NAME, self._passes.values())
         if own != earlier:
             self.answers.pop(own.council, None)
+        self._changed()
         self.ask_soon()
 
     def list_confirmations(self, council: bytes) -> list[ReadingPass]:

@@ -28,7 +28,7 @@ export function keyOf(seed: Uint8Array): Promise<Key>;
 export function newKey(): Promise<Key>;
 
 /** The purpose of a signature (chapter 2). */
-export type Domain = "operation" | "enrolment" | "possession" | "revocation" | "leave" | "node" | "teller" | "epoch" | "replacement" | "decision" | "session" | "rescue";
+export type Domain = "operation" | "enrolment" | "possession" | "revocation" | "leave" | "node" | "teller" | "epoch" | "replacement" | "decision" | "session" | "rescue" | "reading";
 
 /** Return the signature, 64 bytes, over a message in a domain. */
 export function sign(key: Key, domain: Domain, message: Uint8Array): Promise<Bytes>;

@@ -122,6 +122,7 @@ async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path
             while (refusal := (await other.syncer.sync_now(source.host.peer, top.id)).refused).rule == "later":
                 await trio.lowlevel.checkpoint()  # Its own download is asking.
             assert refusal == CLOSED_REFUSAL
+        assert not (await hall.syncer.sync_now(other.host.peer, top.id)).bytes_out
         assert other.service.councils.keys() <= {home.id, tiers[1].id}
         hall.service.own_passes.add(sign_pass(tiers, 3, hall.host.peer, read_clock(), 0))
         await wait_until_shut_out(hall, region, top)
@@ -137,3 +138,15 @@ async def test_delegate_is_told_who_has_to_upgrade(tmp_path):
         await settled(laptop, lambda: list_states(laptop) == {"Region": "outdated"})
         assert "until District upgrades Folkmoot" in next(list_readings(laptop.service, None)).message
         assert not tellers[1].peer_connections.list_blocked_peers()
+
+
+async def test_new_pass_wakes_a_resting_witness(tmp_path):
+    home, district, _ = tiers = build_tower(3, closed=("Region",))
+    async with run_tellers(tmp_path, tiers) as (_, witness, _), run_laptop(tmp_path, home, 0, witness) as laptop:
+        await read_upwards(laptop, [home, district])
+        resting = laptop.peer_connections.resting
+        resting.note_resting(witness.host.peer)
+        resting.note_equal(district.id, witness.host.peer)
+        await laptop.host.disconnect(witness.host.peer)
+        await read_upwards(laptop, tiers)
+        assert list_states(laptop) == {"Region": "reading"}

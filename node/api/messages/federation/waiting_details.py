@@ -17,7 +17,7 @@ from node.api.messages.motions.rule_changes import list_new_behaviours
 from node.api.messages.people import PeopleNames
 from node.api.messages.tellers.tellers import describe_handover
 from node.councils.council_service import CouncilService
-from node.councils.visitor_view import VisitorView
+from node.councils.visitor_view import ANY_READER, VisitorView
 from node.i18n.languages import Language, gettext_noop
 from node.parsing.effect_sheet import EffectSheet, format_sheet
 from protocol.council.charter import Charter
@@ -125,7 +125,8 @@ def word_question(
 
     ballot: the ballot of `council` that the teller passes on; None if it asks about the council's own decision.
     """
-    view = VisitorView(service, Language())  # Petnames must not leave this computer.
+    reader = ANY_READER if council.id in service.own_passes.list_borrowed() else None
+    view = VisitorView(service, Language(), reader=reader)  # Petnames must not leave this computer.
     if ballot is not None:
         asked = find_asked_effect(view, council, ballot)
     else:

@@ -107,7 +107,7 @@ def list_voted_rules(service: CouncilSource, council: Council, ballot: Ballot) -
 
 
 def _has_log(service: CouncilSource, id: bytes) -> bool:
-    return id in service.councils and service.councils[id].entitled(service.node)
+    return id in service.councils and service.may_read(service.councils[id], service.node)
 
 
 async def _fetch_report(

@@ -10,9 +10,14 @@ from protocol.council.council import Council
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 
 
-def list_readings(service: CouncilSource, person: bytes | None) -> Iterator[ReadingAnswer]:
-    """Yield a row for each mandate in a council that does not list this node. person: None for every delegate."""
+def list_readings(service: CouncilSource, person: bytes | None, only: bytes | None = None) -> Iterator[ReadingAnswer]:
+    """Yield a row for each mandate in a council that does not list this node.
+
+    person, only: the delegate and the council that she represents, or None for all.
+    """
     for child, id, mandate in service.own_passes.list_mandates():
+        if only not in (None, child.id):
+            continue
         (delegate, device), parent = mandate.delegates[0], service.councils.get(id)
         # A seat's tellers are listed there as soon as it is granted.
         is_teller = any(teller.node == service.node for teller in child.head.tellers)
@@ -40,12 +45,12 @@ def _find_state(service: CouncilSource, child: Council, own: ReadingPass | None)
         return "needed"
     answers, parent = service.own_passes.answers.get(own.council, {}), service.councils.get(own.council)
     verdicts = set(answers.values())
-    if "replaced" in verdicts:
+    witnesses = {answers[teller.node] for teller in child.head.tellers if teller.node in answers}
+    if "replaced" in witnesses:
         return "refused"
     has_copy = parent is not None and own.signer in parent.head.devices_ever
     if has_copy and ("ok" in verdicts or not verdicts):
         return "reading"
-    witnesses = {answers[teller.node] for teller in child.head.tellers if teller.node in answers}
     return "outdated" if witnesses == {"outdated"} and "asked" not in verdicts else "waiting"
 
 

@@ -91,7 +91,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
         click.option(
             "--visibility",
             type=click.Choice(("members", "public", "seats"), case_sensitive=False),
-            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. A common council can also choose 'seats', which gives access to everyone in its member councils.",
+            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. A common council can also choose 'seats', which gives access to everyone in its member councils, and shows its debate to the members of theirs.",
         ),
         click.option(
             "--threshold",
