@@ -92,6 +92,8 @@ def test_a_commune_federates_instructs_and_recalls_without_a_useless_signature()
         red = first.instruct(ballot, "Red", once="colour")
         both = first.instruct(ballot, ["Green", "Red"])
         assert first.get(f"/motions/{red}")["yes"] == 0
+        totals = first.get(f"/totals/{ballot}")
+        assert (totals["answered"], totals["words"], totals["bound"]) == (1, "Red, Green", False)
         second.wait_for(second.instruct(ballot, "Red, Green"))
         with signs_nothing(late):
             assert ana.at(mill).instruct(ballot, "Red", once="colour") == red
