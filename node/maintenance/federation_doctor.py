@@ -6,12 +6,13 @@ from typing import Final
 from node.api.schemas.federation_margin import FederationMarginAnswer
 from node.api.schemas.maintenance import Finding
 from node.maintenance.doctor_findings import build_note_finding, build_ok_finding, build_problem_finding
+from node.parsing.answer_days import suggest_answer_days
 
 _HANDOVER: Final = "If an old counting computer or its backup survives, first let it hand over to the new one, and then resume the seat: see the guide 'Bring your council back from your phones'."
 _COMMANDS: Final = {
     "locked": "To continue in a new federation: moot council found NAME --from {id}",
     "margin": "The delegates type: moot seat suspend NAME -c {id}",
-    "time": "The delegates type: moot motion charter --endorsement-notice 14d -c {id}",
+    "time": "The delegates type: moot motion charter --endorsement-notice {days}d -c {id}",
 }
 
 
@@ -23,7 +24,7 @@ def examine_federation(margin: FederationMarginAnswer) -> Iterator[Finding]:
         yield build("federation", f"{' '.join(margin.name.split())}: {count}")
     for warning in margin.warnings:
         message = f"{warning.message} {count}" if warning.kind not in ("host", "time") else warning.message
-        command = _COMMANDS.get(warning.kind, "").format(id=margin.council[:15])
+        command = _COMMANDS.get(warning.kind, "").format(id=margin.council[:15], days=suggest_answer_days(margin.tiers))
         if warning.kind == "locked" and margin.lock == "unheard":
             yield build_problem_finding("federation", message, f"{warning.advice} {_HANDOVER} {command}")
         else:

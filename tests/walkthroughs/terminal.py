@@ -31,7 +31,7 @@ _COPIED = re.compile(
 _SECRET_PROMPT = re.compile(rb"[Pp]assphrase[^\n]*: $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
 _WORDS = re.compile(r"(?m)(?:^|  ) ?\d\d? ([a-z]+)")
 
-_CONFIRMATION = re.compile(r"(.* \[y/N\]: )(\w+)")
+_CONFIRMATION = re.compile(r"(.* \[(?:y/N|\d+)\]: )(\w*)")
 """Matches a question that the guide answers with y or N, and the answer."""
 _VOTE_PROMPT = "Your vote: "
 _ERASED_VOTE = re.compile(rf"(?m)^{_VOTE_PROMPT}.*\n\x1b\[\dA\r\x1b\[J")

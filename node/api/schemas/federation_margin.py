@@ -41,5 +41,7 @@ class FederationMarginAnswer(Answer, frozen=True):
     warnings: list[FederationWarning]
     if_replaced: str | None
     """A warning if the council that asked would lock the federation by replacing its tellers with signatures."""
+    tiers: int = 2
+    """The number of tiers from the communes up to this federation, as far as the logs on this node show."""
     obstacle: FederationObstacle | None = None
     """What the numbers do not show, as seen from this node."""

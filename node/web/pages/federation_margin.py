@@ -1,7 +1,7 @@
 """The page that says whether a federation can still decide. Delegates suspend, restore and remove seats there."""
 
 from collections.abc import Iterator
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath
@@ -14,7 +14,9 @@ from node.api.queries.federation.federation_verdict import judge_federation, lis
 from node.api.queries.federation.federation_warnings import describe_obstacle, describe_shortage, list_risks
 from node.api.queries.federation.quiet_seats import map_last_answers
 from node.api.queries.federation.seats import find_seat
+from node.api.queries.federation.tier_count import count_tiers
 from node.api.queries.tellers.teller_silence import check_tellers
+from node.parsing.answer_days import ANSWER_DAYS, suggest_answer_days
 from node.web.components.federation.federation_overview import describe_counting
 from node.web.components.federation.seat_proposals import SeatProposal, plan_seat_proposal
 from node.web.delegate_roles import list_parent_visits
@@ -24,8 +26,6 @@ from protocol.council.council import Council
 from protocol.council.operations.kinds import CharterChange, Remove
 from protocol.council.operations.seats import Suspend
 from protocol.ids import Membership, format_operation_id, parse_operation_id
-
-_ANSWER_DAYS: Final = (7, 14, 28)
 
 
 class _Seat(NamedTuple):
@@ -75,6 +75,7 @@ def show_federation_margin(visit: VisitDependency, parent: FromPath[str]) -> Res
         seats=sorted(_list_seats(visit, council, margin, can_propose=can_propose), key=lambda one: one.name.casefold()),
         endorsement=council.charter.endorsement,
         majorities=count_majorities(council.charter, list_voting_communes(council, names), names.language),
+        suggested_days=suggest_answer_days(count_tiers(visit.service, council)),
         times=list(_list_answer_times(visit, margin)) if can_propose else [],
     )
 
@@ -95,7 +96,7 @@ def _list_seats(
 def _list_answer_times(visit: Visit, margin: FederationMargin | None) -> Iterator[tuple[int, SeatProposal]]:
     """Yield the other numbers of days for endorsements that the reader can propose."""
     charter, data = visit.council.charter, visit.council.charter.data()
-    for days in _ANSWER_DAYS:
+    for days in ANSWER_DAYS:
         if charter.endorsement is not None and charter.endorsement.notice != days * 86_400:
             changed = {**data, "endorsement": {**data["endorsement"], "notice": days * 86_400}}
             if proposal := plan_seat_proposal(visit, margin, CharterChange(changed, charter.digest())):

@@ -45,7 +45,7 @@ class NewParentCouncil(msgspec.Struct, frozen=True):
     name: str
     purpose: str = ""
     old: str = ""
-    days: Literal[7, 14, 28] = 7
+    days: Literal[7, 14, 21, 28] = 7
 
 
 class FoundedCouncil(msgspec.Struct, frozen=True):

@@ -19,7 +19,9 @@ from protocol.council.charter import NEWEST_RULES, VERSIONS, parse_charter
 
 _REMARKS: Final = {
     "thresholds.adoption": gettext_noop("In a vote, a majority of those who take part can be enough."),
-    "endorsement.notice": gettext_noop("Allow 14 days if questions pass through another federation."),
+    "endorsement.notice": gettext_noop(
+        "Allow 7 days, and 7 more for each federation that a question passes on its way down."
+    ),
     "ballots.openers": gettext_noop("Leave this empty if anyone may start a vote."),
 }
 _SHARE_PARAMETERS: Final = {

@@ -26,7 +26,7 @@ OLD_TITLE = "Province asks: do we endorse the new rules?"
 class AskingTower:
     """The top asks for 27 days about a `text`, a `charter` or a `join`. ballots: the latest one's id, by place."""
 
-    def __init__(self, folder, kind="text", height=5):
+    def __init__(self, folder, kind="text", height=5, now=0):
         self.tiers, self._files = build_tower(height), (folder / f"{number}.db" for number in count())
         top = self.tiers[-1]
         if kind == "text":
@@ -35,6 +35,7 @@ class AskingTower:
             self.subject = top.decide(top.build_charter_change(purpose="To share"))["charter"]
         else:
             self.subject = top.decide({"kind": "join", "parent": b"l" * 32})["subject"]
+        top.world.clock = max(top.world.clock, now)
         self.start = set_clocks(self.tiers)
         self.ballots = {height - 1: top.ask(self.subject, deadline=self.start + 27 * DAY)}
 

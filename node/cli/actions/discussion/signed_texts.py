@@ -24,10 +24,7 @@ def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
     if not is_at_terminal(signer.caller):
         return
     if motion.kind == "instruct":
-        parent, ballot = (format_operation_id(bytes.fromhex(motion.effect[key])) for key in ("parent", "ballot"))
-        is_here = any(line.council == parent for line in signer.client.get("/v1/councils", list[CouncilLine]))
-        if is_here and signer.client.get("/v1/resolve", list[object], what=ballot, council=parent):
-            above = signer.client.get(f"/v1/councils/{parent}/ballots/{ballot}", BallotAnswer)
+        if (above := _fetch_instructed_ballot(signer, motion.effect)) is not None:
             check_wording(signer.caller, above.endorsement, motion.effect)
             show_voted_texts(signer, above)
         else:
@@ -38,6 +35,23 @@ def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
         print_notes([line for line in proposal.vote_warnings.get(version, ()) if line not in lines])
         confirm_overruling(signer, proposal, version)
     confirm_missing(signer, lines)
+
+
+def _fetch_instructed_ballot(signer: Signer, effect: Mapping[str, Any]) -> BallotAnswer | None:
+    parent, ballot = (format_operation_id(bytes.fromhex(effect[key])) for key in ("parent", "ballot"))
+    is_here = any(line.council == parent for line in signer.client.get("/v1/councils", list[CouncilLine]))
+    if is_here and signer.client.get("/v1/resolve", list[object], what=ballot, council=parent):
+        return signer.client.get(f"/v1/councils/{parent}/ballots/{ballot}", BallotAnswer)
+    return None
+
+
+def show_answered_question(signer: Signer, ballot: BallotAnswer, choice: object) -> None:
+    """Before a yes for an answer to an endorsement, print that question's text, or raise as `check_wording` does."""
+    if choice != "yes" or not is_at_terminal(signer.caller) or not ballot.effect or ballot.effect["kind"] != "instruct":
+        return
+    if (above := _fetch_instructed_ballot(signer, ballot.effect)) is not None and above.endorsement is not None:
+        check_wording(signer.caller, above.endorsement, ballot.effect)
+        show_voted_texts(signer, above)
 
 
 def show_voted_texts(signer: Signer, ballot: BallotAnswer) -> None:

@@ -10,7 +10,7 @@ from node.api.schemas.log import ProgressAnswer
 from node.api.schemas.nodes import PeerAnswer
 from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots.ballots import describe_pledge_needs, pick_ballot, quoted_title
-from node.cli.actions.discussion.signed_texts import show_voted_texts
+from node.cli.actions.discussion.signed_texts import show_answered_question, show_voted_texts
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegates import describe_ignored_vote, find_instruction
 from node.cli.actions.federation.seats import get_seats
@@ -145,6 +145,7 @@ def cast(
     if not draft.hidden and draft.secret is None:
         request = CastAsked(membership=signer.me.membership, choice=chosen)
         draft = signer.client.post(f"{path}/draft", request, CastDraft)
+    show_answered_question(signer, answer, chosen)
     warn_of_handover(signer, answer.effect)
     answer_text = "(secret)" if answer.secret else format_choice(question, chosen)
     signer.show_summary({"Question": answer.title or "(no title)", **_describe_terms(answer), "Answer": answer_text})

@@ -8,6 +8,7 @@ import click
 from node.api.messages.rule_versions import join_english_names
 from node.api.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, describe_teller_quorum, needs_all_tellers
 from node.api.schemas import CharterAnswer, CouncilAnswer
+from node.cli.actions.federation.answer_time import ask_answer_time
 from node.cli.actions.federation.reviews import resolve_reviewer
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT, show_seat_invitation
 from node.cli.actions.founding import found_council as do_found
@@ -20,6 +21,8 @@ from node.cli.actions.refounding import refound_council
 from node.cli.actions.rule_versions import rules_option
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import may_be_off_option
+from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.consent import is_in_script
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
 from node.cli.terminal.dry_run import dry_run_option
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_notes
@@ -174,6 +177,7 @@ def found(
         people = max(people, present)
         set_size_defaults(params, people)
     params["template"], params["purpose"] = params["template"] or "commune", params["purpose"] or ""
+    _choose_answer_time(caller, terms.get("endorsement") or {})
     founded = do_found(caller, terms=terms, people=who, **params)
     client, others = founded.client, founded.people[1:]
     if others:
@@ -222,6 +226,13 @@ def found(
             "With only two members, no one can replace a lost key. Write down your 24 recovery words: moot key export"
         )
     return None
+
+
+def _choose_answer_time(caller: CommandContext, endorsement: dict[str, Any]) -> None:
+    """Add the `notice` that a person chooses to the terms of an endorsement that lack one."""
+    is_open = endorsement.get("threshold") and "notice" not in endorsement and is_at_terminal(caller, yes=caller.yes)
+    if is_open and not is_in_script() and (notice := ask_answer_time(connect_to_node(caller))) is not None:
+        endorsement["notice"] = notice
 
 
 def _note_missing_endorsement(client: Client, council: str) -> None:

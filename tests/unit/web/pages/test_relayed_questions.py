@@ -9,14 +9,20 @@ from node.api.pending.inbox import list_inbox_items
 from node.api.queries.federation.asked import build_report, fetch_asked
 from node.api.queries.federation.councils_above import list_paths
 from node.api.queries.federation.endorsements import build_endorsements
+from node.api.queries.federation.federation_warnings import build_federation_margins
 from node.cli.actions.federation.asked import show_asked
 from node.councils.visitor_view import VisitorView
+from node.maintenance.federation_doctor import examine_federation
+from node.web.notifications.email_delivery import Mailbox
+from node.web.notifications.email_digests import build_digest
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
 from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.unit.web.pages.test_asked import address, open_hall
+from tests.unit.web.pages.test_federation_margin import find_offers
 from tests.unit.web.pages.test_question import hear
 from tests.vectors.council_histories import open_ballot
 
@@ -55,6 +61,10 @@ async def test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs
                 assert (page.count("Union asks us"), YES in page, words in read_part(page)) == (1, True, True)
                 assert (COPY in page, "do we endorse" in page) == (tier is not tower.tiers[-1], False)
             assert "Proposed by Union" in read_part(page)
+        home = tower.tiers[0]
+        box = Mailbox(home.id, "a@example.org", "en")
+        mail = build_digest(hall.hall, "hall@example.org", membership(home.world, member), box)[0].get_content()
+        assert re.search(r"Union asks us: .* \(until ", mail)
 
 
 @pytest.mark.parametrize("lie", ["text", "subject"])
@@ -131,6 +141,19 @@ async def test_vote_whose_result_we_endorse_prompts_no_one_until_a_member_wants_
         home.world.move(home.people[2], Instruct(district.id, joining, [(1, 1, "no")]).data())
         await hear(hall, home)
         assert len(list_asked(hall, home)) == 2
+
+
+async def test_each_further_tier_is_offered_another_week(tmp_path):
+    tiers = build_tower(5)
+    async with open_commune(tmp_path, tiers, 5) as (hall, _):
+        for below, tier, days in zip(tiers[:-1], tiers[1:], (7, 14, 21, 28), strict=True):
+            form = await hall.page(tiers[0].people[0], f"//c/{format_operation_id(below.id)}/together?start=1")
+            assert re.findall(r'<option value="(\d+)" selected', form) == [str(days)]
+            id = format_operation_id(tier.id)
+            offers = find_offers(await hall.page(tiers[0].people[0], f"//c/{id}/federation/{id}/margin"))
+            assert next(one for one in offers if "days" in one) == f"Propose {days} days"
+            margin = build_federation_margins(hall.hall.local, hall.node.service.councils[tier.id])[0]
+            assert (f"--endorsement-notice {days}d" in str(list(examine_federation(margin)))) == (days > 7)
 
 
 async def test_members_read_no_debate_above_the_third_tier_even_if_its_log_is_here(tmp_path):
