@@ -1,9 +1,10 @@
 """Test: a commune's delegate founds a third tier, stands for it and votes there, on real nodes and pages alone."""
 
+import re
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, expect
+from playwright.sync_api import Browser, Page, expect
 
 from node.home.recovery_words import seed_to_words
 from protocol.council.charter import NEWEST_RULES
@@ -64,6 +65,11 @@ def found_region(hill: Commune, dock: Commune, clock: Clock) -> None:
     expect(otto.get_by_role("heading", name="We now decide in Region too.")).to_be_visible()
 
 
+def send_answer(phone: Page) -> None:
+    phone.locator("#our-answer").get_by_role("button", name="Send").click()
+    expect(phone.locator("#wishes")).to_contain_text("Your answer: Battery")
+
+
 def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with (
         use_clock(warm_moot.clock),
@@ -75,20 +81,35 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
         found_region(hill, dock, warm_moot.clock)
 
         otto = dock.of(OTTO, "Region")
-        region = otto.url
-        otto.goto(f"{region}/new?what=vote")
+        otto.goto(f"{otto.url}/new?what=vote")
         otto.get_by_label("What do you want to know?").fill(BUDGET)
         otto.get_by_label("What can people answer?").fill("Battery = 4000\nVan = 4500")
         otto.get_by_label("Share out money").check()
         otto.get_by_label("How much is there to spend?").fill("9000")
+        deadline = otto.get_by_label("Until when?")
+        deadline.select_option(index=deadline.locator("option").count() - 1)
         press_button(otto, "Ask everyone")
         otto.wait_for_url("**/b/*")
 
+        nia = dock.of(NIA)
+        open_pending_item(nia, BUDGET)
+        nia.get_by_role("checkbox", name="Battery").check()
+        send_answer(nia)
+        open_pending_item(dock.of(OTTO), "For Dock, in Valley.")
+        expect(otto.get_by_role("checkbox", name="Battery")).to_be_checked()
+        send_answer(otto)
+
         otto = dock.of(OTTO)
         open_pending_item(otto, "For Valley, in Region.")
+        expect(otto.get_by_role("checkbox", name="Battery")).to_be_checked()
+        otto.get_by_role("checkbox", name="Battery").uncheck()
         otto.get_by_role("checkbox", name="Van").check()
         press_button(otto, "Vote")
         expect_sent(otto)
+        follow_links(dock.of(NIA), "Us", "Valley", "The delegate of Valley is from Dock")
+        expect(nia.locator("#record")).to_contain_text(re.compile(r"chose Battery\. Otto voted for Van\."))
+        assert find_barriers(nia) == []
+
         follow_links(otto, "Go to Valley", "Go to Dock", "Us", "Valley")
         otto.locator("a[href$='/delegate']").first.click()
         otto.get_by_text("Propose to recall Otto").click()

@@ -150,6 +150,20 @@ async def test_offered_term_is_valid_a_minute_later(tmp_path):
     appoint(district, region, mill.people[0], device=6, since=int(form["since"]), until=int(form["until"]))
 
 
+async def test_pages_say_that_a_chosen_delegate_waits_for_the_communes(tmp_path):
+    mill, _, district, region = tiers = build_region(200, 200)
+    she, end = mill.people[0], get_end(mill, district)
+    subject = district.decide(build_mandate(district.world, region.world, she, device=6, until=end))["subject"]
+    async with open_hall(tmp_path, tiers) as pages:
+        for address in (
+            f"{get_path(district)}/together/{format_operation_id(region.id)}",
+            get_delegate_path(district, region),
+        ):
+            page = await pages.page(she, address)
+            assert f'/question/{subject.hex()}">We have chosen a delegate.' in page
+            assert "No one has offered" not in page
+
+
 @pytest.mark.parametrize(("days", "is_kept"), [(100, True), (10, False)])
 async def test_substitute_shortens_a_renewal_unless_his_own_term_is_ending(tmp_path, days, is_kept):
     mill, barn, district, region = tiers = build_region(200, days)
