@@ -67,7 +67,7 @@ async def test_words_that_a_teller_invents_below_an_older_one_are_declined(tmp_p
 async def test_relay_waits_up_to_an_hour_for_a_long_text(tmp_path, autojump_clock, arrives):
     tower = AskingTower(tmp_path)
     await tower.pass_down(3)
-    text = "A long text. " * 400
+    text = "A long text. " * 6000
     above, region = tower.forge(2, TITLE, text), tower.tiers[2].world
     place = [one.operation.id for one in region.said].index(above.id)
     region.said[place] = Envelope(region.said[place].operation, (attachment(TITLE), None))
