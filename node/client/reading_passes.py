@@ -13,8 +13,6 @@ from protocol.ids import parse_did_key, parse_node_key, parse_operation_id
 if TYPE_CHECKING:
     from node.home.keystore import Secrets
 
-__all__ = ["derive_seat_key", "ensure_reading", "list_readings", "sign_pass"]
-
 _PATH = "/v1/reading-passes"
 
 

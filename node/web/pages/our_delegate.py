@@ -4,7 +4,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import FromPath, FromQuery
+from litestar.params import FromPath, FromQuery, RawBody
 from litestar.response import Redirect
 
 from node.api.queries.ballots.ballot_drafts import build_ballot_draft
@@ -23,6 +23,7 @@ from node.api.queries.federation.mandate_renewal import (
     select_substitutes,
 )
 from node.api.queries.federation.mandates import MANDATE_WARNING_MS, list_delegates, list_retired_keys
+from node.api.queries.federation.reading_passes import list_readings
 from node.api.queries.federation.seats import find_seat
 from node.api.queries.motions.motion_drafts import build_motion_plan
 from node.api.schemas import AgreeingAnswer
@@ -30,6 +31,7 @@ from node.api.schemas.ballot_drafts import BallotAsked
 from node.api.schemas.mandates import MandateAnswer
 from node.councils.representation import limit_mandate_end
 from node.errors import Refused
+from node.support.reading_pass import MAX_PASS_BYTES, parse_pass
 from node.web.components.federation.federation_overview import find_upper_tier
 from node.web.components.federation.parent_council import (
     describe_missing_vote,
@@ -41,7 +43,7 @@ from node.web.components.federation.parent_membership import encode_delegates
 from node.web.components.federation.question_rows import list_record
 from node.web.delegate_roles import find_represented_council
 from node.web.rendering import render_page
-from node.web.visits import Visit, VisitDependency
+from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.operations.seats import Mandated, Recall
@@ -98,6 +100,8 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     ]
     now, current = visit.service.clock(), Term(mandate.since or 0, mandate.until or 0)
     substitutes = select_substitutes(visit.council, visit.person, substitutes, now)
+    readings = () if visit.is_for_download else list_readings(visit.service, visit.person, visit.council.id)
+    reading = next((one for one in readings if one.council == mandate.parent), None)
     return render_page(
         visit,
         "our_delegate.html",
@@ -109,6 +113,8 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         lost=mandate.state == "running" and is_delegate_key_lost(visit.service, visit.council, id),
         soon=mandate.until is not None and mandate.until - MANDATE_WARNING_MS <= visit.service.clock(),
         enters=council is not None and visit.hall.find_membership(council, visit.device) is not None,
+        reading=reading,
+        node_key=visit.service.node.hex(),
         standing=describe_missing_vote(visit, id, council, mandate.parent_name),
         record=[] if council is None else list(list_record(visit, council, visit.council, shown, name)),
         older=end if len(questions) > end else None,
@@ -164,6 +170,17 @@ def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -
     )
 
 
+@post("/c/{council:str}/reading", status_code=200, request_max_body_size=MAX_PASS_BYTES, sync_to_thread=False)
+def add_reading_pass(visit: VisitDependency, body: RawBody) -> dict[str, str]:
+    """Accept the pass with which our delegate lets this server read a parent's log, or her withdrawal of it."""
+    signed = parse_pass(body)
+    mandate = visit.council.head.mandates.get(signed.council)
+    if mandate is None or mandate.delegates[0] != (visit.person, signed.signer):
+        raise AccessDenied
+    visit.service.own_passes.add(signed)
+    return {}
+
+
 @post("/c/{council:str}/recall/{parent:str}/{person:str}", status_code=200, sync_to_thread=False)
 def draft_recall(visit: VisitDependency, parent: FromPath[str], person: FromPath[str]) -> AgreeingAnswer:
     """Return what a member has to sign in order to recall the delegate with this `did:key` from a parent council."""
@@ -217,4 +234,4 @@ def _plan_ballot(visit: Visit, effect: Mandated | Recall, title: str) -> BallotP
     return BallotPlan(body=draft.body.hex(), texts=draft.texts, needs=draft.needs)
 
 
-ROUTES = [show_delegate, draft_recall, draft_recall_ballot, draft_renewal, draft_renewal_ballot]
+ROUTES = [show_delegate, add_reading_pass, draft_recall, draft_recall_ballot, draft_renewal, draft_renewal_ballot]
