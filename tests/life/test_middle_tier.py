@@ -83,6 +83,8 @@ async def test_communes_overrule_their_delegates(region, is_early):
     assert ("Insist on our answer" in await read(region, members[0], vote)) is is_early
     await say_no()
     await region.wait(15 * DAY)
+    decided = [" ".join(one.read()) for one in (await region.read(members[0], "/decided")).select("li")]
+    assert ["Answer “No” to “A ferry?”" in one for one in decided if FERRY in one] == [True, True]
     assert get_counted(region, vote) == ["no"]
 
 
@@ -150,6 +152,7 @@ async def test_an_instructing_motion_takes_effect_only_before_the_vote_ends(regi
     for who, tier in ((member, None), (region.dock.people[0], north)):
         page = await read(region, who, asking, tier)
         assert ("took effect" in page, "the vote that it answers ended first" in page) == (days == 10, days == 5)
+    assert ("ended first" in " ".join((await region.read(who, "/decided", north)).read())) is (days == 5)
     assert ("took effect" in (await region.read(member, "/decided")).select("li")[0].read()[-1]) is (days == 10)
 
 

@@ -21,6 +21,7 @@ from node.councils.visitor_view import CouncilSource
 from node.parsing.opened_ballots import get_ballot_question
 from node.parsing.pledges import PledgeRound
 from protocol.council.council import Council
+from protocol.council.epoch_entry import EpochEntry
 from protocol.council.voting.ballot import Ballot
 from protocol.tellers.ballot_question import check_choice
 
@@ -196,6 +197,18 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
 def find_tier_question(service: CouncilSource, home: Council, id: bytes) -> TierQuestion | None:
     """Return the vote `id` if `home` answers it as a middle tier, or as a commune directly below one."""
     return next(list_tier_questions(service, home, id), None)
+
+
+def follows_from_answer(service: CouncilSource, commune: Council, entry: EpochEntry) -> bool:
+    """Return whether a commune's decision only repeats, for a middle tier's ballot, its answer to the original."""
+    middle = service.councils.get(entry["parent"]) if entry["kind"] == "instruct" else None
+    ballot = None if middle is None else middle.box.ballots.get(entry["ballot"])
+    if middle is None or ballot is None or (effect := read_tier_instruction(service, middle, ballot)) is None:
+        return False
+    if (answer := own_instruction(commune, middle.id, effect.ballot)) is None:
+        return False
+    vote = "yes" if list(answer.choices) == [effect.split[0][2]] else "no"
+    return [list(part) for part in entry.get("split", ())] == [[1, 1, vote]]
 
 
 def find_original_question(service: CouncilSource, home: Council, ballot: Ballot) -> TierQuestion | None:

@@ -1,0 +1,59 @@
+"""Commands and both libraries take a text through a middle tier, and commands answer a vote above it."""
+
+import pytest
+from folkmoot import Refused
+from folkmoot.testing import people
+
+from node.demo.village import Home
+from scripts.npm import assemble
+from tests.interop import test_javascript_deciding as javascript
+from tests.support.nodes.example_programs import QUICK
+
+pytestmark = javascript.pytestmark
+
+
+def found_tiers(ana, ben, cleo):
+    """Ben represents Mill in Valley, which Cleo founded, and represents in Ana's Region."""
+    terms = {"template": "federation", "endorsement": {"threshold": "at_least:2/3", "notice": 0}, **QUICK}
+    terms["size"] = {"min": 1, "max": 12, "reason": "a test"}
+    mill, valley, region = ana.found("Mill", ben, **QUICK), cleo.found("Valley", **terms), ana.found("Region", **terms)
+    for child, members, parent in ((valley, [cleo], ana.at(region)), (mill, [ben, ana], cleo.at(valley))):
+        invitation = parent.invite_councils()
+        offer = members[0].stand(child, invitation)
+        for program in (one.at(child) for one in members):
+            motions = program.federate(invitation), program.mandate(offer)
+        program.wait_for(*motions)
+        parent.wait_for(*parent.seat(child))
+    return mill, valley, region
+
+
+def test_texts_go_up_and_votes_are_answered(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    with people("ana", "ben", "cleo") as (ana, ben, cleo):
+        (mill, valley, region), moot = found_tiers(ana, ben, cleo), Home("hall", ana.home).moot_as
+        up = ("propose", "--up", "Seeds", "-c")
+        with pytest.raises(Refused, match="one of these: Valley, Region"):
+            moot("ana", *up, mill, "--text", "We share.", "--to", "Mars")
+        moot("ana", *up, mill, "--text", "We share.", "--to", "Region")
+        moot("ben", *up, mill)
+        moot("cleo", *up, valley)
+        text = ana.at(mill).propose_up(ana.at(mill).propose("Tools", "We lend."), parent=region)
+        copy = javascript.Script(ben, valley, tmp_path / "valley.key")("proposeUp", text)
+        assert ben.at(valley).propose_up(text) == copy
+        cleo.at(region).propose_up(copy)
+        assert [one["reached"] for one in ana.at(mill).get("/upward-proposals")] == ["Region", "Region"]
+        assert "adopt" not in [one["kind"] for one in cleo.at(valley).get("/motions")]
+
+        ana.at(region).open_ballot("A ferry?", lasts="7d")
+        Home("hall", ana.home).moot_unsigned("ballot", "show", "A ferry?", "-c", region, "--wait", "accepted")
+        answer = ("mandate", "instruct", "A ferry?")
+        with pytest.raises(Refused, match="without --share"):
+            moot("ben", *answer, "--vote", "--share", "50", "no", "-c", valley)
+        ballots = moot("ben", *answer, "no", "--vote", "-c", valley)["ballots"]
+        assert moot("cleo", *answer, "no", "--vote", "-c", valley)["ballots"] == ballots
+        moot("ana", *answer, "yes", "-c", mill)
+        for id, side, other in zip(ballots, ("yes", "no"), ("no", "yes"), strict=True):
+            ballot = cleo.at(valley).get(f"/ballots/{id}")
+            assert ballot["effect"]["split"] == [[1, 1, side]]
+            assert [one["cast"]["choice"] for one in ballot["votes"]] == [other, other]
+            assert [one["words"] for one in ana.at(mill).get(f"/said/{id}")] == [side]
