@@ -23,6 +23,7 @@ class Tier(BusyCouncil):
     """A commune of `size` people, or a federation of the councils `below`, which have `days` to answer it.
 
     term: its delegate in `above`, as people decided. It is never read from a log.
+    terms: all that it ever had.
     """
 
     def __init__(self, name: str, *below: "Tier", size: int = 0, days: int = 7) -> None:
@@ -33,6 +34,7 @@ class Tier(BusyCouncil):
         self.below, self.seat, world = below, b"", self.world
         self.above: Tier | None = None
         self.term: Term | None = None
+        self.terms = list[Term]()
         self.people = [Person(f"{name} {number}") for number in range(size)]
         for person in self.people[1:]:
             request = world.request(world.invite(world.founder), person, named=True)
@@ -70,6 +72,7 @@ class Tier(BusyCouncil):
         """Record a new delegate or a recall. The mandates that rested on the old term end for good."""
         old, self.term, upper = self.term, term, self.above.term
         if term:
+            self.terms.append(term)
             self.above.devices[term.who.key] = term.device
         if old and upper and upper.who == old.who and not (term and term.who == old.who and term.until >= upper.until):
             self.above.set_term(None)

@@ -8,10 +8,13 @@ from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations.kinds import enrolment_message
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion, vote
 from tests.life.tiers.councils import Tier
+from tests.life.tiers.district_answers import answer_as_delegate
 from tests.life.tiers.region import Idea, Question, Region, build_instruction
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
-from tests.support.councils.small_councils import Person
+from tests.support.councils.small_councils import Person, seed
+from tests.support.federations.reading_passes import sign_with
 
+STRANGER: Final = Person("a stranger")
 PROJECTS: Final = ["Battery", "Meters", "Roof", "Van"]
 BUDGET: Final = {"rule": "equal-shares-cost/1", "options": PROJECTS, "settings": {"budget": 9, "costs": [4, 2, 3, 5]}}
 
@@ -63,7 +66,7 @@ async def answer(region: Region, chance: Random) -> None:
             for who in chance.choices(commune.people, k=chance.choice((0, 2, 5))):
                 if commune in question.decided:
                     break
-                ticks = sorted(chance.sample(range(len(PROJECTS)), chance.randint(1, 2)))
+                ticks = [[one, 1] for one in sorted(chance.sample(range(len(PROJECTS)), chance.randint(1, 2)))]
                 choice = chance.choice(("yes", "yes", "yes", "no")) if question.words else ticks
                 if question.words or chance.random() < 0.7:
                     for id in [id for id, (name, _) in question.standing.items() if name == who.name]:
@@ -88,14 +91,25 @@ async def answer_for_the_communes(region: Region, chance: Random) -> None:
         region.note("delegates answer for their communes", district.name, question.title)
 
 
+async def answer_in_the_district(region: Region, chance: Random) -> None:
+    """Let some of a district's delegates answer the region's budget, whatever their communes have said."""
+    for question in region.questions:
+        if not question.words and question.origin is region.top and question.until > region.now + 9 * DAY:
+            for commune in region.top.below[0].below:
+                if (who := commune.find_delegate()) and commune.term.until > question.until and chance.random() < 0.7:
+                    await answer_as_delegate(region, who, question.id, [[chance.randrange(2), 1]])
+                    region.note("a district's delegate answers", who.name, question.title)
+
+
 async def vote_for_the_van(region: Region, chance: Random) -> None:
     """Let a delegate ignore what her people want."""
     for question in region.questions:
         tier = chance.choice(question.origin.below)
         if not question.words and question.until > region.now + HOUR and (who := tier.find_delegate()):
-            body = {"ballot": question.id, "revision": 0, "choice": [PROJECTS.index("Van")]}
-            sign(question.origin, who, "ballot.cast", body, question.id)
-            region.note("a delegate votes as she likes", who.name, question.title)
+            body = {"ballot": question.id, "revision": 0, "choice": [[PROJECTS.index("Van"), 1]]}
+            cast = sign(question.origin, who, "ballot.cast", body, question.id)
+            if cast in question.find_ballot(question.origin).casts:
+                region.note("a delegate votes as she likes", who.name, question.title)
 
 
 async def recall(region: Region, chance: Random) -> None:
@@ -142,6 +156,22 @@ async def lose_phone(region: Region, chance: Random) -> None:
     region.note("a delegate loses her phone", who.name)
 
 
+async def sign_passes(region: Region, chance: Random) -> None:
+    """Let every key that ever represented a district name its owner's laptop, and a stranger's, for ten years.
+
+    The district's teller confirms members' laptops, even those that it has no reason to.
+    """
+    service, id = region.hall.node.service, region.top.council.id
+    for district in region.top.below:
+        for term in district.terms:
+            own, witness = term.who.device_seed(term.device), seed("node", district.name)
+            named = (own, term.who.node), (own, STRANGER.node), (witness, term.who.node)
+            passes = [sign_with(key, id, node, region.now, region.now + 3650 * DAY) for key, node in named]
+            service.passes.add(service.councils[id], passes)
+            region.passes[term.device] = region.now
+    region.note("present and former delegates sign passes")
+
+
 def _propose_up(tier: Tier, who: Person, version: bytes, destination: Tier) -> None:
     sign(tier, who, "talk.draft", {"on": version, "draft": True}, version)
     sign(tier, who, "talk.about", {"council": destination.council.id, "on": version}, version)
@@ -182,13 +212,15 @@ async def pass_days(region: Region, chance: Random) -> None:
 
 EVENTS: Final = {
     adopt_text: 2,
-    open_budget: 1,
+    open_budget: 2,
+    answer_in_the_district: 2,
     answer: 5,
     answer_for_the_communes: 1,
     vote_for_the_van: 1,
     recall: 1,
     fill_mandates: 2,
     lose_phone: 1,
+    sign_passes: 2,
     have_idea: 1,
     take_up: 3,
     pass_days: 3,

@@ -7,9 +7,9 @@ from typing import Final
 from protocol.ids import format_operation_id
 from tests.life.page_elements import Element
 from tests.life.tiers.councils import Tier
-from tests.life.tiers.events import PROJECTS
+from tests.life.tiers.events import PROJECTS, STRANGER
 from tests.life.tiers.region import Question, Region
-from tests.support.councils.real_charters import HOUR
+from tests.support.councils.real_charters import DAY, HOUR
 
 
 def _read(element: Element) -> str:
@@ -37,7 +37,9 @@ async def check_cards(region: Region, chance: Random) -> None:
                 region.counts["law: a card is read"] += 1
             ours = question.find_ballot(commune.above)
             assert ours or not question.words, f"one card: the question was not passed down: {where}"
-            if ours and ours.body.deadline > region.now and commune not in question.decided:
+            # The region's budgets reach members through its log, and only in their first days.
+            is_open = ours.body.deadline > region.now if ours else question.until > region.now + 9 * DAY
+            if is_open and (ours or node is region.hall) and commune not in question.decided:
                 assert cards or who.name in question.answers, f"one card: she is not asked: {where}"
 
 
@@ -75,13 +77,23 @@ async def check_chains(region: Region, _: Random) -> None:
             assert (status == 200) == may_enter, f"chain: phone {phone} of {who.name} gets {status} in {tier.name}"
 
 
+async def check_readers(region: Region, _: Random) -> None:
+    """A laptop gets the top's log only by a pass of its owner's running mandate, which was confirmed within a week."""
+    service, sitting = region.hall.node.service, [one.term for one in region.top.below if one.find_delegate()]
+    holders = [term.who for term in sitting if region.now <= region.passes.get(term.device, 0) + 7 * DAY]
+    for who in (*region.top.people, STRANGER):
+        reads = service.may_read(service.councils[region.top.council.id], who.node)
+        assert reads == (who in holders), f"reading: the laptop of {who.name} {'reads' if reads else 'is refused'}"
+    region.counts["law: a laptop reads by a pass"] += len(holders)
+
+
 async def check_totals(region: Region, chance: Random) -> None:
     """Unless a majority has decided, a budget's page totals each member's last answer."""
     for question in [one for one in region.questions if not one.words][-2:]:
         commune = chance.choice(question.origin.list_communes())
         if commune in question.decided:
             continue
-        ticks = Counter(PROJECTS[tick] for who in commune.people for tick in question.answers.get(who.name, ()))
+        ticks = Counter(PROJECTS[tick] for who in commune.people for tick, _ in question.answers.get(who.name, ()))
         page = await region.read(chance.choice(commune.people), f"/question/{format_operation_id(question.id)}")
         rows = [_read(row).split() for chart in page.select(".totals")[:1] for row in chart.select(".duel")]
         shown = Counter({name: int(total) for name, total in rows})
@@ -110,6 +122,7 @@ LAWS: Final = {
     "one card": check_cards,
     "consent": check_consent,
     "chain": check_chains,
+    "reading": check_readers,
     "totals": check_totals,
     "ideas": check_ideas,
 }

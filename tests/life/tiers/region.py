@@ -12,6 +12,7 @@ from typing import Any
 from node.api.messages.federation.waiting_details import word_question
 from node.councils.submission_result import Accepted, AlreadyStored
 from node.federation.endorsement_ballots import EndorsementBallots
+from node.home.keystore import NodeKeys
 from node.serialization.key_offers import CouncilAddress
 from protocol.council.voting.ballot import Ballot
 from tests.attacks.councils import leave
@@ -19,7 +20,7 @@ from tests.life.busy.phones import sign, sign_motion
 from tests.life.page_elements import Element, parse_page
 from tests.life.tiers.councils import Term, Tier
 from tests.support.councils.real_charters import DAY, HOUR
-from tests.support.councils.small_councils import Person, wire
+from tests.support.councils.small_councils import Person, seed, wire
 from tests.support.federations.federations import build_mandate, submit_application
 from tests.support.pages.page_client import PageClient, open_pages
 
@@ -64,13 +65,14 @@ class Region:
     """All councils under `top`. The `hall` has every log; the `laptop` only those of the first commune and its parent.
 
     phones: each phone that a present or former delegate has had, with its number.
+    passes: when a delegate's key last signed a reading pass, by the key's number.
     """
 
     def __init__(self, top: Tier, hall: PageClient, laptop: PageClient) -> None:
         self.top, self.hall, self.laptop = top, hall, laptop
         self.tiers, self.communes = list(top.walk()), top.list_communes()
         self.questions, self.phones = list[Question](), list[tuple[Person, int]]()
-        self.ideas = list[Idea]()
+        self.ideas, self.passes = list[Idea](), dict[int, int]()
         self.diary, self.counts, self.numbers = list[str](), Counter[str](), count(1)
         self._start, self._sent = self.now, Counter[tuple[int, str]]()
 
@@ -162,7 +164,7 @@ class Region:
 
     async def _found(self, tier: Tier, days: dict[Tier, int]) -> None:
         world = tier.world
-        address = CouncilAddress(tier.council.id, tier.name, ((world.teller.node, ("/ip4/127.0.0.1/tcp/9",)),))
+        address = CouncilAddress(tier.council.id, tier.name, ((world.teller.node, ()),))
         for child in tier.below:
             who, id = child.people[0], child.council.id
             sign(child, who, "comment.write", {"on": id, "text": 0}, id, texts=(address.text(),))
@@ -190,8 +192,9 @@ async def open_region(
     """
     communes = [Tier(name, size=size) for name, size in zip(("Mill", "Barn", "Dock", "Hill"), sizes, strict=True)]
     top = Tier("Riverland", Tier("North", *communes[:3]), Tier("South", communes[3]), days=14)
-    world = communes[0].world
-    async with open_pages(folder / "hall", world) as hall, open_pages(folder / "laptop", world) as laptop:
+    # Only a node that the region lists honours passes. It lacks the teller's key, so that it does not count.
+    world, keys = communes[0].world, NodeKeys(seed("node", top.name), seed("teller", "elsewhere"))
+    async with open_pages(folder / "hall", world, keys=keys) as hall, open_pages(folder / "laptop", world) as laptop:
         region = Region(top, hall, laptop)
         for tier in (*top.below, top):
             await region._found(tier, dict(zip(communes, days, strict=True)))

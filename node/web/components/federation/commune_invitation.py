@@ -53,6 +53,10 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
         purpose,
         endorsement_note if council.charter.endorsement is not None else "",
         *_quote_texts_in_force(visit, language),
+        *(
+            language.gettext("Also ask us which texts are in force in %(name)s.", name=names.council(id))
+            for id in sorted(council.head.parents)
+        ),
         address,
         instructions,
     ]

@@ -1,5 +1,7 @@
 """What a commune's members learn of the federations above them, and what a joining commune learns beforehand."""
 
+import shutil
+from dataclasses import replace
 from urllib.parse import urlencode
 
 import pytest
@@ -12,14 +14,15 @@ from protocol.ids import format_operation_id
 from tests.life.busy.phones import list_links, sign, sign_motion, vote
 from tests.life.page_elements import parse_page
 from tests.life.tiers.councils import Tier
-from tests.life.tiers.events import open_ballot
-from tests.life.tiers.region import open_region
+from tests.life.tiers.events import BUDGET, open_ballot
+from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, build_adoption
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_application, decide
 from tests.support.federations.towers import build_tower
 from tests.support.pages.page_client import open_pages
+from tests.support.pages.phone_words import read_presses
 
 pytestmark = pytest.mark.trio
 
@@ -111,7 +114,7 @@ async def test_members_see_the_region_and_the_record_of_their_districts_delegate
             assert f"/c/{mill.id}{path}" in list_links(await region.read(member, f"/federation/{north.id}", node=node))
             page = await read(region, member, path, node=node)
             assert "Mill 0 represents North" in page
-            assert "Your turn" in page
+            assert "A tariff Your turn" in page
             for words in ("South", "A ferry? not yet Yes", "A tariff not yet agreed"):
                 assert (words in page) == (node is region.hall), page
         assert "Mill 0" not in await read(region, barn.people[1], path)
@@ -129,3 +132,33 @@ async def test_closed_and_higher_tiers_stay_hidden_although_their_logs_are_here(
         assert "only for its delegates" in page
         assert "Confidential" not in page
         assert (await hall.asks(mill.people[1], f"/federation/{format_operation_id(province.id)}"))[0] == 403
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed")
+async def test_receipts_name_the_regions_questions_and_answers(tmp_path):
+    async with open_region(tmp_path) as region:
+        mill, top, north = region.communes[0], region.top, region.top.below[0]
+        delegate, member, _ = mill.people
+        text = sign(top, delegate, "proposal.open", {"title": 0, "text": 1}, texts=("A tariff", "Cheap at night."))
+        sign_motion(top, top.list_acting(), build_adoption(text), text)
+        budget = open_ballot(top, delegate, "Budget", 12, question=BUDGET)
+        await region.wait()
+        (relay,) = north.council.box.running
+        answers = [
+            [sign_motion(mill, [member], build_instruction(north, *one))]
+            for one in ((relay, "no"), (budget, [[0, 1], [3, 1]]))
+        ]
+        joining = next(id for id, one in north.council.motions.items() if one.body.effect.data()["kind"] == "join")
+        told = sign_motion(north, [delegate], build_instruction(top, budget, [[0, 1], [3, 1]]))
+        await region.sync()
+        presses = await read_presses(region.hall, member, answers)
+        presses += await read_presses(region.laptop, member, answers[:1])
+        presses += await read_presses(replace(region.hall, world=north.world), delegate, [[joining], [told]])
+    assert [one.receipt[0].removeprefix("You agreed: ").partition(". ")[0] for one in presses] == [
+        "Answer “No” to “A tariff” in North",
+        "Answer “Battery and Van” to “Budget” in North",
+        "Answer “No” to “Riverland asks: do we endorse 'A tariff'?” in North",
+        "Join Riverland",
+        "Answer “Battery and Van” to “Budget” in Riverland",
+    ]
