@@ -19,10 +19,6 @@ PROJECTS: Final = ["Battery", "Meters", "Roof", "Van"]
 BUDGET: Final = {"rule": "equal-shares-cost/1", "options": PROJECTS, "settings": {"budget": 9, "costs": [4, 2, 3, 5]}}
 
 
-def _pick_federation(region: Region, chance: Random) -> Tier:
-    return chance.choice([region.top, region.top, region.top.below[0]])
-
-
 def open_ballot(tier: Tier, who: Person, title: str, days: int, **terms: Any) -> bytes:
     body = {"title": 0, "question": PLAIN, "deadline": tier.world.clock + days * DAY + 6 * HOUR, **terms}
     return open_planned_ballot(tier, who, body, {"needs": [], "texts": [title]})
@@ -42,14 +38,14 @@ async def _adopt(region: Region, tier: Tier, version: bytes, title: str, words: 
 
 
 async def adopt_text(region: Region, chance: Random) -> None:
-    tier, number = _pick_federation(region, chance), next(region.numbers)
+    tier, number = chance.choice(region.askers), next(region.numbers)
     if tier.has_everyone():
         texts = f"Tariff {number} draft", f"Power costs {number} at night."
         await _adopt(region, tier, _write(tier, tier.list_acting()[0], *texts), *texts)
 
 
 async def open_budget(region: Region, chance: Random) -> None:
-    tier, title = _pick_federation(region, chance), f"Budget {next(region.numbers)} plan"
+    tier, title = chance.choice(region.askers), f"Budget {next(region.numbers)} plan"
     if tier.has_everyone():
         id = open_ballot(tier, tier.list_acting()[0], title, 12, question=BUDGET)
         region.questions.append(Question(tier, title, id, tier.council.box.ballots[id].body.deadline))
@@ -179,7 +175,10 @@ def _propose_up(tier: Tier, who: Person, version: bytes, destination: Tier) -> N
 
 async def have_idea(region: Region, chance: Random) -> None:
     commune, number = chance.choice(region.communes), next(region.numbers)
-    who, destination = chance.choice(commune.people), chance.choice([*commune.list_above(), region.top])
+    who, destination = (
+        chance.choice(commune.people),
+        chance.choice([one for one in region.askers if one in commune.list_above()]),
+    )
     texts = f"Seeds {number} idea", f"We share {number} kinds of seed."
     _propose_up(commune, who, version := _write(commune, who, *texts), destination)
     region.ideas.append(Idea(*texts, destination, commune, version))

@@ -65,6 +65,7 @@ class Region:
     """All councils under `top`. The `hall` has every log; the `laptop` only those of the first commune and its parent.
 
     phones: each phone that a present or former delegate has had, with its number.
+    askers: the federations from which events choose one for a new question.
     passes: when a delegate's key last signed a reading pass, by the key's number.
     """
 
@@ -72,6 +73,7 @@ class Region:
         self.top, self.hall, self.laptop = top, hall, laptop
         self.tiers, self.communes = list(top.walk()), top.list_communes()
         self.questions, self.phones = list[Question](), list[tuple[Person, int]]()
+        self.askers = [top]
         self.ideas, self.passes = list[Idea](), dict[int, int]()
         self.diary, self.counts, self.numbers = list[str](), Counter[str](), count(1)
         self._start, self._sent = self.now, Counter[tuple[int, str]]()

@@ -16,13 +16,14 @@ _STEPS = 24
 async def play_story(seed: int, folder: Path, laws: Iterable[str] = LAWS, steps: Sequence[str] = ()) -> Counter[str]:
     """Return how often each kind of thing happened. A broken law raises an `AssertionError` with the diary.
 
-    steps: the names of events, instead of random ones.
+    steps: the names of events, instead of random ones. All their questions then come from the top.
     """
     chance = Random(seed)
     sizes, days = chance.choices((3, 4, 5), k=4), chance.choices((9, 40, 90), k=4)
     drawn = chance.choices(list(events.EVENTS), list(events.EVENTS.values()), k=_STEPS)
     story = [getattr(events, name) for name in steps] or [events.adopt_text, *drawn]
     async with open_region(folder, sizes, days) as region:
+        region.askers += [] if steps else [region.top, region.top.below[0]]
         try:
             for number, event in enumerate([*story, lambda *_: region.wait(15 * DAY)]):
                 before = len(region.diary), region.now

@@ -14,10 +14,10 @@ pytestmark = pytest.mark.slow
 
 STEPS = (
     "adopt_text open_budget sign_passes answer have_idea answer_in_the_district take_up answer_for_the_communes answer "
-    "take_up vote_for_the_van lose_phone recall fill_mandates sign_passes"
+    "answer take_up vote_for_the_van lose_phone recall fill_mandates sign_passes"
 )
-SEED = 1
-"""One under which these events all happen, at the top."""
+SEED = 7
+"""One under which these events all happen."""
 
 
 def test_laws_hold_while_delegates_lie_and_change(tmp_path):
@@ -68,7 +68,7 @@ FAULTS = {
     "chain": (visits, "list_roles", ignore_expiry, "pass_days"),
     "reading": (reading_passes.ReadingPasses, "is_confirmed", confirm_everyone, "sign_passes"),
     "totals": (member_answers, "list_last_answers", keep_first_answer, "open_budget answer answer answer"),
-    "ideas": (upward_proposals, "find_next_council", reach_only_parents, "have_idea have_idea have_idea"),
+    "ideas": (upward_proposals, "find_next_council", reach_only_parents, "have_idea"),
 }
 
 
@@ -78,4 +78,4 @@ def test_law_notices_a_fault(monkeypatch, tmp_path, law):
     owner, name, spoil, steps = FAULTS[law]
     monkeypatch.setattr(owner, name, spoil(getattr(owner, name)))
     with pytest.raises(AssertionError, match=f"^{law}: "):
-        trio.run(play_story, 1, tmp_path, [law], steps.split())
+        trio.run(play_story, 2, tmp_path, [law], steps.split())
