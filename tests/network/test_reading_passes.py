@@ -67,9 +67,9 @@ async def write_comment(node, tier):
 
 
 async def test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_at_home(tmp_path):
-    tiers = build_tower(5, closed=("Union",))
+    tiers = build_tower(5, start=read_clock() - DAY, closed=("Union",))
     home, top, delegate = tiers[0], tiers[-1], tiers[0].people[0]
-    ballot = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=top.world.clock + 190 * DAY)
+    ballot = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=top.world.clock + 9 * DAY)
     async with run_tellers(tmp_path, tiers) as (hall, district, region, _, teller):
         # She reaches the tellers of District and Province only through relays.
         async with run_laptop(tmp_path, home, 0, hall, region) as laptop:
@@ -91,7 +91,7 @@ async def test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_a
 
 
 async def test_stolen_laptop_stops_reading_once_it_is_revoked_at_home(tmp_path):
-    home, *_, top = tiers = build_tower(4, closed=("District", "Region"))
+    home, *_, top = tiers = build_tower(4, start=read_clock() - DAY, closed=("District", "Region"))
     delegate = home.people[0]
     async with run_tellers(tmp_path, tiers) as tellers, run_laptop(tmp_path, home, 0, *tellers) as laptop:
         await read_upwards(laptop, tiers)
@@ -105,7 +105,7 @@ async def test_stolen_laptop_stops_reading_once_it_is_revoked_at_home(tmp_path):
 
 
 async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path):
-    home, *_, top = tiers = build_tower(4)
+    home, *_, top = tiers = build_tower(4, start=read_clock() - DAY)
     subjects = [one.world.proposal(one.people[0], "Lawsuit", "We would settle for 40,000.") for one in tiers[1:]]
     async with (
         run_tellers(tmp_path, tiers) as (hall, _, region, teller),
@@ -130,7 +130,7 @@ async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path
 
 
 async def test_delegate_is_told_who_has_to_upgrade(tmp_path):
-    home, district, _ = tiers = build_tower(3, closed=("Region",))
+    home, district, _ = tiers = build_tower(3, start=read_clock() - DAY, closed=("Region",))
     async with run_tellers(tmp_path, tiers) as tellers, run_laptop(tmp_path, home, 0, *tellers) as laptop:
         tellers[1].host.stop_handling(PASS_PROTOCOL)
         await read_upwards(laptop, [home, district])
@@ -141,7 +141,7 @@ async def test_delegate_is_told_who_has_to_upgrade(tmp_path):
 
 
 async def test_new_pass_wakes_a_resting_witness(tmp_path):
-    home, district, _ = tiers = build_tower(3, closed=("Region",))
+    home, district, _ = tiers = build_tower(3, start=read_clock() - DAY, closed=("Region",))
     async with run_tellers(tmp_path, tiers) as (_, witness, _), run_laptop(tmp_path, home, 0, witness) as laptop:
         await read_upwards(laptop, [home, district])
         resting = laptop.peer_connections.resting

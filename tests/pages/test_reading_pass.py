@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 
 from node.home.keystore import Secrets
 from node.home.recovery_words import seed_to_words
+from node.run import read_clock
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.valleys import press_button, run_hall
 from tests.pages.votes import expect_sent
@@ -20,7 +21,7 @@ pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
 def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_moot, monkeypatch):
-    home, _, region, top = tiers = build_tower(4)
+    home, _, region, top = tiers = build_tower(4, start=read_clock() - DAY)
     she, until = home.people[0], region.world.council.head.mandates[top.id].until
     derived = Secrets(she.seed, she.device_seed()).delegate_seed(region.id, top.id, 0)
     with monkeypatch.context() as patch:  # A phone derives her key from her recovery words.
@@ -28,7 +29,7 @@ def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_mo
         mandate = build_mandate(region.world, top.world, she, until=until)
     region.enact(mandate)
     top.bring(0)
-    open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=set_clocks(tiers) + 190 * DAY)
+    open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=set_clocks(tiers) + 9 * DAY)
     with ExitStack() as stack:
         halls = [stack.enter_context(run_hall(tmp_path, warm_moot, browser, tier.world)) for tier in tiers]
         for below, above in pairwise(halls):

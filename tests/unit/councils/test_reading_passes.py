@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from node.councils.pass_witness import PassWitness
 from node.councils.reading_passes import CONFIRMATION_MS, MAX_AHEAD_MS, ReadingPasses
 from node.errors import Refused
+from node.run import read_clock
 from node.support.reading_pass import create_pass
 from protocol.errors import Malformed
 from protocol.keys import OPERATION_DOMAIN, sign
@@ -41,7 +42,7 @@ class District:
 
 @pytest.fixture
 async def district(tmp_path):
-    tiers = build_tower(3)
+    tiers = build_tower(3, start=read_clock() - DAY)
     async with run_node_of(tmp_path, tiers[1].world.teller) as node:
         await submit(node, [one for tier in tiers[1:] for one in all_envelopes(tier.world)])
         yield District(node, tiers)
