@@ -3,6 +3,7 @@
 from typing import Any
 
 from node.api.schemas.base import Answer
+from node.api.schemas.reading_passes import ReadingAnswer
 
 
 class AgentKeyAnswer(Answer, frozen=True):
@@ -44,3 +45,10 @@ class DryRunAnswer(Answer, frozen=True):
     """For `moot ballot cast`, false if the vote would contradict an instruction, and otherwise true. Else null."""
     instructed: str | None = None
     """For a delegate's vote, the council's instruction in words. Null if this computer knows of none."""
+
+
+class ReadingsAnswer(Answer, frozen=True):
+    """The councils that this node only reads with the user's pass."""
+
+    readings: list[ReadingAnswer]
+    """The state of each, the lowest tier first."""

@@ -4,12 +4,13 @@ import sys
 
 import click
 
+from node.api.schemas import CouncilLine
 from node.api.schemas.seats import BranchLine
 from node.cli.actions.federation.federation_output import fetch_activity, show_federation
 from node.cli.actions.signing import connect_to_node, is_node_stopped
 from node.cli.commands.subcommands._federation_start import start
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
-from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_tree
+from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_notes, print_tree
 
 
 @click.group("federation", short_help="Show which councils belong to which common council.")
@@ -50,6 +51,8 @@ def show(caller: CommandContext) -> None:
                 continue
         print_lines(_describe_council(root))
         print_tree(root.seats, _describe_council, lambda line: line.seats)
+    if old := ", ".join(line.name for line in client.get("/v1/councils", list[CouncilLine]) if not line.current):
+        print_notes([clean_text(f"This computer gets no news of these, so they may have changed: {old}.")])
     return None
 
 

@@ -9,6 +9,7 @@ from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
 from node.cli.terminal.formatting import clean_text, format_time
 from node.cli.terminal.selection import council_argument, pick_council
 from node.client import Client
+from node.client.ended_mandates import check_old_copy
 from node.errors import Refused
 from node.support.name_matching import find_by_name
 
@@ -24,6 +25,7 @@ def find_delegation(client: Client, line: CouncilLine, name: str, person: str, s
     seat: the name or id of the council that she wants to represent.
     """
 
+    check_old_copy(client, line, person, name, "no-mandate")
     mandates = [
         voice
         for voice in client.get(f"/v1/councils/{line.council}/voices", list[VoiceAnswer])
@@ -106,12 +108,12 @@ def describe_ignored_vote(answer: BallotAnswer, seat: str) -> str | None:
 def list_mandates(client: Client, council: str | None) -> list[MandateAnswer]:
     """Fetch a council's mandates from the node: who its delegates in each parent council are, and until when.
 
-    council: its name or id, or None for all councils on this node.
+    council: its name or id, or None for all councils on this node, except higher tiers that it no longer updates.
     """
 
     lines = client.get("/v1/councils", list[CouncilLine]) if council is None else [pick_council(client, council)]
-    return [
-        mandate
-        for line in lines
-        for mandate in client.get(f"/v1/councils/{line.council}/mandates", list[MandateAnswer])
+    mandates = [
+        one for line in lines for one in client.get(f"/v1/councils/{line.council}/mandates", list[MandateAnswer])
     ]
+    old = {line.council for line in lines if not line.current} & {one.parent for one in mandates}
+    return [one for one in mandates if one.council not in old]
