@@ -96,7 +96,8 @@ def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ball
         about = words.title if is_text else describe_ballot_title(service, parent, above)
         asker = language.gettext("%(name)s asks us", name=format_one_line(words.origin or parent.charter.name))
         return f"{asker}: {about}" if about else asker
-    tier = read_tier_instruction(service, council, ballot)
+    # In a command, the title of the original question must not match the ballots on its answers.
+    tier = None if language.is_precise else read_tier_instruction(service, council, ballot)
     if tier is not None and (vote := _find_parent_ballot(service, tier)) and vote[0].charter.visibility != "members":
         return format_effect_title(build_sheet(service, council, tier.data()), language)
     if asked is None and is_relay(ballot) and ballot.opener is None:
