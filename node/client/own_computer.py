@@ -1,13 +1,17 @@
 """Tell a delegate's own computer, which gets her reading passes unasked, from one that she shares."""
 
+from typing import TYPE_CHECKING
+
 from node.api.schemas import ListedNode, MemberAnswer, NodeAnswer
 from node.api.schemas.reading_passes import ReadingAnswer
 from node.client.connection import Client, UnknownPath
 from node.client.reading_passes import list_readings
-from node.home.keystore import Keystore
+
+if TYPE_CHECKING:
+    from node.home.keystore import Keystore
 
 
-def is_own_computer(client: Client, keystore: Keystore, person: str) -> bool:
+def is_own_computer(client: Client, keystore: "Keystore", person: str) -> bool:
     """Return whether only the person with this `did:key` has a key here and lists this node.
 
     A computer that counts for other people is taken to be their hall.
@@ -31,7 +35,7 @@ def list_unread(client: Client, person: str) -> list[ReadingAnswer]:
         return []
 
 
-def is_pass_due(client: Client, keystore: Keystore, person: str) -> bool:
+def is_pass_due(client: Client, keystore: "Keystore", person: str) -> bool:
     """Return whether to sign a person's reading passes without asking her.
 
     Never while one was replaced, since she has to learn that her key is used elsewhere.
