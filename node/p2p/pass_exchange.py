@@ -147,7 +147,9 @@ class PassExchange:
             if self._witness.retract(council):
                 self._wake_tellers(council)
                 self._woken.set()  # This node may also be the witness one tier further up.
-        holders = {(bytes(one.id), node) for one in served for node in service.passes.list_holders(one)}
+        holders: set[tuple[bytes, bytes]] = {
+            (one.id, node) for one in served for node in service.passes.list_holders(one)
+        }
         holders |= {(own.council, service.node) for _, own in self._own.list_current() if service.clock() <= own.until}
         if holders != self._holders:
             self._holders = holders

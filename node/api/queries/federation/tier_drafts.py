@@ -12,7 +12,7 @@ from node.errors import Refused
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.tellers.ballot_question import check_choice
 
 
@@ -28,7 +28,7 @@ def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAns
     if not question.is_open:
         raise Refused("answer-late", "There is too little time left for the delegates to vote on an answer.")
     if question.middle is home:
-        me, openings = parse_operation_id(asked.membership), _plan_openings(local, question, asked)
+        me, openings = Membership(parse_operation_id(asked.membership)), _plan_openings(local, question, asked)
         due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
     else:
         # Members whose budgets differ in details would otherwise block every answer.
