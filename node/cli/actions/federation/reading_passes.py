@@ -33,7 +33,7 @@ def find_seat_key(caller: CommandContext, unlock: "Callable[[], Secrets]", row: 
 
 def describe_unread(rows: Iterable[ReadingAnswer], name: str | None = None) -> list[str]:
     """Say why councils are not here, and what to type. name: the delegate, if the command has to name her."""
-    command = f"  moot {f'--as {quote_argument(name)} ' if name else ''}mandate fetch"
+    command = f"  moot --as {quote_argument(name)} mandate fetch" if name else "  moot mandate fetch"
     return [
         clean_text(line)
         for row in rows
