@@ -116,7 +116,8 @@ class FiveTiers:
             return self.second(choosing)
         colleague = PEOPLE[COMMUNE_OF[council]][0]
         self.village.wait_until_synced(self.ids[council], ("Laptop", COMMUNE_OF[council]))
-        if council == "Province":  # One step at a time, while the joining already waits for the communes.
+        if council == "Province" and not isinstance(self.teller(council), _EarlierHome):
+            # Agree to the delegate while the joining waits for the communes, which earlier releases refuse.
             self.at(colleague, council).assent(joining)
             self.wait(lambda: self.read(self.laptop, council, f"/motions/{joining}")["state"] == "waiting")
             self.at(colleague, council).assent(choosing)
