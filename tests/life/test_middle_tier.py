@@ -4,9 +4,11 @@ import pytest
 
 from node.api.messages.federation.answer_title import TIER_RULE, TIER_TITLE
 from node.api.pending.inbox import list_inbox_items
-from node.api.queries.federation.destinations import find_next_council, map_destinations
+from node.api.queries.federation.destinations import HIGHEST, find_next_council, map_destinations
+from node.api.queries.federation.endorsements import build_endorsements
 from node.api.queries.federation.instructions import own_instruction
 from node.api.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
+from node.cli.actions.federation.endorsement_output import show_endorsements
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import list_forms, open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_vote
@@ -85,6 +87,11 @@ async def test_communes_overrule_their_delegates(region, is_early):
     await region.wait(15 * DAY)
     decided = [" ".join(one.read()) for one in (await region.read(members[0], "/decided")).select("li")]
     assert ["Answer “No” to “A ferry?”" in one for one in decided if FERRY in one] == [True, True]
+    overview = f"/federation/{region.north.id}"
+    for reader, tier in ((members[0], None), (who, region.north)):
+        assert [one for one in (await region.read(reader, overview, tier)).read() if FERRY in one] == [FERRY]
+    rows = [" ".join(one.read()) for one in (await region.read(members[0], f"{overview}/delegate")).select("tr")]
+    assert [one.split()[-3:] for one in rows if FERRY in one] == [["prevails.", "No", "Yes"]]
     assert get_counted(region, vote) == ["no"]
 
 
@@ -197,3 +204,51 @@ async def test_a_laptop_sends_ideas_beyond_its_logs(region):
     assert [one.destination_name for one in list_upward_proposals(laptop, laptop.councils[mill])] == ["Riverland"]
     assert find_next_council(laptop, laptop.councils[mill], bytes(32)) == region.north.council.id
     assert find_next_council(hall, hall.councils[mill], bytes(32)) is None
+
+
+async def test_an_idea_for_the_highest_council_finds_it(region):
+    (delegate, member, _), service = region.mill.people, region.hall.node.service
+    idea = text = propose(region.mill, member)
+    for node in (region.laptop, region.hall):
+        page = " ".join((await region.read(member, f"/p/{format_operation_id(idea)}", node=node)).read())
+        assert ("Propose to the highest council" in page) is (node is region.laptop)
+    steps = ((region.mill, member, format_operation_id(HIGHEST)), (region.north, delegate, region.top.id))
+    for tier, who, end in steps:
+        sign(tier, who, "talk.about", {"council": HIGHEST, "on": text}, text)
+        page = await region.read(delegate, f"/p/{format_operation_id(text)}", tier)
+        (form,) = [one.attributes for one in page.select("form") if "data-way" in one.attributes]
+        assert (form["data-parent"], form["data-way"]) == (end, tier.above.id)
+        plan = await region.plan(delegate, f"/up/{end}/{format_operation_id(text)}", tier)
+        assert plan["plan"]["status"]["parent"] == tier.above.id
+        text = propose(tier.above, delegate, is_draft=tier is region.mill)
+    assert "Taken up to Riverland" in await read(region, member, idea, page="p")
+    assert [one.state for one in list_upward_proposals(service, service.councils[tier.council.id])] == ["taken up"]
+
+
+async def test_buttons_say_what_they_do_to_an_instructing_motion(region, capsys):
+    north, vote, member = region.north, open_vote(region.top, 10), region.dock.people[1]
+    sign_motion(north, north.list_acting(), build_instruction(region.top, vote, "no"))
+    await region.wait()
+    (asking,), service = north.council.box.running, region.hall.node.service
+    for path in ("", f"/question/{format_operation_id(asking)}"):
+        page = await region.read(member, path)
+        labels = {one.attributes.get("value"): one.read() for one in page.select("button")}
+        assert (labels["yes"], labels["no"]) == (["Send “No”"], ["Reject this answer"])
+        assert any(one.attributes["href"].endswith(format_operation_id(vote)) for one in page.select("a"))
+    show_endorsements(build_endorsements(service, service.councils[region.dock.council.id]), str)
+    assert "'yes' supports the answer" in capsys.readouterr().err
+    sign_motion(region.dock, [member], build_instruction(north, asking, "yes"))
+    assert "You support this answer" in await read(region, member, asking)
+
+
+@pytest.mark.parametrize("is_silent", [True, False])
+async def test_members_are_told_if_their_answers_were_not_passed_on(region, is_silent):
+    vote = open_vote(region.top, 7, {"rule": "approval/1", "options": ["Battery", "Van"]})
+    delegate, member, _ = region.barn.people
+    await answer_as_member(region, member, vote, [0])
+    assert "not passed on" not in await read(region, member, vote)
+    if not is_silent:
+        await answer_as_delegate(region, delegate, vote, [0])
+    for days in (3, 5):
+        await region.wait(days * DAY)
+        assert ("not passed on" in await read(region, member, vote)) is is_silent

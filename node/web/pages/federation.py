@@ -31,7 +31,7 @@ from node.web.components.federation.parent_council import (
     get_mandate,
     list_waiting_proposals,
 )
-from node.web.components.federation.question_rows import build_question_row, list_record
+from node.web.components.federation.question_rows import build_question_row, list_record, merge_tier_answers
 from node.web.components.tellers.tellers import describe_parent_silence, list_leaving_warnings
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
@@ -135,6 +135,7 @@ def _describe_questions(visit: Visit, parent: Council | None, skip: int) -> dict
     if parent is None:
         return {"questions": [], "older": None}
     questions = list_federation_questions(visit.service, parent, None if parent is visit.council else visit.council)
+    questions = merge_tier_answers(visit, questions)
     end = max(skip + _PAGE_LENGTH, min(sum(one.is_open for one in questions), _MAX_DEBATED))
     rows = visit.service.faults.build_each(
         "features", "a federation's question", questions[skip:end], lambda one: build_question_row(visit, parent, one)

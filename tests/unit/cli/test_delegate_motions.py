@@ -69,6 +69,8 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
         assert "No offer by ben" in run_refused(home, "--as", "ana", "mandate", "give", "ben", "-c", "Mill")
 
         alone = home.sign("--as", "cleo", "seat", "join", way, "--delegate", "me", "--for", "9d", "-c", "Barn", *WAIT)
+        assert "in force there will apply to your council" in alone.err
+        assert "texts in force will apply to them" in home.moot("seat", "invite", "-c", "Valley").err
         assert alone.out.splitlines() == [
             "Decided: we agreed to join Valley.",
             "Decided: we chose cleo to represent us in Valley for 9 days.",

@@ -19,7 +19,7 @@ _OUTCOME_TEXTS = {
     "replaced": gettext_noop("This was in force here too, until another text replaced it."),
     "refused": gettext_noop("This did not come into force, and %(council)s is discussing it again."),
     "soon": gettext_noop("Enough councils agree, so this will come into force here too."),
-    "answered": gettext_noop("%(council)s has its answer. This comes into force once enough of the others agree."),
+    "answered": gettext_noop("%(council)s has its answer. The outcome further up is not known here."),
     "lapsed": gettext_noop(
         "These answers had no effect: the text, the communes or their rules changed meanwhile, or the count failed."
     ),

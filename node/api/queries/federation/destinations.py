@@ -1,10 +1,13 @@
 """The councils above to which a text can be proposed, and the way to each."""
 
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from node.api.messages.people import PeopleNames
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+
+HIGHEST: Final = b"\xff" * 32
+"""The destination that stands for the first council on the way up that has no parent, or several."""
 
 
 class _Way(NamedTuple):
@@ -29,11 +32,25 @@ def map_destinations(service: CouncilSource, home: Council) -> dict[bytes, str]:
     return {id: PeopleNames(service, way.below).council(id) for id, way in _map_ways(service, home).items()}
 
 
+def may_reach_higher(service: CouncilSource, home: Council) -> bool:
+    """Return whether one line of councils leads up from `home`, and leaves this node's logs above its parent."""
+    ways = _map_ways(service, home)
+    is_line = all(len(way.below.head.parents) == 1 for way in ways.values())
+    return is_line and len(ways) > 1 and [*ways][-1] not in service.councils
+
+
+def is_highest(council: Council) -> bool:
+    """Return whether the way to `HIGHEST` ends in this council."""
+    return len(council.head.parents) != 1
+
+
 def find_next_council(service: CouncilSource, home: Council, destination: bytes) -> bytes | None:
     """Return the parent of `home` through which a text reaches `destination`, or None.
 
     An unknown council may lie beyond the last log that is here. The nodes further up see more of the way.
     """
+    if destination == HIGHEST:
+        return None if is_highest(home) else min(home.head.parents)
     ways = _map_ways(service, home)
     if destination in ways:
         return ways[destination].first

@@ -12,7 +12,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from node.cli.actions.discussion.signed_texts import check_wording, confirm_missing
 from node.cli.actions.discussion.version_output import fetch_changes
-from node.cli.actions.federation.endorsement_output import list_relay_notes
+from node.cli.actions.federation.endorsement_output import explain_answers, list_relay_notes
 from node.cli.actions.federation.instructions import instruct_seat
 from node.cli.actions.federation.mandates import find_own_council, put_to_ballot
 from node.cli.actions.signing import Signer, unlock_signer
@@ -210,6 +210,7 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
         print_lines(
             f"{clean_text(endorsement.asker)} asks for an answer by {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
         )
+        print_notes(explain_answers(endorsement))
     if is_at_terminal(caller) or (endorsement.kind != "adopt" and not caller.as_json):
         whole = signer.client.get(
             f"/v1/councils/{endorsement.council}/endorsements/{endorsement.ballot}", EndorsementAnswer

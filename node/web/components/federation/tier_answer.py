@@ -32,6 +32,7 @@ class TierView(NamedTuple):
     commune: the name of the council whose totals these are.
     binds: whether a member's answer is also an instruction in the delegates' ballots.
     is_instructed: whether such an instruction replaces the reader's vote as a delegate.
+    is_dropped: whether members answered, but their commune has no answer in the middle tier, and the time is over.
     """
 
     middle: str
@@ -46,6 +47,7 @@ class TierView(NamedTuple):
     commune: str
     binds: bool
     is_instructed: bool
+    is_dropped: bool
 
 
 def describe_tier_answer(
@@ -80,6 +82,7 @@ def describe_tier_answer(
         "" if below is None else visit.names.council(below.council.id),
         bool(tier.running) and not question.options,
         any(one is not None and one.point.instruction is not None for one in compliances),
+        bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier)),
     )
     values = {
         "tier": view,
@@ -93,3 +96,10 @@ def describe_tier_answer(
         until = tier.deadline if is_delegate or view.insist or now >= tier.communes_deadline else tier.communes_deadline
         values["stage"] = f"{language.gettext('%(name)s asks us', name=view.origin)} · {language.until(until, now)}"
     return values
+
+
+def _has_answered(visit: Visit, tier: TierQuestion) -> bool:
+    """Return whether the reader's commune has voted in the middle tier, or its delegate supports a motion there."""
+    moved = map_member_answers(visit.service, tier.middle, tier.above, tier.above.current.deadline)
+    answered = set[bytes](moved).union(*(one.votes for one in tier.ballots))
+    return not answered.isdisjoint(tier.middle.branch.seats_of(visit.council.id))

@@ -109,7 +109,7 @@ def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path:
 def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: Path) -> None:
     """A region asks its members to endorse a text, and one of them, a federation, asks its communes in turn.
 
-    A commune then reads that the federation has answered, and that others still have to agree.
+    A commune then reads that the federation has answered, and that the outcome is not known.
     """
     top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=TWO_THIRDS)
     region = found_federation(top, found_named_commune("Port", 2), name="The region", endorsement=TWO_THIRDS)
@@ -122,7 +122,7 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
     top.count(passed)
     _, (words, joined) = list_decisions_below(tmp_path, top)
     assert joined.startswith("Enough councils agreed, and this took effect")
-    assert words.startswith("The valley has its answer. This comes into force once enough of the others agree.")
+    assert words.startswith("The valley has its answer. The outcome further up is not known here.")
     region.bring(0)
     region.tells(0, above)
     region.answer(1, above, "yes")

@@ -60,6 +60,7 @@ async def test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs
             for page in (await hall.page(member), await hall.page(member, address(tower.ballots[1]))):
                 assert (page.count("Union asks us"), YES in page, words in read_part(page)) == (1, True, True)
                 assert (COPY in page, "do we endorse" in page) == (tier is not tower.tiers[-1], False)
+            assert "In District Needs 1 commune" in read_part(await hall.page(member))
             assert "Proposed by Union" in read_part(page)
         home = tower.tiers[0]
         box = Mailbox(home.id, "a@example.org", "en")
@@ -165,3 +166,14 @@ async def test_members_read_no_debate_above_the_third_tier_even_if_its_log_is_he
         assert list(map(len, list_paths(view, home))) == [1, 2, 3, 4]
         assert [(await hall.asks(member, address(id)))[0] for id in drafts] == [200, 200, 403, 403]
         assert [bool(await build_report(view, home, id)) for id in drafts] == [True, True, False, False]
+
+
+async def test_a_teller_was_never_last_online_before_the_founding(tmp_path):
+    home, district = tiers = build_tower(2)
+    vote = open_ballot(district.world, district.tellers, SIMPLE, deadline=set_clocks(tiers) + 5 * DAY)
+    council = district.world.council
+    assert council.time_of(council.branch.links[-1].operation) < DAY
+    home.world.clock += 2 * DAY
+    async with open_commune(tmp_path, tiers, 2) as (hall, member):
+        page = read_part(await hall.page(member, address(vote)))
+        assert ("was last online" in page, "1970" in page) == (True, False)
