@@ -44,8 +44,12 @@ class OwnPasses:
         self._confirmations = load_passes(self._store, _CONFIRMATIONS_FACT)
 
     def find(self, council: bytes, key: bytes) -> ReadingPass | None:
-        """Return the latest pass of the delegate with this key, even if it has ended."""
-        return self._passes.get((council, key))
+        """Return the latest pass of the delegate with this key, even if it has ended.
+
+        One from a clock that was ahead is left out: other nodes ignore it, and no later one could be signed.
+        """
+        own = self._passes.get((council, key))
+        return own if own is not None and own.issued <= self._clock() + MAX_AHEAD_MS else None
 
     def list_mandates(self) -> Iterator[tuple[Council, bytes, Mandate]]:
         """Yield `(child, parent's id, mandate)` for the running mandates in the logs that this node may read.
@@ -121,7 +125,8 @@ class OwnPasses:
         before = self.list_confirmations(council)
         mine = (one for one in passes if (one.council, one.node) == (council, self._node) and one.signer in witnesses)
         new = [one for one in mine if one not in before and one.is_signed()]
-        latest = {one.signer: one for one in sorted([*before, *new], key=lambda one: one.rank)}
+        timely = (one for one in (*before, *new) if one.issued <= self._clock() + MAX_AHEAD_MS)
+        latest = {one.signer: one for one in sorted(timely, key=lambda one: one.rank)}
         after = sorted(latest.values(), key=lambda one: one.rank)[-NODES_PER_WITNESS:]
         if set(after) != set(before):
             self._confirmations = [one for one in self._confirmations if one.council != council] + after

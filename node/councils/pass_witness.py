@@ -33,6 +33,7 @@ class PassWitness:
         seats = [seat for node, seat in passes.list_named(council) if node == peer]
         if not seats:
             return "closed" if shown[0] in passes.list_passes(council) else "replaced", []
+        passes.drop_postdated(council, service.node)
         until = service.clock() + CONFIRMATION_MS
         for seat in seats:
             if self._can_confirm(peer, seat) and not passes.is_confirmed(council, peer, seat, until - _RENEWAL_MS):
@@ -55,6 +56,7 @@ class PassWitness:
 
     def _issue(self, council: Council, node: bytes, until: int) -> bool:
         own_key = self._service.node
+        self._passes.drop_postdated(council, own_key)
         earlier = [one.issued + 1 for one in self._passes.list_passes(council) if one.signer == own_key]
         issued = max([self._service.clock(), *earlier])
         return bool(self._passes.add(council, [create_pass(council.id, own_key, node, issued, until, self._sign)]))

@@ -114,6 +114,11 @@ class ReadingPasses:
             save_passes(self._store, _FACT_NAME, (one for kept in self._passes.values() for one in kept))
         return genuine
 
+    def drop_postdated(self, council: Council, signer: bytes) -> None:
+        """Forget what a witness signed while its clock was ahead. It could not sign anything later until then."""
+        limit, kept = self._clock() + MAX_AHEAD_MS, self._passes.get(council.id, [])
+        kept[:] = [one for one in kept if one.signer != signer or one.issued <= limit]
+
     def list_named(self, council: Council) -> Iterator[tuple[bytes, SittingSeat]]:
         """Yield each node that a sitting delegate's pass names now, with her seat."""
         for one in self._passes.get(council.id, ()):

@@ -176,7 +176,8 @@ def add_reading_pass(visit: VisitDependency, body: RawBody) -> dict[str, str]:
     """Accept the pass with which our delegate lets this server read a parent's log, or her withdrawal of it."""
     signed = parse_pass(body)
     mandate = visit.council.head.mandates.get(signed.council)
-    if mandate is None or mandate.delegates[0] != (visit.person, signed.signer):
+    reader = visit.hall.find_reader(visit.council, visit.me, [visit.device])
+    if mandate is None or mandate.delegates[0] != (reader, signed.signer):
         raise AccessDenied
     visit.service.own_passes.add(signed)
     return {}

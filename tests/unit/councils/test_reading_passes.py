@@ -5,6 +5,7 @@ from itertools import permutations
 import pytest
 from msgspec.structs import replace
 
+from node.api.queries.federation.reading_passes import list_readings
 from node.councils.pass_witness import PassWitness
 from node.councils.reading_passes import CONFIRMATION_MS, MAX_AHEAD_MS, ReadingPasses
 from node.errors import Refused
@@ -101,3 +102,26 @@ async def test_reading_ends_with_the_confirmation_and_with_the_term(district):
     district.now += 1
     assert district.now + DAY < signed.until
     assert (district.show(signed), district.list_holders()) == ("closed", set())
+
+
+async def test_witness_confirms_and_retracts_after_its_fast_clock_was_corrected(district):
+    first, second = district.sign(district.she.node), district.sign(district.tiers[0].people[1].node)
+    district.now += 30 * DAY
+    assert district.show(first) == "ok"
+    district.now -= 30 * DAY
+    assert (district.show(second), district.show(first)) == ("ok", "ok")
+    assert all(one.issued < district.now + DAY for one in district.service.passes.list_passes(district.region))
+    district.show(district.sign(first.node, 1, 0))
+    assert district.witness.retract(district.region)
+
+
+async def test_delegate_signs_again_after_her_fast_clock_was_corrected(tmp_path):
+    tiers = build_tower(3, start=(now := read_clock()) - DAY)
+    async with run_node_of(tmp_path, tiers[0].people[0]) as laptop:
+        await submit(laptop, [one for tier in tiers[:2] for one in all_envelopes(tier.world)])
+        service = laptop.service
+        for time in (now + 30 * DAY, now):
+            service.clock = lambda time=time: time
+            (row,) = list_readings(service, None)
+            assert (row.state, row.issued) == ("needed", time)
+            service.own_passes.add(sign_pass(tiers, 2, service.node, row.issued, row.until))

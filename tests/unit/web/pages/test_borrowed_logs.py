@@ -6,6 +6,8 @@ from html import unescape
 import pytest
 
 from node.home.keystore import NodeKeys
+from node.web.notifications.email_delivery import Mailbox
+from node.web.notifications.email_digests import build_digest
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import seed
 from tests.support.federations.reading_passes import sign_pass
@@ -49,3 +51,30 @@ async def test_other_members_see_the_same_pages_as_before(tmp_path):
         service.own_passes.add(sign_pass(tiers, 2, service.node, service.clock(), 0))
         assert [(await pages.asks(she, path))[0] for path in (get_path(top), own_calendar)] == [403, 403]
         assert f"/b/{ids[1]}" not in await pages.page(she)
+
+
+async def test_delegate_keys_on_a_lost_phone_open_no_borrowed_log(tmp_path):
+    home, _, region, top = tiers = build_tower(4)
+    she, question = home.people[0], {"rule": "majority-simple/1"}
+    vote = open_ballot(top.world, top.tellers, question, title="Lawsuit", deadline=top.world.clock + 9 * DAY)
+    keys, id = NodeKeys(seed("node", home.world.teller.name), bytes(32)), format_operation_id(vote)
+    async with open_pages(tmp_path, home.world, keys=keys) as pages:
+        await deliver(pages, tiers[:3])
+        hall, service = pages.hall, pages.node.service
+        signed = sign_pass(tiers, 3, service.node, service.clock()).encode()
+        consents = [(await pages.post(she, f"{get_path(region)}/reading", signed, device=one))[0] for one in (6, 0)]
+        await deliver(pages, tiers)
+        seat = hall.find_membership(service.councils[region.id], she.device())
+
+        async def search(below, above):
+            box = Mailbox(region.id, "a@example.org", "en", devices=(she.device(below),))
+            texts = [
+                await pages.asks(she, f"{get_path(top)}/b/{id}", device=above),
+                await pages.asks(she, f"{get_path(region)}/question/{id}", device=below),
+                await pages.asks(None, await create_calendar(pages, she, region, below)),
+                (digest := build_digest(hall, "hall@example.org", seat, box)) and digest[0].get_content(),
+            ]
+            return ["Lawsuit" in str(text) for text in texts]
+
+        assert await search(0, 0) == [True] * 4
+        assert (await search(6, 7), consents) == ([False] * 4, [403, 200])

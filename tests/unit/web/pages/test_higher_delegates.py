@@ -77,8 +77,8 @@ def build_region(*days):
     return tiers
 
 
-async def create_calendar(pages, who, tier):
-    await pages.press(who, f"{get_path(tier)}/calendar", {"open": True})
+async def create_calendar(pages, who, tier, device=0):
+    await pages.press(who, f"{get_path(tier)}/calendar", {"open": True}, device=device)
     me = pages.hall.find_membership(pages.node.service.councils[tier.id], who.device())
     return f"//calendar/{pages.hall.calendar_links.find_secret(me)}.ics"
 
