@@ -1,11 +1,11 @@
 """Sign the votes that go with a member's answer to a question from above."""
 
-from node.api.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked
+from node.api.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, TierVotes
 from node.api.schemas.votes import CastAsked, CastDraft
 from node.client.ballots import sign_ballot
 from node.client.signer import MemberSigner, cast_vote
 from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 def plan_votes(signer: MemberSigner, effect: Instruct) -> AnswerVotes:
@@ -26,3 +26,17 @@ def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str) -> list[str
     for id, draft in drafts.items():
         cast_vote(signer, id, draft, answer, None)
     return list(drafts)
+
+
+def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object) -> list[str]:
+    """Open a delegate's planned ballots, vote for `choice` and against the other answers, and return their ids."""
+    steps = [(vote, AnswerVotes(None, [id])) for id, vote in plan.votes.items()]
+    steps += [("yes" if answer == choice else "no", AnswerVotes(draft, [])) for answer, draft in plan.openings]
+    # The yes comes last, so that an interruption never leaves her with two.
+    steps.sort(key=lambda one: one[0] == "yes")
+    return [id for vote, step in steps for id in sign_votes(signer, step, vote)]
+
+
+def build_tier_instructions(parent: bytes, plan: TierVotes) -> list[Instruct]:
+    """Return the instructions that bind a commune's delegate in `parent` to the planned votes."""
+    return [Instruct(parent, parse_operation_id(id), [(1, 1, vote)]) for id, vote in plan.votes.items()]

@@ -91,6 +91,13 @@ class TierAnswerAsked(Answer, frozen=True, forbid_unknown_fields=True):
     """The answer, as it would be cast in that vote."""
 
 
+class VotedBallotsAnswer(Answer, frozen=True):
+    """The result of a delegate's answer to a vote one tier further up."""
+
+    ballots: list[str]
+    """The ids of the ballots in which she voted."""
+
+
 class TierVotes(Answer, frozen=True):
     """The votes that stand for such an answer in the middle tier's ballots, of which each answer has its own."""
 

@@ -199,7 +199,7 @@ def test_schema_describes_refusals_cbor_bodies_and_events(here: RunningNode) -> 
     operations = f"{council}/operations"
     contents_of = f"{operations}/{{operation}}/contents/{{index}}"
     of_councils = {f"{council}/{path}" for path in ("book/bank", "start", "arrived")}
-    assert cbor == {"/v1/operations", "/v1/trace", operations, contents_of, *of_councils}
+    assert cbor == {"/v1/operations", "/v1/trace", "/v1/reading-passes", operations, contents_of, *of_councils}
     assert described["get", "/health"]["security"] == [{}]
     variants = described["get", "/v1/events"]["responses"]["200"]["content"]["text/event-stream"]["schema"]["items"][
         "oneOf"

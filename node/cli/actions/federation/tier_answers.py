@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from node.api.schemas import CharterAnswer
-from node.api.schemas.ballot_drafts import AnswerVotes, TierAnswerAsked, TierVotes
+from node.api.schemas.ballot_drafts import TierAnswerAsked, TierVotes, VotedBallotsAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.mandates import MandateAnswer
 from node.api.schemas.seats import SeatsAnswer
@@ -12,10 +12,10 @@ from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import one_line, print_notes
 from node.client import Client
-from node.client.answer_votes import sign_votes
+from node.client.answer_votes import build_tier_instructions, sign_tier_votes
 from node.client.motions import plan_motion
 from node.errors import Refused
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
@@ -56,25 +56,18 @@ def warn_of_waiting_motion(signer: Signer) -> None:
 
 def vote_as_delegate(signer: Signer, effect: "Instruct", plan: TierVotes, description: str) -> None:
     """Open the planned ballots, cast the votes, and print what they mean."""
-    choice, ballots = effect.split[0][2], list[str]()
-    steps = [(vote, AnswerVotes(None, [id])) for id, vote in plan.votes.items()]
-    steps += [("yes" if answer == choice else "no", AnswerVotes(draft, [])) for answer, draft in plan.openings]
-    for vote, step in sorted(steps, key=lambda one: one[0] == "yes"):
-        ballots += sign_votes(signer, step, vote)
+    ballots = sign_tier_votes(signer, plan, effect.split[0][2])
     words = (
         f"You answered {description}. If more than half of the delegates do, it is the vote of {one_line(signer.council.name)}."
         if plan.offered
         else "You cannot start a vote on this answer now. Your vote counts against the other answers."
     )
-    signer.caller.print_answer({"ballots": ballots}, [words])
+    signer.caller.print_answer(VotedBallotsAnswer(ballots), [words])
 
 
 def instruct_as_member(signer: Signer, effect: "Instruct", plan: TierVotes) -> None:
     """Support the instructions by which an answer binds the commune's delegate in the ballots that are open."""
-    from protocol.council.operations.seats import Instruct
-
-    effects = [Instruct(effect.parent, parse_operation_id(id), [(1, 1, vote)]) for id, vote in plan.votes.items()]
-    if effects:
+    if effects := build_tier_instructions(effect.parent, plan):
         confirm_and_sign(signer, [plan_motion(signer, one) for one in effects], None)
     else:
         print_notes(

@@ -94,7 +94,8 @@ def describe_tier_answer(
     }
     if tier.is_open:
         until = tier.deadline if is_delegate or view.insist or now >= tier.communes_deadline else tier.communes_deadline
-        values["stage"] = f"{language.gettext('%(name)s asks us', name=view.origin)} · {language.until(until, now)}"
+        asker = language.gettext("%(name)s asks us", name=view.origin)
+        values["stage"] = f"{asker} · {language.until(until, now)}"
     return values
 
 

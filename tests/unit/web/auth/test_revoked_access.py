@@ -37,7 +37,7 @@ async def open_hall(folder: Path, *, is_restored: bool = True) -> AsyncIterator[
 
 
 def make_visit(house: PageClient, who: Person) -> Visit:
-    browser = SimpleNamespace(cookies={}, headers={})
+    browser = SimpleNamespace(cookies={}, headers={}, scope={"state": {}})
     me = Membership(membership(house.world, who))
     return Visit(house.hall, browser, house.node.service.councils[house.world.council.id], me, who.device())
 
