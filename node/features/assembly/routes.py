@@ -33,7 +33,7 @@ def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: Fr
     loaded, language = local.get_council(council), PRINTED_LANGUAGE
     called = queries.get_assembly(loaded, parse_operation_id(assembly))
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
-    service = VisitorView(local.service, language)
+    service = VisitorView(local.service, language, home=loaded.id)
     reader = build_paper_reader(called.body.begins, language)
     minutes = build_minutes(MinutesSource(service, loaded, PeopleNames(service, loaded), reader), called)
     words = (minutes.where, minutes.notice, minutes.chairs, minutes.attendance, minutes.span, minutes.seal_note)

@@ -34,7 +34,7 @@ def meeting(local: NodeDependency, council: FromPath[str], meeting: FromPath[str
     is_open = line.stage in ("called", "on")
     reader = Reader(now, None, TERMINAL_LANGUAGE)
     # Minutes are identical on all computers, so they do not use the names that this home gives people.
-    service = VisitorView(local.service, TERMINAL_LANGUAGE)
+    service = VisitorView(local.service, TERMINAL_LANGUAGE, home=loaded_council.id)
     return MeetingAnswer(
         line=line,
         points=build_agenda(local.service, loaded_council, line.at, reader, stored.id) if is_open else [],

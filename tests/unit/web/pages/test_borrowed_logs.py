@@ -5,6 +5,7 @@ from html import unescape
 
 import pytest
 
+from node.councils.visitor_view import VisitorView
 from node.home.keystore import NodeKeys
 from node.web.notifications.email_delivery import Mailbox
 from node.web.notifications.email_digests import build_digest
@@ -46,6 +47,8 @@ async def test_other_members_see_the_same_pages_as_before(tmp_path):
         assert "40,000" in await pages.page(she, f"{get_path(top)}/p/{text}")
         for path in paths:
             assert await read(path) == before[path], path
+        # A meeting's wall and minutes have no single reader.
+        assert [top.id in VisitorView(service, home=one.id).councils for one in tiers] == [False, False, True]
         own_calendar = await create_calendar(pages, she, top)
         assert (await pages.asks(other, own_calendar))[0] == 200
         service.own_passes.add(sign_pass(tiers, 2, service.node, service.clock(), 0))
