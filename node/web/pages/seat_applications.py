@@ -25,7 +25,7 @@ from node.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
 from node.web.components.federation.commune_invitation import build_council_address, format_invitation
 from node.web.components.federation.parent_membership import can_leave_to_communes, find_unused_seat
-from node.web.components.federation.start_overview import build_start_overview
+from node.web.components.federation.start_overview import build_start_overview, is_joining
 from node.web.components.qr_codes import render_qr_code
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -116,6 +116,10 @@ def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
     others = [
         council for council, _ in visit.hall.list_device_memberships(visit.device) if council is not visit.council
     ]
+    covered = {other.id for other in others if is_joining(other, visit.council.id)}
+    # A commune takes part through its federation. With a seat of its own, its people would count twice.
+    while below := {other.id for other in others if other.head.parents & covered} - covered:
+        covered |= below
     return [
         (
             f"/c/{format_operation_id(other.id)}/together?{urlencode({'text': invitation})}",
@@ -124,7 +128,7 @@ def _list_own_councils(visit: Visit, invitation: str) -> list[tuple[str, str]]:
         for other in others
         if not other.charter.chooses
         and other.id != find_predecessor(visit.service, visit.council)
-        and visit.council.id not in other.head.parents
+        and other.id not in covered
         and other.id not in visit.council.head.parents
         and not any(
             getattr(motion.effect, "parent", None) == visit.council.id for motion in other.pending().motions.values()

@@ -79,7 +79,7 @@ def build_own_answer(
         )
     is_first = wording is statuses.find_asked(proposal)
     unheard = describe_silent_members(visit, format_operation_id(proposal.id)) if is_first else None
-    if unheard or decides:
+    if (unheard or decides) and not council.head.refers:  # In a federation, the communes decide.
         warnings.append(unheard or language.gettext("If you agree, it is decided."))
     if overrules := find_overruling_warning(visit.service, council, shown.id):
         warnings.append(language.gettext(overrules))

@@ -6,6 +6,7 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from node.api.messages.federation.majorities import Majorities, count_majorities
+from node.api.messages.federation.referrals import find_waiting
 from node.api.queries.federation.applicant_codes import find_own_code
 from node.api.queries.federation.federation_start import plan_start
 from node.api.queries.federation.founder_decisions import describe_lone_decisions
@@ -15,6 +16,7 @@ from node.web.components.federation.federation_picture import Picture, PictureCo
 from node.web.visits import Visit
 from protocol.codec import decode
 from protocol.council.council import Council
+from protocol.council.operations.seats import Join
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE
 
@@ -65,7 +67,7 @@ def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOvervi
     own = [
         _describe_own_commune(visit, council, chosen)
         for council, _ in visit.hall.list_device_memberships(visit.device)
-        if visit.council.id in council.head.parents or list_join_motions(council, visit.council.id)
+        if is_joining(council, visit.council.id)
     ]
     ours = [one.council for one in own if one.is_chosen]
     communes = [_draw_applicant(one, is_ours=one.council in ours[:1]) for one in chosen]
@@ -82,6 +84,13 @@ def build_start_overview(visit: Visit, left_out: Collection[str]) -> StartOvervi
         count_majorities(charter, chosen, visit.names.language),
         describe_lone_decisions(visit.service, visit.council),
         _encode_shown(plan, chosen),
+    )
+
+
+def is_joining(council: Council, parent: bytes) -> bool:
+    """Return whether a council has decided to join `parent`, or its members or communes are being asked."""
+    return bool(
+        parent in council.head.parents or list_join_motions(council, parent) or find_waiting(council, Join(parent))
     )
 
 

@@ -1,5 +1,6 @@
 """What a commune's members learn of the federations above them, and what a joining commune learns beforehand."""
 
+import re
 import shutil
 from dataclasses import replace
 from urllib.parse import urlencode
@@ -10,6 +11,7 @@ from node.api.messages.federation.waiting_details import describe_asked_effect
 from node.api.messages.federation.waiting_effects import find_asked_effect
 from node.i18n.english import Language
 from node.serialization.key_offers import CouncilAddress, parse_seat_invitation
+from node.web.components.federation.start_overview import is_joining
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import list_links, sign, sign_motion, vote
 from tests.life.page_elements import parse_page
@@ -162,3 +164,36 @@ async def test_receipts_name_the_regions_questions_and_answers(tmp_path):
         "Join Riverland",
         "Answer “Battery and Van” to “Budget” in Riverland",
     ]
+
+
+async def test_a_regions_forms_allow_for_the_tiers_below(tmp_path):
+    async with open_region(tmp_path) as region:
+        top, delegate = region.top, region.communes[0].people[0]
+        assert "Ask Mill" not in await read(region, delegate, "/communes", at=top)
+        assert "Allow at least a week" not in await read(region, delegate, "/new", at=top.below[0])
+        for _ in range(2):  # On one of these days, the next Sunday is too soon.
+            await region.wait(3 * DAY)
+            html = await region.hall.page(delegate, f"//c/{top.id}/new")
+            assert "Allow at least a week" in html
+            assert int(re.search(r'value="(\d{10,})" selected', html)[1]) >= region.now + 7 * DAY
+
+
+async def test_a_district_is_joining_while_its_communes_are_asked(tmp_path):
+    async with open_region(tmp_path) as region:
+        north, parent = region.top.below[0], Tier("Coast", size=2).council.id
+        assert not is_joining(north.council, parent)
+        sign_motion(north, north.list_acting(), {"kind": "join", "parent": parent})
+        await region.wait()
+        assert parent not in north.council.head.parents
+        assert is_joining(north.council, parent)
+
+
+async def test_the_last_delegate_is_not_told_that_she_decides_a_text(tmp_path):
+    async with open_region(tmp_path) as region:
+        top = region.top
+        last, first = top.list_acting()
+        text = sign(top, first, "proposal.open", {"title": 0, "text": 1}, texts=("A tariff", "Cheap at night."))
+        sign_motion(top, [first], build_adoption(text), text)
+        page = await read(region, last, f"/p/{format_operation_id(text)}", at=top)
+        assert "The communes are then asked" in page
+        assert "If you agree, it is decided" not in page
