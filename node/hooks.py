@@ -405,6 +405,11 @@ def list_adoption_effects(service: CouncilSource, council: Council, version: byt
     """List sentences on what adopting a version does besides its words and files, which need not mention it."""
 
 
+@find_hook("queries")
+def find_allocation(service: CouncilSource, council: Council, proposal: bytes, /) -> tuple[int, str] | None:
+    """Return the money that a proposal's adopted versions allocate in all: its smallest coins, and its currency."""
+
+
 @function_hook("queries")
 def warm_caches(council: Council, /) -> Iterator[None]:
     """Update the feature's cached values after a change, yielding after each small step."""
@@ -519,6 +524,11 @@ def list_own_questions(visit: Visit, /) -> Iterable[AnswerForm]:
 @list_hook("pages")
 def list_member_sections(visit: Visit, /) -> Iterable[AnswerForm]:
     """List sections below the members on the page "Us"."""
+
+
+@list_hook("pages")
+def list_decision_sections(visit: Visit, id: bytes, /) -> Iterable[AnswerForm]:
+    """List sections below a proposal's text or a ballot's result. id: that of the proposal or the ballot."""
 
 
 @list_hook("pages")
