@@ -129,12 +129,13 @@ def says_yes(group: Commune, who: Person, *, seen: bool = False) -> None:
     agree_on_phone(group.of(who), seen=seen)
 
 
-def agree_on_phone(phone: Page, *, seen: bool = False) -> None:
+def agree_on_phone(phone: Page, *, seen: bool = False, about: str = "") -> None:
     """Agree on the open page, after checking its accessibility.
 
     seen: whether the same page has been checked in another commune already.
+    about: as in `open_pending_item`.
     """
-    open_pending_item(phone)
+    open_pending_item(phone, about)
     assert seen or find_barriers(phone) == []
     phone.wait_for_url(lambda url: "/" in url.partition("/c/")[2])
     label = "I agree" if "/m/" in phone.url else "Yes"
