@@ -56,6 +56,8 @@ def list_tied_options(question: QuestionLike, result: Data) -> list[str]:
 def _decides_winner(lot: Data, result: Data) -> bool:
     """Return whether a tie-break by lot chose a winner, or excluded an option that was tied with a winner."""
     purpose = lot.get("purpose")
+    if set(lot["among"]) <= set(result["elected"]):  # The lot only set their order.
+        return False
     return purpose == "elect" or (purpose == "exclude" and not set(result["elected"]).isdisjoint(lot["among"]))
 
 

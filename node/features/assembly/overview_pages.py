@@ -92,13 +92,14 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 @hooks.list_links.implement
 def list_links(visit: Visit, place: LinkPlace) -> Iterator[Link]:
     """Link to the rules for assemblies, and offer to decide a proposal at one."""
-    if place == "rules":
+    is_possible = visit.council.coming().charter.ballots.classes is None
+    if place == "rules" and is_possible:
         yield Link("assembly/rules", get_reader(visit).language.gettext("Suggested rules for assemblies"))
     elif place == "proposal" and visit.council.charter.assembly is not None:
         yield Link("assembly/new", get_reader(visit).language.gettext("Decide it at an assembly"))
     elif place == "new assembly" and visit.council.charter.assembly is not None:
         yield Link("assembly/new", get_reader(visit).language.gettext("New assembly"))
-    elif place == "meetings":
+    elif place == "meetings" and is_possible:
         page = "assembly/rules" if visit.council.charter.assembly is None else "rules?section=assemblies"
         yield Link(page, get_reader(visit).language.gettext("Rules for assemblies"))
     if place in ("rules", "meetings") and visit.council.charter.shares is not None:

@@ -100,6 +100,12 @@ def _build_draft(
             visit.service, visit.council, visit.names, reader, vote, money.amount, money.unit, days
         )
     except Refused as refused:
+        if refused.rule == "effort-hours" and not views.has_work_between(visit.service, visit.council, *days):
+            return {
+                "fault": reader.language.gettext(
+                    "No hours of work for all of us are confirmed for these days. Choose other days."
+                )
+            }
         return {"fault": refusal(refused.rule, reader.language)}
     return {
         "fault": None,

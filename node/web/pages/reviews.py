@@ -15,11 +15,13 @@ from protocol.ids import format_operation_id
 def show_reviews(visit: VisitDependency) -> Response[str]:
     """Show our texts that another council reviews, and those that we review, with the questions and answers."""
     reviews, own_id = views(visit.service, visit.council), format_operation_id(visit.council.id)
+    reader = format_operation_id(visit.council.head.members[visit.me].person)  # For a seat, this is its council.
     return render_page(
         visit,
         "reviews.html",
         "us",
         ours=[review for review in reviews if review.council == own_id],
+        is_reviewer=any(review.reviewer == reader for review in reviews),
         theirs=[review for review in reviews if review.reviewer == own_id and review.council != own_id],
     )
 

@@ -2,6 +2,7 @@
 
 import html
 import re
+from datetime import date
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -9,7 +10,7 @@ from urllib.parse import urlencode
 import pytest
 
 from node.api.messages.people import PeopleNames
-from node.features.till.surplus_queries import build_effort
+from node.features.till.surplus_queries import build_effort, find_first_day
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
@@ -175,7 +176,7 @@ async def test_an_invalid_surplus_is_explained(tmp_path: Path) -> None:
         for more, message in (
             ({"amount": "1.234"}, "two different amounts"),
             ({"amount": "0"}, "Write how much it was."),
-            ({"since": "2028-01-01"}, "None of the hours recorded for all of us on these days"),
+            ({"since": "2028-01-01"}, "confirmed for these days. Choose other days."),
             ({"vote": format_operation_id(world.council.id)}, "That vote did not ask how hard each task is"),
         ):
             page = await read_effort_page(hall, ADA, **build_form_fields(ballot, **more))
@@ -190,3 +191,10 @@ async def test_a_text_about_something_else_pays_no_one(tmp_path: Path) -> None:
     world.epoch()
     async with open_pages(tmp_path, world) as hall:
         assert "What each gives" not in await read_effort_page(hall, ADA)
+
+
+@pytest.mark.parametrize(
+    ("month", "years", "year"), [(1, {2026, 2027}, 2026), (6, {2026}, 2026), (6, {2026, 2027}, 2027), (1, {2027}, 2027)]
+)
+async def test_a_first_surplus_can_be_that_of_last_year(month: int, years: set[int], year: int) -> None:
+    assert find_first_day(date(2027, month, 9), years) == date(year, 1, 1)

@@ -348,6 +348,10 @@ def _describe_lots(question: QuestionAnswer, result: Data, language: Language) -
             yield language.gettext(
                 "%(options)s were tied. %(option)s was eliminated by lot.", options=tied, option=name
             )
+        elif set(lot["among"]) <= set(result["elected"]):
+            yield language.gettext(
+                "%(options)s were tied, and all were chosen. A lot only set their order.", options=tied
+            )
         else:
             yield language.gettext("%(options)s were tied. %(option)s was chosen by lot.", options=tied, option=name)
     yield language.gettext(

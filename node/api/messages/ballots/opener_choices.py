@@ -5,6 +5,7 @@ from fractions import Fraction
 
 from node.api.messages.ballots.count_rounds import describe_needed_majority, describe_needed_turnout, format_share
 from node.api.messages.ballots.shown_question import build_shown_question
+from node.api.messages.motions.charter_sentences import word_rule
 from node.api.messages.people import PeopleNames, normalize_appearance
 from node.i18n.languages import Language
 from node.parsing.elections import is_election
@@ -18,7 +19,7 @@ _HALF = ("more_than", 1, 2)
 
 
 def describe_people_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
-    """Say whom the opener gave a weight, put into a class or a quota, or listed under a misleading label."""
+    """Say how classes count, and whom the opener gave a weight, put into a quota, or listed under a misleading label."""
     if ballot.endorsing:
         return []
     question = build_shown_question(names, ballot)
@@ -68,6 +69,19 @@ def _describe_classes(names: PeopleNames, ballot: Ballot) -> Iterator[str]:
             "Whoever started this vote chose groups that each have to agree: %(groups)s.",
             groups=names.language.join_parts(groups),
         )
+    elif ballot.each:
+        yield names.language.gettext(
+            "This also needs a majority in each class: %(classes)s.",
+            classes=names.language.format_list([name for name, members in ballot.division.items() if members]),
+        )
+    elif ballot.classes is not None and ballot.classes.by == "shares" and ballot.weights:
+        for group in ballot.classes.of:
+            if group.share and (members := ballot.division.get(group.name)):
+                part = word_rule(("ballots.classes.of.*.share", group.name), group.share, names.language)
+                weight = names.language.gettext(
+                    "Each of its votes counts as %(weight)s.", weight=ballot.weights[min(members)]
+                )
+                yield f"{part} {weight}"
 
 
 def _describe_weights(names: PeopleNames, ballot: Ballot) -> Iterator[str]:

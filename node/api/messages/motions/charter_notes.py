@@ -120,6 +120,10 @@ def list_consequences(
         lines.append(describe_vote_observers(council, names, language))
     if new.check is not None and (old.check is None or old.check.council != new.check.council):
         lines.append(language.gettext("The reviewer has no vote. A text waits until its questions are answered."))
+    if new.mandates and council.head.mandates and (old.mandates is None or old.mandates.term != new.mandates.term):
+        lines.append(
+            language.gettext("Sitting delegates keep their present term. The new length applies from the next one.")
+        )
     if old.shares is not None and new.shares is None:
         lines.append(language.gettext("Each member then has one vote, whatever shares they had."))
     if old.assembly is not None and old.assembly != new.assembly:

@@ -34,7 +34,7 @@ def describe_prices(charter: Charter, members: int, language: Language) -> Choic
 def list_charter_warnings(
     before: Mapping[str, Any], after: Mapping[str, Any], members: int, language: Language
 ) -> list[str]:
-    """Warn of a new charter that lowers the quorum or the threshold for admissions to a minority.
+    """Warn of a new charter that lowers the quorum or the threshold for admissions to a minority, or has new classes.
 
     before, after: charters as plain data. An invalid one cannot take effect, and gets no warning.
     """
@@ -51,7 +51,35 @@ def list_charter_warnings(
         )
     if has_low_quorum(new) and _is_lower(new.ballots.quorum, old.ballots.quorum) and is_choice_suitable(new):
         warnings += [_describe_low_quorum(new, members, language), *_warn_of_short_recalls(new, language)]
-    return warnings
+    return [*warnings, *_warn_of_classes(old, new, language)]
+
+
+def _warn_of_classes(old: Charter, new: Charter, language: Language) -> list[str]:
+    classes = new.ballots.classes
+    if classes is None:
+        return []
+    lost = language.gettext(
+        "With classes, we cannot hold secret votes of all members, assemblies, or rounds that ask for money or hours."
+    )
+    if classes == old.ballots.classes:
+        return [lost] if new.secret and not old.secret else []
+    if classes.by == "shares":
+        gap = language.gettext(
+            "The classes’ parts only count in votes. By agreeing to a proposal, enough members of any class can still adopt texts, fill roles and change these rules."
+        )
+    elif new.behaviour.one_door:
+        gap = language.gettext(
+            "A class can only block yes-or-no votes, texts and rule changes. By agreeing to a proposal, the others can still fill roles and remove members."
+        )
+    else:
+        gap = language.gettext(
+            "A class can only block yes-or-no votes. By agreeing to a proposal, the others can still decide without it."
+        )
+    return [
+        gap,
+        language.gettext("Classes reserve no seats in an election. To give each group its own seats, use committees."),
+        lost,
+    ]
 
 
 def _warn_of_short_recalls(charter: Charter, language: Language) -> list[str]:

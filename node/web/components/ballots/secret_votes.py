@@ -74,14 +74,14 @@ class SecrecyOptions(NamedTuple):
     """A sentence about how many tellers may be offline at the end, or why other tellers would be better."""
 
 
-def get_secrecy_options(visit: Visit) -> SecrecyOptions:
+def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyOptions:
     """Return what the form for a new ballot shows about secret votes.
 
     That is whether they are possible in this council and who could decrypt them, or else a ready-made motion to allow
-    them.
+    them. Classes of members rule them out, except in a committee.
     """
     council = visit.council
-    if len(council.head.members) < MIN_VOTES:
+    if len(council.head.members) < MIN_VOTES or (council.charter.ballots.classes and not in_committee):
         return SecrecyOptions(None, None)
     secrecy = build_secrecy_answer(visit.service, council, get_reader(visit).language)
     if not secrecy.ready:
