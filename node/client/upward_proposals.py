@@ -7,18 +7,20 @@ from node.errors import Refused
 from protocol.ids import parse_operation_id
 
 
-def fetch_upward_plan(signer: MemberSigner, version: str, parent: str | None = None) -> UpwardPlanAnswer:
+def fetch_upward_plan(
+    signer: MemberSigner, version: str, parent: str | None = None, matter: str = ""
+) -> UpwardPlanAnswer:
     """Ask the node how far a version has come on its way to a parent council."""
     parse_operation_id(version)
     path = f"{signer.path}/upward-proposals/{version}"
-    return signer.client.get(path, UpwardPlanAnswer, member=signer.me.membership, parent=parent)
+    return signer.client.get(path, UpwardPlanAnswer, member=signer.me.membership, parent=parent, matter=matter or None)
 
 
-def propose_up(signer: MemberSigner, version: str, parent: str | None) -> str:
+def propose_up(signer: MemberSigner, version: str, parent: str | None, matter: str = "") -> str:
     """Ask the delegate, or take the text up if `signer` signs in the parent. Return its id in the signer's council."""
-    plan = fetch_upward_plan(signer, version, parent)
+    plan = fetch_upward_plan(signer, version, parent, matter)
     if plan.status.parent == signer.council.council:
-        return take_up(signer, plan, read_original(signer, plan))
+        return take_up(signer, plan, read_original(signer, plan), plan.matter or matter)
     ask_delegate(signer, plan)
     return version
 
@@ -38,10 +40,10 @@ def read_original(signer: MemberSigner, plan: UpwardPlanAnswer) -> list[bytes]:
     return _read_parts(signer, plan.status.council, plan.parts)
 
 
-def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes]) -> str:
+def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes], matter: str = "") -> str:
     """Copy a text into the parent council, as far as that is not done. Return the copy's id.
 
-    In its destination, move its adoption. On the way there, make it a draft and ask the next delegate.
+    In its destination, move its adoption under `matter`. On the way there, make it a draft and ask the next delegate.
     Raise `Refused` if the node names an earlier copy that differs from `original`.
     """
     (title, text, *files), copy = original, plan.status.copy
@@ -56,7 +58,7 @@ def take_up(delegate: MemberSigner, plan: UpwardPlanAnswer, original: list[bytes
             delegate.sign("talk.draft", on=copy, draft=True)
             delegate.sign("talk.about", council=parse_operation_id(plan.status.destination), on=copy)
         else:
-            delegate.sign("motion.move", effect=build_first_adoption(copy), needs=[copy])
+            delegate.sign("motion.move", effect=build_first_adoption(copy, matter), needs=[copy])
     return copy
 
 

@@ -6,15 +6,15 @@ const readParts = ({ client }, council, parts) => Promise.all(parts.map(([id, in
 const isSame = (first, second) => first.length === second.length && first.every((bytes, index) => !Buffer.compare(bytes, second[index]));
 
 // Sign what is missing, and return the text's id in the signer's council.
-export async function proposeUp(signer, version, parent) {
+export async function proposeUp(signer, version, parent, matter) {
   readId(version, "version");
-  const plan = await signer.get(`/upward-proposals/${version}`, { member: signer.me.membership, parent }), { status } = plan;
-  if (status.parent === signer.council) return takeUp(signer, plan);
+  const plan = await signer.get(`/upward-proposals/${version}`, { member: signer.me.membership, parent, matter }), { status } = plan;
+  if (status.parent === signer.council) return takeUp(signer, plan, plan.matter || matter);
   if (!status.by) await signer.sign("talk.about", { council: status.destination || status.parent, on: version }, { needs: [version] });
   return version;
 }
 
-async function takeUp(signer, plan) {
+async function takeUp(signer, plan, matter) {
   const { status } = plan, original = await readParts(signer, status.council, plan.parts), [title, text, ...files] = original;
   if (status.copy && !isSame(original, await readParts(signer, status.parent, plan.copied_parts))) {
     throw new Refused("upward-changed", `The copy in ${status.parent_name} differs. Withdraw it, and try again.`);
@@ -28,6 +28,6 @@ async function takeUp(signer, plan) {
     await signer.sign("talk.about", { council: status.destination, on: copy }, { needs: [copy] });
     return copy;
   }
-  await signer.sign("motion.move", { effect: { kind: "adopt", proposal: copy, version: copy } }, { needs: [copy] });
+  await signer.sign("motion.move", { effect: { kind: "adopt", proposal: copy, version: copy, ...(matter && { matter }) } }, { needs: [copy] });
   return copy;
 }

@@ -38,11 +38,22 @@ def test_texts_go_up_and_votes_are_answered(tmp_path):
         moot("ben", *up, mill)
         moot("cleo", *up, valley)
         text = ana.at(mill).propose_up(ana.at(mill).propose("Tools", "We lend."), parent=region)
-        copy = javascript.Script(ben, valley, tmp_path / "valley.key")("proposeUp", text)
+        script = javascript.Script(ben, valley, tmp_path / "valley.key")
+        copy = script("proposeUp", text)
         assert ben.at(valley).propose_up(text) == copy
         cleo.at(region).propose_up(copy)
         assert [one["reached"] for one in ana.at(mill).get("/upward-proposals")] == ["Region", "Region"]
         assert "adopt" not in [one["kind"] for one in cleo.at(valley).get("/motions")]
+
+        moot("ana", "matter", "hand-up", "Roads", "-c", mill)
+        moot("ben", "matter", "hand-up", "Roads", "-c", mill, "--wait")
+        delegate = ben.at(valley)
+        delegate._signer.client.wait(None, lambda: delegate.get("/matters")["here"] or None, 60)
+        grit, salt = (ana.at(mill).propose_up(ana.at(mill).propose(title, "In winter.")) for title in ("Grit", "Salt"))
+        delegate.propose_up(grit, matter="roads")
+        script("proposeUp", salt, matter="roads")
+        moot("ben", "propose", "--up", "Sand", "--text", "In winter.", "--matter", "roads", "-c", mill)
+        assert [one["effect"]["matter"] for one in delegate.get("/motions") if one["kind"] == "adopt"] == ["Roads"] * 3
 
         ana.at(region).open_ballot("A ferry?", lasts="7d")
         Home("hall", ana.home).moot_unsigned("ballot", "show", "A ferry?", "-c", region, "--wait", "accepted")

@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
 from node.storage.store import Store
-from tests.pages.editor import propose_text
+from tests.pages.editor import propose_text, sign_text
 from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import PhonePool, Phones, admit_member, open_pending_item, wait_until_done
 from tests.pages.valleys import (
@@ -153,6 +153,8 @@ def propose_on_subject(hill: Commune, dock: Commune) -> None:
     otto.goto(f"{valley}/new?what=proposal")
     otto.get_by_label("What should happen?").fill("A mower for all")
     otto.get_by_label("The text", exact=True).fill("40 a month from each commune.")
+    sign_text(otto)
+    expect(otto.get_by_text("Choose which subject this text is about.")).to_be_visible()
     otto.get_by_label("Which subject is it about?").select_option("meadows")
     propose_text(otto)
     lea = hill.of(LEA)

@@ -25,15 +25,17 @@ def plan_proposing_up(
     version: FromPath[str],
     member: FromQuery[str],
     parent: FromQuery[str | None] = None,
+    matter: FromQuery[str] = "",
 ) -> UpwardPlanAnswer:
     """Return what a member needs to propose a text to a parent council, or a delegate to copy it into this one.
 
     version: the id of the exact version, in the member's own council.
     member: the id of the membership, or of the delegate's seat.
     parent: the id of the council that is to decide, at any tier; by default the one that was asked for, or the parent.
+    matter: the subject under which the delegate will move the text in this council.
     """
     me, above = parse_operation_id(member), None if parent is None else parse_operation_id(parent)
-    return build_upward_plan(local.service, local.get_council(council), me, parse_operation_id(version), above)
+    return build_upward_plan(local.service, local.get_council(council), me, parse_operation_id(version), above, matter)
 
 
 @get("/v1/councils/{council:str}/destinations", sync_to_thread=False)

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+import msgspec
+
 from node.api.schemas.base import Answer
 from node.api.schemas.decisions import FileAnswer
 from node.api.schemas.people import PersonAnswer
@@ -70,3 +72,7 @@ class UpwardPlanAnswer(Answer, frozen=True):
     """The same for the copy, if there is one."""
     files: list[FileAnswer]
     """The attached files."""
+    matters: list[str] = msgspec.field(default_factory=list)
+    """The subjects that were handed over to the parent, if it is the destination and the member is the delegate."""
+    matter: str = ""
+    """The subject that was asked for, as `matters` spells it; empty for none."""

@@ -25,7 +25,7 @@ from node.web.components.discussion.previews import (
 )
 from node.web.components.discussion.proposal_editing import build_editing, get_proposal, get_version
 from node.web.components.discussion.text_comparisons import read_text
-from node.web.components.federation.matters import build_matter_field
+from node.web.components.federation.matters import build_draft_matter_field, build_matter_field
 from node.web.components.federation.upward_proposals import map_parent_names
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -126,7 +126,7 @@ def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
         "editor.html",
         "proposals",
         act="propose",
-        matters=build_matter_field(visit),
+        matters=build_matter_field(visit.council),
         needed=charter.thresholds["adoption"].needed(count_voters(visit.council)),
         forming=visit.council.head.forming,
         endorsed=charter.endorsement is not None,
@@ -169,7 +169,8 @@ async def _render_editor(
         preview=preview,
         others=others,
         supporters=sorted(visit.names.person(member).name for member in versions.text.yes - {visit.me}),
-        matters=build_matter_field(visit, map_proposed_matters(visit.council, proposal)[base.id]),
+        matters=build_draft_matter_field(visit.council, proposal.id)
+        or build_matter_field(visit.council, map_proposed_matters(visit.council, proposal)[base.id]),
     )
 
 

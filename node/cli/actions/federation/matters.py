@@ -4,10 +4,7 @@ from node.api.schemas.endorsements import MattersAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, one_line, print_wrapped
 from node.client import Client
-from node.errors import Refused
-from node.support.name_matching import normalized_name
-
-_MAX_NAME_LENGTH = 80
+from node.parsing.matters import select_matter
 
 
 def get_matters(client: Client, council: str) -> MattersAnswer:
@@ -19,37 +16,13 @@ def get_matters(client: Client, council: str) -> MattersAnswer:
     return client.get(f"/v1/councils/{council}/matters", MattersAnswer)
 
 
-def normalize_matter(raw_name: str, known: list[str]) -> str:
-    """Return the name of a matter on one line, in the spelling that others have used, if any.
-
-    Two councils mean the same matter only if they spell it in the same way. A matter is a subject on which member
-    councils let their parent council decide.
-
-    known: the names in use.
-    raw_name: the name as typed.
-    """
-    name = " ".join(raw_name.split())
-    if not 0 < len(name) <= _MAX_NAME_LENGTH:
-        raise Refused(
-            "matter", f"The name of the matter has to have 1 to {_MAX_NAME_LENGTH} characters, such as 'roads'."
-        )
-    return next((matter for matter in known if normalized_name(matter) == normalized_name(name)), name)
-
-
 def pick_matter(signer: Signer, query: str) -> str:
     """Return the matter that the user typed as `query`: a subject that member councils have delegated to this one.
 
     Raise `Refused` if no council has delegated it, since a text about it would bind no council.
     """
     delegated = [row.matter for row in get_matters(signer.client, signer.council.council).here]
-    matter = normalize_matter(query, delegated)
-    if matter not in delegated:
-        listed = f"They have handed up: {', '.join(delegated)}" if delegated else "They have not handed up anything"
-        raise Refused(
-            "matter-unknown",
-            f"No member council of {signer.council.name} has handed up {matter!r}, so the text would not apply to anyone. {listed}.",
-        )
-    return matter
+    return select_matter(query, delegated, signer.council.name)
 
 
 def show_matters(name: str, answer: MattersAnswer) -> None:

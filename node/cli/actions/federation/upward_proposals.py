@@ -5,6 +5,7 @@ import re
 from node.api.schemas import ProposalAnswer
 from node.api.schemas.seats import SeatsAnswer
 from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
+from node.cli.actions.federation.matters import pick_matter
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.dry_run import is_dry_run
@@ -38,6 +39,18 @@ def pick_destination(signer: Signer, query: str | None) -> str:
     )
 
 
+def pick_matter_above(signer: Signer, destination: str, query: str | None) -> str:
+    """Return the subject of `destination` that `--matter` names, if any. Raise `Refused` unless she can sign there."""
+    if not query:
+        return ""
+    try:
+        delegate = unlock_signer(signer.caller, destination)
+    except Refused as refused:
+        advice = "Only a delegate in the council that is to decide can use --matter. Others can name the subject in the text."
+        raise Refused("upward-matter", f"{advice} {refused}") from refused
+    return pick_matter(delegate, query)
+
+
 def plan_existing_text(signer: Signer, query: str, to: str | None) -> UpwardPlanAnswer:
     """Plan for the version that an id names, or for the text of the proposal that a title names.
 
@@ -59,15 +72,17 @@ def plan_existing_text(signer: Signer, query: str, to: str | None) -> UpwardPlan
     return plan
 
 
-def send_up(signer: Signer, plan: UpwardPlanAnswer) -> None:
+def send_up(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> None:
     """Ask the delegate, take the text up if the signer is the delegate, and print how far it has come."""
     status = plan.status
     title, destination = one_line(status.title or ""), one_line(status.destination_name or status.parent_name)
     copy = status.copy if status.state == "taken up" else None
     if copy is not None and (status.arrived or not goes_further(plan)):
-        words = f"'{title}' has already been taken up to {destination}."
+        words = f"'{title}' has already been taken up to {destination}." + " --matter changes nothing now." * bool(
+            matter
+        )
     elif plan.is_delegate:
-        copy, words = _carry(signer, plan)
+        copy, words = _carry(signer, plan, matter)
     elif copy is not None:
         words = _describe_way(status, status.reached)
     else:
@@ -77,20 +92,28 @@ def send_up(signer: Signer, plan: UpwardPlanAnswer) -> None:
     signer.caller.print_answer(answer, [words])
 
 
-def _carry(signer: Signer, plan: UpwardPlanAnswer) -> tuple[str, str]:
+def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, str]:
     """Take a text up as far as the signer is the delegate. Return its id in the parent, and a sentence."""
     status, title = plan.status, one_line(plan.status.title or "")
     delegate, original = unlock_signer(signer.caller, status.parent), read_original(signer, plan)
     passing = {"Pass on": title, "To": one_line(status.destination_name)}
-    delegate.show_summary(passing if goes_further(plan) else {"Agree to": format_title("adopt", title=title)})
+    agreeing = {"Agree to": format_title("adopt", title=title), **({"Matter": one_line(matter)} if matter else {})}
+    delegate.show_summary(passing if goes_further(plan) else agreeing)
+    if plan.matters and not matter:
+        subjects = ", ".join(map(one_line, plan.matters))
+        print_notes(
+            [f"Without --matter, this text is for all member councils. Subjects that were handed up: {subjects}."]
+        )
     print_notes([indent(original[1].decode(errors="replace"))])
-    copy = take_up(delegate, plan, original)
+    copy = take_up(delegate, plan, original, matter)
     if not goes_further(plan):
         return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."
     if is_dry_run():  # The node has not seen the copy.
         return copy, _describe_way(status, status.parent_name)
     onward = fetch_upward_plan(delegate, copy, status.destination)
-    return copy, _carry(delegate, onward)[1] if onward.is_delegate else _describe_way(status, onward.status.reached)
+    return copy, _carry(delegate, onward, matter)[1] if onward.is_delegate else _describe_way(
+        status, onward.status.reached
+    )
 
 
 def _describe_way(status: UpwardProposalAnswer, reached: str) -> str:

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from node.api.messages.discussion.attachments import format_version_title
 from node.api.messages.phrases import format_one_line
+from node.api.queries.discussion.drafts import is_draft
 from node.api.queries.federation.matters import group_seats_by_matter, group_texts_by_matter, list_bound_councils
 from node.web.delegate_roles import is_closed_to_reader
 from node.web.rendering import get_reader
@@ -27,24 +28,30 @@ class MatterField(NamedTuple):
     """The form field for a proposal's subject, chosen from those that communes have delegated to this council.
 
     choices: each subject, with the number of communes that delegated it.
-    chosen: the selected one; empty for none.
+    chosen: the selected one; empty for none, and None while the reader has to choose.
     """
 
     choices: Sequence[tuple[str, int]]
-    chosen: str
+    chosen: str | None
 
 
-def build_matter_field(visit: Visit, chosen: str = "") -> MatterField | None:
+def build_matter_field(council: Council, chosen: str | None = None) -> MatterField | None:
     """Return the form field for choosing a proposal's subject from those that communes have delegated to this council.
 
     None if there is nothing to choose.
 
-    chosen: the proposal's current subject.
+    chosen: the proposal's current subject, or None if no one has chosen yet.
     """
-    counts = {matter: len(seats) for matter, seats in group_seats_by_matter(visit.council).items()}
+    counts = {matter: len(seats) for matter, seats in group_seats_by_matter(council).items()}
     if chosen:
         counts.setdefault(chosen, 0)
     return MatterField(list(counts.items()), chosen) if counts else None
+
+
+def build_draft_matter_field(council: Council, proposal: bytes) -> MatterField | None:
+    """Return the field for a form that turns a draft, which has no subject, into a proposal. None for other texts."""
+    field = build_matter_field(council)
+    return field if field and is_draft(council, proposal) else None
 
 
 def describe_scope(visit: Visit, matter: str) -> str:

@@ -24,6 +24,13 @@ function publishOpening({ say }, kind, { title, text, files }, fields, needs = [
 const readForm = async (form) => ({ ...readFields(form), files: await chosen(form, form.dataset.large) });
 const previewFirst = (form) => showPreview(form).then(() => ({ stay: true }));
 
+// The subject decides which communes are bound, so it has no default.
+function checkSubjectChosen({ elements: { matter } }, formData) {
+  if (!matter || formData.has("matter")) return;
+  matter.focus();
+  throw new Error("unchosen");
+}
+
 // Send a text through the outbox. task: the name of the function here that publishes it. more: its further input.
 const sendText = ({ send }, task, { title, text, files }, more) =>
   send({ task: ["proposal_changes", task], input: { written: { title, text, files }, ...more }, shown: title, names: files.map(({ name }) => name) });
@@ -44,6 +51,7 @@ export async function propose(context, { sources = "", talk, link, view }, formD
   const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";
   if (!written) return previewFirst(form);
   if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
+  if (!isDraft) checkSubjectChosen(form, formData);
   return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, parent: button.dataset.parent, rule: formData.get("rule"), matter: formData.get("matter") });
 }
 
@@ -58,6 +66,8 @@ export async function publishProposal(context, { written, sources, talk, link, i
   if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });
   return { go: `${context.path}/p/${proposal}` };
 }
+
+export const proposeDraft = (context, { what, holds }, formData) => agree(context, { what, holds, matter: formData.get("matter") });
 
 async function suggest(context, data, note, form) {
   const { text, title: typed } = (await readPreview(form)) ?? readFields(form), { matter } = form.elements;
@@ -78,6 +88,7 @@ export async function amend(context, data, formData, form, button) {
   const written = await readPreview(form), agrees = button.value !== "draft" && !data.reserved;
   if (!written) return previewFirst(form);
   if (button.value === "draft" && matter) throw new Error("subject");
+  if (agrees) checkSubjectChosen(form, formData);
   const input = { proposal, on, holds, address, proposer, note, matter, agrees, isDraft: button.value === "draft" };
   return sendText(context, "publishVersion", written, input).catch((error) => (error.isOutdated ? previewFirst(form) : Promise.reject(error)));
 }

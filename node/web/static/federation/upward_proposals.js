@@ -30,16 +30,18 @@ async function readWording(council, version, salts) {
 
 // Copy the version to `parent`, and return the copy. In its destination, move its adoption; on the way there, ask the
 // next delegate. After a broken connection, the next press finds the copy and goes on.
-async function copyUp(device, council, version, parent, destination) {
-  const { plan: { status, files }, salts } = await call(`/c/${council}/up/${destination}/${version}`, {});
+// matter: the subject in the destination; empty for none, and null if the page did not ask.
+async function copyUp(device, council, version, parent, destination, matter) {
+  const { plan: { status, files, matters }, salts } = await call(`/c/${council}/up/${destination}/${version}`, {});
   const original = await readWording(council, version, salts), above = voice(device, parent);
   if (status.copy) insistMatches(!compare(encode(original), encode(await readWording(parent, status.copy, salts))));
   if (status.state === "taken up") return status.copy;
+  if (parent === destination && (matter === null ? matters.length : matter && !matters.includes(matter))) throw new Error("subjects");
   const body = { title: 0, text: 1, ...attached(original.slice(0, 2), original.slice(2)) };
   const copy = status.copy ?? (await above.say("proposal.open", body, { files: original }));
   if (files.some(({ name }) => name)) await publishFileNames(above, copy, files);
   const on = parseOperation(copy), after = { needs: [copy] };
-  if (parent === destination) await above.say("motion.move", { effect: { kind: "adopt", proposal: on, version: on } }, after);
+  if (parent === destination) await above.say("motion.move", { effect: { kind: "adopt", proposal: on, version: on, ...(matter && { matter }) } }, after);
   else {
     await above.say("talk.draft", { on, draft: true }, after);
     await proposeUp(above, { parent: destination, version: copy });
@@ -48,12 +50,12 @@ async function copyUp(device, council, version, parent, destination) {
 }
 
 // way: the councils through which this delegate takes the text, the nearest first.
-export async function takeUp({ council }, { parent: destination, way = destination, version }) {
+export async function takeUp({ council }, { parent: destination, way = destination, version }, formData) {
   let [from, text] = [council, version];
   for (const parent of way.split(" ")) {
     const device = await kept(`above ${parent}`);
     if (!device && from === council) throw new Error("keyless");
     if (!device) return;  // she is asked again there, and told how to get the key
-    [from, text] = [parent, await copyUp(device, from, text, parent, destination)];
+    [from, text] = [parent, await copyUp(device, from, text, parent, destination, formData.get("matter"))];
   }
 }
