@@ -43,6 +43,8 @@ class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
     """The `subject` of a decision that the member councils are to endorse. The node then words the question."""
     parent: str | None = None
     """The parent council whose question is passed on. `endorses` is then the id of its ballot."""
+    committee: str | None = None
+    """The name of one of the member's committees, which then votes alone."""
 
 
 class BallotDraft(Answer, frozen=True):

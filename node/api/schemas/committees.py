@@ -5,6 +5,8 @@
 
 from typing import Literal
 
+import msgspec
+
 from node.api.schemas.base import Answer
 from node.api.schemas.councils import OfficeAnswer
 from node.api.schemas.people import PersonAnswer
@@ -23,6 +25,20 @@ class CommitteeDecision(Answer, frozen=True):
     """The decision, or why it has no effect, in a sentence."""
 
 
+class CommitteeElection(Answer, frozen=True):
+    """A committee's latest standing election for a role. It gives the winners no rights."""
+
+    ballot: str
+    committee: str
+    """The name of the committee that voted."""
+    role: str
+    """What follows the first colon of the ballot's title, or else the whole title."""
+    winners: list[str]
+    """The winning options, as the opener named them; empty if no candidate won."""
+    members: list[PersonAnswer]
+    """The present members who have those names."""
+
+
 class CommitteeAnswer(Answer, frozen=True):
     """A committee that decides one subject for the council: its name, remit, members and past decisions."""
 
@@ -39,6 +55,8 @@ class CommitteeAnswer(Answer, frozen=True):
     dissolved: bool
     decisions: list[CommitteeDecision]
     """The committee's decisions, the latest first."""
+    elections: list[CommitteeElection] = msgspec.field(default_factory=list)
+    """Whom it has elected, by role; empty if it was dissolved."""
 
 
 class ComingAnswer(Answer, frozen=True):
@@ -49,7 +67,7 @@ class ComingAnswer(Answer, frozen=True):
 
     offices: list[OfficeAnswer]
     committees: list[CommitteeAnswer]
-    """The committees. Their lists of decisions are empty here."""
+    """The committees. Their lists of decisions and elections are empty here."""
     matters: list[tuple[str, str]]
     """The subjects on which parent councils may decide, each as the parent council's id and the subject."""
     suspended: list[str]

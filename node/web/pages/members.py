@@ -15,10 +15,10 @@ from node.api.queries.federation.mandates import list_mandates
 from node.api.queries.federation.reviews import list_reviews
 from node.api.queries.federation.seats import is_common_council, list_parents
 from node.api.queries.federation.unheard_seats import list_unbelieving_parents
-from node.api.queries.motions.committees import list_committees
 from node.api.schemas import MemberAnswer
 from node.home.backup_reminder import find_last_copy_time
 from node.web.components.members.applicants import list_applicants
+from node.web.components.motions.committees import list_elected_roles, list_proposed_committees
 from node.web.components.tellers.tellers import list_leaving_warnings, name_teller
 from node.web.delegate_roles import list_parent_visits
 from node.web.rendering import get_reader, render_page
@@ -107,13 +107,20 @@ def _render_people(visit: Visit) -> Response[str]:
 
 
 def _render_roles(visit: Visit) -> Response[str]:
+    names, committees = visit.names, visit.council.head.committees
     return render_page(
         visit,
         "roles.html",
         "us",
         roles=_list_roles(visit),
         forming=visit.council.head.forming,
-        committees=[one for one in list_committees(visit.service, visit.council) if not one.dissolved],
+        committees=committees,
+        committee_members={
+            name: names.language.format_list([names.person(member).name for member in one.members])
+            for name, one in committees.items()
+        },
+        proposed=list_proposed_committees(visit),
+        elected=list_elected_roles(visit),
         sections=hooks.list_role_sections.collect(visit.service.faults, visit),
     )
 

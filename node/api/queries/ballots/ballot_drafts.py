@@ -23,6 +23,7 @@ from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import MAX_SUPPORTERS, OpenBallot
+from protocol.council.operations.committees import check_committee_opener
 from protocol.council.operations.kinds import Adopt
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.council.voting.ballot_terms import filter_voters, get_notice_period, get_petition_threshold
@@ -48,6 +49,8 @@ def build_ballot_draft(local: NodeContext, council: Council, asked: BallotAsked)
         raise Refused("invisible" if title else "title", "A title or a name needs at least one visible character.")
     texts = [title, *([asked.text] if asked.text and asked.text.strip() else [])]
     body = _build_body(council, asked)
+    if body.committee is not None and check_committee_opener(council.head.committees.get(body.committee), opener):
+        raise Refused("ballot-committee", f"You are not in a committee called '{body.committee}'.")
     notice = get_notice_period(read_effect(body.effect), council.charter)
     if (deadline := read_deadline(asked, notice, now)) is None:
         raise Refused("ballot-deadline", "A vote needs an end. Give `lasts` or `deadline`.")
@@ -79,6 +82,8 @@ def _build_body(council: Council, asked: BallotAsked) -> OpenBallot:
             raise Refused("ballot-effect", "A vote can have only one effect. Start a second vote for the other.")
         effect = _build_adoption(council, parse_operation_id(asked.adopts))
         terms |= {"proposal": effect.proposal, "pins": [effect.version], "effect": effect.data()}
+    if asked.committee is not None:
+        terms["committee"] = asked.committee
     terms |= {"epoch": council.head.digest, "title": 0, "deadline": 0}
     try:
         return msgspec.convert(terms, OpenBallot, builtin_types=(bytes,))

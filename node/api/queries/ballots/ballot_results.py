@@ -40,7 +40,12 @@ from node.documents.result_explanation import (
 )
 from node.i18n.languages import TERMINAL_LANGUAGE
 from node.parsing.elections import count_ticks, is_election
-from node.parsing.opened_ballots import get_ballot_question, list_candidates, wins_only_by_chosen_weights
+from node.parsing.opened_ballots import (
+    get_ballot_question,
+    list_candidates,
+    opens_election,
+    wins_only_by_chosen_weights,
+)
 from node.parsing.pledges import PledgeTotal, list_gaps_without_largest, subtract_votes, sum_pledges
 from protocol.codec import decode
 from protocol.council import lapse_reasons
@@ -458,7 +463,7 @@ def _elects_people(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bo
 
     elected: the names of the winning options.
     """
-    if isinstance(read_effect(ballot.body.effect), Elect | ElectDelegates):
+    if isinstance(read_effect(ballot.body.effect), Elect | ElectDelegates) or opens_election(ballot.body):
         return True
     voter_names = {names.person(member).name.casefold() for member in ballot.roll} if elected else set()
     return bool(elected) and all(option.casefold() in voter_names for option in elected)

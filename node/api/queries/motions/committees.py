@@ -2,11 +2,14 @@
 
 from typing import Literal
 
+from msgspec.structs import replace
+
 from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import build_ballot_result
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.councils import list_offices
+from node.api.queries.motions.committee_elections import list_elections
 from node.api.queries.motions.redundant_actions import list_absent_members
 from node.api.schemas.committees import ComingAnswer, CommitteeAnswer, CommitteeDecision
 from node.councils.visitor_view import CouncilSource
@@ -23,8 +26,13 @@ def list_committees(service: CouncilSource, council: Council) -> list[CommitteeA
     decisions = _group_decisions(service, council)
     current = council.head.committees
     dissolved = sorted({name for link in council.branch.links for name in link.committees} - current.keys())
+    elections = list_elections(service, council, names)
     answers = [
-        _build_committee(names, name, committee, decisions.get(name, [])) for name, committee in sorted(current.items())
+        replace(
+            _build_committee(names, name, committee, decisions.get(name, [])),
+            elections=[one for one in elections if one.committee == name],
+        )
+        for name, committee in sorted(current.items())
     ]
     return answers + [CommitteeAnswer(name, "", [], None, True, decisions.get(name, [])) for name in dissolved]
 

@@ -15,6 +15,7 @@ from node.api.schemas.mandates import TellingAnswer
 from node.errors import Refused
 from protocol.council.council import Council
 from protocol.council.epoch.record import Motion
+from protocol.council.operations.committees import Overrule
 from protocol.council.operations.kinds import Effect, Move
 from protocol.council.operations.seats import Instruct, Join, Mandated, Recall, SeatChild
 from protocol.council.voting.ballot import Ballot
@@ -47,6 +48,7 @@ def _list_missing_steps(council: Council, effect: Effect, me: bytes, now: int) -
             return AgreeingAnswer([format_operation_id(one.reason)], [], None, [], [], back)
     if not same:
         needs = [format_operation_id(effect.application)] if isinstance(effect, SeatChild) else []
+        needs += [format_operation_id(effect.ballot)] if isinstance(effect, Overrule) else []
         return AgreeingAnswer([], [], wanted, needs, [], back, choices=list_choices_to_withdraw(council, effect))
     unsigned = [format_operation_id(one.id) for one in same if me not in council.count(one).done]
     if isinstance(effect, Join | Mandated | SeatChild | Recall | Instruct) and any(

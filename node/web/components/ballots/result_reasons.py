@@ -17,6 +17,7 @@ from node.api.messages.ballots.vote_counts import describe_count_chart
 from node.api.messages.effects import describe_effect
 from node.api.messages.reader_context import capitalize
 from node.api.queries.ballots import ballots
+from node.api.queries.motions.committee_elections import match_members, read_subject
 from node.api.schemas.ballots import BallotAnswer
 from node.documents.result_explanation import get_median_marks, list_winners
 from node.hooks import FormDefaults
@@ -106,12 +107,14 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
     assert summary is not None
     if summary.withdrawn is not None or answer.question.round:
         return []
+    if ballot.body.committee is not None:
+        return _list_committee_steps(visit, ballot.body.committee, ballot, answer)
     if is_unconfirmed_lot(summary):
         return _list_confirmations(visit, ballot)
     if summary.outcome == "decided" and not summary.adopted and "block" in answer.question.answers:
         text = next((one for one in answer.texts if not one.erased), None)
         page = f"p/{text.proposal}/change?text={text.version}" if text else f"new?what=vote&again={answer.ballot}"
-        if text or (ballot.body.effect is None and ballot.body.committee is None):
+        if text or ballot.body.effect is None:
             return [NextStep("", language.gettext("Change the text"), f"{visit.path}/{page}")]
     if summary.outcome != "decided" or summary.lapsed in (lapse_reasons.TOO_FEW_ASKED, lapse_reasons.TOO_FEW_AGREED):
         return _list_repetitions(visit, ballot, answer)
@@ -123,6 +126,7 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
         sentence = capitalize(describe_effect(visit.service, council, visit.names, effect), language)
         steps.append(NextStep(f"{sentence}."))
     elif summary.persons and summary.is_decision and ballot.body.effect is None:
+        steps += _list_drawn_steps(visit, answer, summary.elected)
         steps.append(_build_task_step(visit, ballot, summary.elected))
     if summary.dropped and isinstance(election := read_effect(ballot.body.effect), Elect):
         address = _format_office_form(visit, election.office, council.head.offices.get(election.office, ()))
@@ -137,6 +141,28 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
             )
         )
     return steps
+
+
+def _list_committee_steps(visit: Visit, name: str, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:
+    """Return a list with the link to the committee. An office for its winners would replace other groups' holders."""
+    language, words = get_reader(visit).language, []
+    if ballot.id in visit.council.head.resolved:
+        if answer.question.election:
+            words.append(language.gettext("Being elected by a committee gives no powers by itself."))
+        words.append(language.gettext("A majority of all of us can overturn it."))
+    address = f"{visit.path}/committee?{urlencode({'name': name})}"
+    return [NextStep(" ".join(words), language.gettext("Go to the committee"), address)]
+
+
+def _list_drawn_steps(visit: Visit, answer: BallotAnswer, drawn: list[str]) -> list[NextStep]:
+    """Return a list with the link that proposes the winners of a lot as a committee, until that exists."""
+    name = read_subject(answer.title)[:80]
+    if not answer.drawn or name in visit.council.head.committees:
+        return []
+    who = [one.membership for one in match_members(visit.council, visit.names, drawn)]
+    query = urlencode({"called": name, "remit": (answer.text or "")[:1000], "who": who}, doseq=True)
+    label = get_reader(visit).language.gettext("Propose them as a committee")
+    return [NextStep("", label, f"{visit.path}/committee?{query}")]
 
 
 def _list_confirmations(visit: Visit, ballot: Ballot) -> list[NextStep]:
@@ -168,7 +194,7 @@ def _list_repetitions(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> lis
     if ballot.adopts is not None:
         proposal = visit.council.talk.proposal_of[ballot.adopts]
         query = f"about={format_operation_id(proposal)}&text={format_operation_id(ballot.adopts)}"
-    elif ballot.body.effect is None and ballot.body.committee is None:
+    elif ballot.body.effect is None:
         query = f"what=vote&again={answer.ballot}"
     else:
         return []

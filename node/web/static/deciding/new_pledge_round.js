@@ -5,8 +5,8 @@ import { call } from "../sending/submit_operation.js";
 
 // Wait until the teller has signed an epoch with all recent decisions, since they can change who may vote. This usually
 // takes seconds.
-export async function settled(path) {
-  for (let tries = 15; !(await call(`${path}/settled`, {})).settled; tries--) {
+export async function settled(path, committee) {
+  for (let tries = 15; !(await call(`${path}/settled${committee ? `?${new URLSearchParams({ committee })}` : ""}`, {})).settled; tries--) {
     if (!tries) throw new Error("unsettled");
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }

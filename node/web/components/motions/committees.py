@@ -1,0 +1,101 @@
+"""What the list of roles and the form for a new vote show about committees."""
+
+from itertools import groupby
+from typing import Any, NamedTuple
+
+from node.api.queries.motions.committee_elections import list_elections
+from node.api.queries.motions.obsolete_motions import find_obsolete_reason, find_superseded_reason
+from node.api.queries.motions.twins import group_twins
+from node.api.schemas import PersonAnswer
+from node.api.schemas.committees import CommitteeElection
+from node.web.visits import AccessDenied, Visit
+from protocol.council.operations.committees import Form
+from protocol.council.voting.ballot_terms import filter_voters
+from protocol.ids import format_operation_id
+from protocol.secret_ballots.threshold_encryption import MIN_VOTES
+
+
+class ElectedRole(NamedTuple):
+    """A role, such as the board, for which one or more committees have elected people.
+
+    members: the winners of all those elections who are members.
+    committee: the name of the committee that is called like the role, or empty.
+    is_seated: whether exactly the winners are in that committee.
+    """
+
+    name: str
+    elections: list[CommitteeElection]
+    members: list[PersonAnswer]
+    committee: str
+    is_seated: bool
+
+
+class AskedCommittee(NamedTuple):
+    """The committee for which a member opens a vote. voters: how many of its members have a vote."""
+
+    name: str
+    remit: str
+    voters: int
+
+    @property
+    def allows_secrecy(self) -> bool:
+        """Whether it is large enough for a secret vote."""
+        return self.voters >= MIN_VOTES
+
+
+def list_elected_roles(visit: Visit) -> list[ElectedRole]:
+    """Group the committees' standing elections by role."""
+    committees, roles = visit.council.head.committees, []
+    for key, group in groupby(
+        list_elections(visit.service, visit.council, visit.names), lambda one: one.role.casefold()
+    ):
+        elections = list(group)
+        members = {one.membership: one for election in elections for one in election.members}
+        name = next((name for name in committees if name.casefold() == key), "")
+        is_seated = bool(name) and set(map(format_operation_id, committees[name].members)) == set(members)
+        roles.append(ElectedRole(elections[0].role, elections, list(members.values()), name, is_seated))
+    return roles
+
+
+def list_proposed_committees(visit: Visit) -> list[tuple[str, str]]:
+    """List the open motions that would form a committee, each as its name and the motion's id."""
+    council, twins = visit.council, group_twins(visit.council)
+    return sorted(
+        (one.effect.committee, format_operation_id(one.id))
+        for one in twins.pending
+        if isinstance(one.effect, Form) and twins.get_lead(one.id) == one.id
+        if not (
+            find_superseded_reason(council, one, visit.service.clock()) or find_obsolete_reason(council, one.effect)
+        )
+    )
+
+
+def is_in_committee(visit: Visit, name: str) -> bool:
+    """Return whether a committee exists, and the reader is in it."""
+    committee = visit.council.head.committees.get(name)
+    return committee is not None and visit.me in committee.members
+
+
+def get_asked_committee(visit: Visit, name: str) -> AskedCommittee:
+    """Return one of the reader's committees. Raise `AccessDenied` for any other."""
+    if not is_in_committee(visit, name):
+        raise AccessDenied
+    head = visit.council.head
+    committee = head.committees[name]
+    return AskedCommittee(name, committee.remit, len(filter_voters(head.members, frozenset(committee.members))))
+
+
+def build_committee_roles(visit: Visit, name: str) -> dict[str, Any]:
+    """Return the template variables that stand in for offices and their holders in a committee's election."""
+    language, roles = visit.names.language, list_elected_roles(visit)
+    known = [role.name for role in roles] or [language.gettext("Board")]
+    return {
+        "offices": {"known": {role: role for role in known}, "earlier": {}},
+        "reserved": [],
+        "holders": {
+            role.name: language.format_list(one.winners)
+            for role in roles
+            for one in role.elections
+            if one.committee == name and one.winners
+        },
+    }

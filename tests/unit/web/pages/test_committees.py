@@ -1,0 +1,116 @@
+"""The pages of committees: their forms, their elections, and what replaces or overturns an election."""
+
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from node.api.queries.motions.committees import list_committees
+from protocol.ids import format_operation_id
+from tests.support.councils.small_councils import Person
+from tests.support.pages.page_client import PageClient, open_pages
+from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
+from tests.unit.api.queries.test_proposals import hall, membership
+from tests.unit.web.pages.test_feature_combinations import pass_motion
+
+__all__ = ["hall"]
+
+pytestmark = pytest.mark.trio
+
+NIA, MAX, NO_ONE = [[0], [2], [1]], [[1], [2], [0]], [[2], [0, 1]]
+
+
+async def form_workers(hall: CouncilOnNode) -> None:
+    members = [membership(hall, ADA), membership(hall, BEN)]
+    await pass_motion(
+        hall, {"kind": "form", "committee": "Workers", "remit": "One seat.", "members": members}, ADA, BEN
+    )
+
+
+@pytest.fixture
+async def pages(hall: CouncilOnNode, tmp_path: Path) -> AsyncIterator[PageClient]:
+    await form_workers(hall)
+    async with open_pages(tmp_path / "pages", hall.world) as client:
+        yield client
+
+
+async def read(pages: PageClient, who: Person, path: str) -> str:
+    await pages.hears()
+    return await pages.page(who, path)
+
+
+async def elect(hall: CouncilOnNode, *choices: list[list[int]], title: str = "Election: Board", **more: Any) -> bytes:
+    question = {"rule": "schulze-winning/1", "options": ["Nia", "Max", "No one"], "settings": {"status_quo": 2}}
+    body = {"epoch": hall.council.head.digest, "question": question, "title": 0, "deadline": hall.clock[0] + HOUR}
+    ballot = hall.world.say(ADA, "ballot.open", {**body, "committee": "Workers", **more}, texts=(title,))
+    await hall.settle()
+    for who, choice in zip((ADA, BEN), choices, strict=False):
+        hall.cast(who, ballot, choice)
+    await hall.settle()
+    await hall.end(ballot)
+    return ballot
+
+
+def map_winners(hall: CouncilOnNode) -> dict[str, list[str]]:
+    return {one.role: one.winners for one in list_committees(hall.service, hall.council)[0].elections}
+
+
+async def test_only_its_members_can_ask_a_committee(pages: PageClient) -> None:
+    assert "/new?committee=Workers" in await read(pages, ADA, "/committee?name=Workers")
+    assert "/new?committee=" not in await read(pages, CLEO, "/committee?name=Workers")
+    form = await read(pages, ADA, "/new?committee=Workers")
+    assert "Ask Workers" in form
+    assert "A secret vote needs at least three people." in form
+    assert (await pages.asks(CLEO, "/new?committee=Workers"))[0] in (403, 404)
+    assert "Ask everyone" in await read(pages, CLEO, "/new")
+
+
+async def test_the_forms_say_that_a_majority_can_overturn(pages: PageClient) -> None:
+    for query in ("", "how=board", "how=affected", "name=Workers", "name=Workers&how=change"):
+        assert "A majority of all of us can overturn" in await read(pages, CLEO, f"/committee?{query}")
+    assert (await read(pages, CLEO, "/committee?how=lot")).count(" checked>") == 3
+
+
+async def test_an_election_is_shown_with_the_remit_and_gives_no_office(hall: CouncilOnNode, pages: PageClient) -> None:
+    ballot = await elect(hall, NIA, NIA)
+    roles = await read(pages, CLEO, "/us?show=roles")
+    for words in ("Board: Nia, chosen by Workers", "One seat.", "Not every name here matches a current member."):
+        assert words in roles
+    assert "Propose them as a committee" not in roles
+    assert "gives no powers by itself" in await read(pages, CLEO, f"/b/{format_operation_id(ballot)}")
+    assert "Nia is elected." in await read(pages, CLEO, "/committee?name=Workers")
+
+
+async def test_only_a_valid_election_for_the_same_role_recalls(hall: CouncilOnNode) -> None:
+    await form_workers(hall)
+    await elect(hall, NIA, NIA)
+    await elect(hall)
+    await elect(hall, MAX, NIA, weights=[[membership(hall, ADA), 3, 1]])
+    await elect(hall, MAX, MAX, title="Election: Safety")
+    assert map_winners(hall) == {"Board": ["Nia"], "Safety": ["Max"]}
+    recall = await elect(hall, MAX, MAX, title="Élection : Board")
+    assert map_winners(hall)["Board"] == ["Max"]
+    await pass_motion(hall, {"kind": "overrule", "ballot": recall}, ADA, CLEO, needs=(recall,))
+    assert map_winners(hall)["Board"] == ["Nia"]
+    await elect(hall, NO_ONE, NO_ONE)
+    assert map_winners(hall)["Board"] == []
+
+
+async def test_an_election_outlasts_a_new_remit_but_not_the_committee(hall: CouncilOnNode) -> None:
+    await form_workers(hall)
+    await elect(hall, NIA, NIA)
+    await pass_motion(hall, {"kind": "reform", "committee": "Workers", "remit": "Two seats."}, ADA, BEN)
+    assert map_winners(hall) == {"Board": ["Nia"]}
+    await pass_motion(hall, {"kind": "dissolve", "committee": "Workers"}, ADA, BEN)
+    await form_workers(hall)
+    assert map_winners(hall) == {}
+
+
+async def test_an_open_question_can_be_left_to_those_whom_it_affects(hall: CouncilOnNode, pages: PageClient) -> None:
+    for page, id in (("b", await hall.open()), ("p", hall.world.proposal(ADA, "Fence", "Two metres."))):
+        path = f"/{page}/{format_operation_id(id)}"
+        assert "Let them decide this" not in await read(pages, ADA, path)
+        hall.world.say(CLEO, "talk.touch", {"on": id, "touched": True}, (id,))
+        link = f'who={format_operation_id(membership(hall, CLEO))}">Let them decide this'
+        assert link in await read(pages, ADA, path)
