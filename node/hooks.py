@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from node.councils.operation_observers import OperationObserver
     from node.councils.visitor_view import CouncilSource
     from node.demo.hosted_phone import HostedPhone
+    from node.demo.mill_street import MillStreet
     from node.demo.people import Neighbour, OperationBatch
     from node.home.config import Config
     from node.i18n.languages import Language
@@ -642,6 +643,11 @@ def create_observer(config: Config, service: CouncilService, /) -> OperationObse
 @function_hook("demo")
 def add_demo_data(batch: OperationBatch, people: Mapping[str, Neighbour], /) -> None:
     """Sign sample operations for the street of `moot demo --hall`. people: the neighbours by name."""
+
+
+@function_hook("demo")
+def hold_demo_vote(street: MillStreet, batch: OperationBatch, /) -> bytes:
+    """Hold a short vote in that street, and return its id. It is counted while the rest of the street is built."""
 
 
 @function_hook("demo")

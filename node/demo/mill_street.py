@@ -18,6 +18,7 @@ from node.demo.street_topics import StreetTopics
 from node.demo.village import DemoNetwork, Home
 from protocol.council.charter import NEWEST_RULES, create_charter
 from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.committees import Form
 from protocol.council.operations.kinds import Admit, Adopt, Elect, Move, Office
 from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
@@ -27,6 +28,9 @@ _FOUNDERS: Final = (
     "Ana", "Aiko", "Ali", "Ben", "Cleo", "Dan", "Eva", "Finn", "Grace", "Ines", "Ivo", "Jan", "Lena", "Mei", "Nina",
     "Noor", "Omar", "Pablo", "Priya", "Rosa", "Sara", "Tom", "Yusuf",
 )  # fmt: skip
+COMMITTEE: Final = "House committee"
+COMMITTEE_MEMBERS: Final = ("Eva", "Grace", "Jan", "Nina", "Yusuf")
+TREASURER: Final = "Tom"
 _NODES: Final = ("Hall", "Ana")
 _STOVE: Final = "# Cost\nWe spend up to 900 euros.\n# Work\nOmar puts it in the hall."
 _PATIENCE: Final = 60.0  # seconds
@@ -69,7 +73,8 @@ class MillStreet:
         supper = self._ask_about_supper(batch)
         self._admit_kofi(batch)
         stove = self._add_decisions(batch)
-        narrator.say("Kofi joins too. The neighbours decide to buy a stove, and who keeps the keys to the hall.")
+        narrator.say("Kofi joins too. The neighbours buy a stove, form a committee, and choose who keeps the keys.")
+        ending = [supper, *(hold_vote(self, batch) for hold_vote in hooks.hold_demo_vote.functions)]
         StreetFederation(self.village, batch, self.people).play()
         narrator.say("Mill Street, Barn and Quay form the Valley, which asks them whether they want a ferry.")
         self._add_ballots(batch, stove)
@@ -78,7 +83,7 @@ class MillStreet:
             "The neighbours vote on who looks after the money, and talk about a cargo bike. Dan wants to change the house rules."
         )
         self.village.wait_until(
-            self.hall, format_operation_id(self.council), lambda: self._fetch_ballot(supper).is_final
+            self.hall, format_operation_id(self.council), lambda: all(self._fetch_ballot(id).is_final for id in ending)
         )
         self.village.wait_until_synced(format_operation_id(self.council), _NODES)
         narrator.say(
@@ -152,10 +157,12 @@ class MillStreet:
     # Decisions
 
     def _add_decisions(self, batch: OperationBatch) -> Adopt:
-        """Fill two offices and decide to buy a stove. Return the decision on the stove."""
+        """Fill two offices, form a committee, and decide to buy a stove. Return the decision on the stove."""
         memberships, topics = batch.memberships(), StreetTopics(batch, self.people)
         batch.load_draft()
-        for office, holder in (("treasurer", "Tom"), ("keys to the hall", "Sara")):
+        committee = Form(COMMITTEE, "The stairs and the yard.", [memberships[name] for name in COMMITTEE_MEMBERS])
+        topics.agree(_FOUNDERS[3:16], Move(committee), [], 90)
+        for office, holder in (("treasurer", TREASURER), ("keys to the hall", "Sara")):
             topics.agree(_FOUNDERS[3:16], Move(Office(office, [memberships[holder]])), [], 90)
         batch.submit()
         self.village.wait_until(self.hall, format_operation_id(self.council), lambda: self._count_offices() == 2)
@@ -163,10 +170,10 @@ class MillStreet:
         stove = topics.propose("Omar", "Our stove", _STOVE, 150, is_rule=False)
         topics.say("Eva", stove, "And who saws the wood?", 148)
         topics.say("Nina", stove, "I do, on Saturdays.", 147)
-        self._decide(batch, Adopt(stove, stove), 100)
+        self.decide(batch, Adopt(stove, stove), 100)
         return Adopt(stove, stove)
 
-    def _decide(self, batch: OperationBatch, effect: Adopt, ago: float) -> None:
+    def decide(self, batch: OperationBatch, effect: Adopt, ago: float) -> None:
         """Let a majority agree to a text, and wait until it is in force."""
         StreetTopics(batch, self.people).agree(_FOUNDERS[:15], Move(effect), [effect.version], ago)
         batch.submit()
@@ -184,7 +191,7 @@ class MillStreet:
 
     # Ballots
 
-    def _open_ballot(
+    def open_ballot(
         self,
         batch: OperationBatch,
         opener: str,
@@ -199,7 +206,7 @@ class MillStreet:
         deadline: in ms since 1970.
         fields: other fields of the operation.
         """
-        batch.load_draft()
+        batch.load_draft(*fields.get("pins", ()))
         body = OpenBallot(batch.epoch, question, 0, deadline, text=1 if text else None, **fields)
         ballot = batch.sign_operation(
             self.people[opener], "ballot.open", body.data(), title, *filter(None, [text]), ago=30
@@ -215,7 +222,8 @@ class MillStreet:
         path = f"/v1/councils/{format_operation_id(self.council)}/ballots/{format_operation_id(ballot)}"
         return self.hall.client().get(path, BallotAnswer)
 
-    def _cast_vote(self, batch: OperationBatch, ballot: bytes, name: str, choice: Any, ago: float) -> None:
+    def cast_vote(self, batch: OperationBatch, ballot: bytes, name: str, choice: Any, ago: float) -> None:
+        """Add the vote of the member with this name to the batch. ago: in hours."""
         body = {"ballot": ballot, "revision": 0, "choice": choice}
         batch.sign_operation(self.people[name], "ballot.cast", body, needs=[ballot], ago=ago)
 
@@ -224,14 +232,10 @@ class MillStreet:
 
         Let people vote, and return its id.
         """
-        started = time.monotonic()
-        batch.memberships()
-        seconds = 6 + round(40 * (time.monotonic() - started))  # A slow computer needs longer to vote.
         question = BallotQuestion("approval/1", ["Wednesday", "Friday", "Sunday"])
-        deadline = time.time_ns() // 1_000_000 + 1000 * seconds
-        ballot = self._open_ballot(batch, "Mei", "When do we eat together?", question, deadline)
+        ballot = self.open_ballot(batch, "Mei", "When do we eat together?", question, choose_short_deadline(batch))
         for index, name in enumerate(_FOUNDERS[:21]):
-            self._cast_vote(batch, ballot, name, [[1], [0, 1], [1, 2], [2]][index % 4], ago=0)
+            self.cast_vote(batch, ballot, name, [[1], [0, 1], [1, 2], [2]][index % 4], ago=0)
         batch.submit()
         return ballot
 
@@ -239,7 +243,7 @@ class MillStreet:
         names = ["Ali", "Mei", "Rosa", "Tom", "None of them"]
         memberships = batch.memberships()
         question = BallotQuestion("schulze-winning/1", names, 1, {"status_quo": 4})
-        money = self._open_ballot(
+        money = self.open_ballot(
             batch,
             "Ana",
             "Who looks after our money?",
@@ -256,17 +260,17 @@ class MillStreet:
         for index, name in enumerate(voters):
             order = orders[index % 5]
             rest = sorted(set(range(5)) - {option for tier in order for option in tier})
-            self._cast_vote(batch, money, name, [*order, rest], ago=1 + index / 2)
+            self.cast_vote(batch, money, name, [*order, rest], ago=1 + index / 2)
         batch.submit()
         topics, text = StreetTopics(batch, self.people), _STOVE.replace("900", "1200").replace("Omar", "A fitter")
         dearer = topics.amend("Omar", stove, text, "The insurance insists on a fitter.", 31)
         batch.submit()
         deadline = get_next_evening(datetime.now().astimezone(), days=5)
-        vote = self._open_ballot(
+        vote = self.open_ballot(
             batch, "Sara", "Can we afford our stove?", BallotQuestion("consent/1"), deadline, effect=dearer.data()
         )
         for index, name in enumerate(("Nina", "Priya", "Ben", "Lena", "Ivo", "Noor", "Jan")):
-            self._cast_vote(batch, vote, name, "agree", ago=index + 9)
+            self.cast_vote(batch, vote, name, "agree", ago=index + 9)
         body = {"ballot": vote, "revision": 0, "choice": "block", "reason": 0}
         batch.sign_operation(self.people["Tom"], "ballot.cast", body, "We only have 1000 left.", needs=[vote], ago=8)
         batch.submit()
@@ -278,13 +282,21 @@ class MillStreet:
         batch.load_draft()
         for add_demo_data in hooks.add_demo_data.functions:
             add_demo_data(batch, self.people)
-        topics.add_house_rules(lambda effect, ago: self._decide(batch, effect, ago))
+        topics.add_house_rules(lambda effect, ago: self.decide(batch, effect, ago))
         text = "There is a strong branch on the walnut tree. I have the rope, and I would look after it."
         swing = topics.propose("Lena", "A swing in the yard", text, 3.5, is_rule=False)
         # One yes is missing, so that the visitor can decide something.
         topics.agree(("Lena", *_FOUNDERS[:11]), Move(Adopt(swing, swing)), [swing], 3.5)
         topics.add_draft_and_talk()
         batch.submit()
+
+
+def choose_short_deadline(batch: OperationBatch) -> int:
+    """Return a deadline that leaves just enough time to vote, in ms since 1970."""
+    started = time.monotonic()
+    batch.memberships()
+    seconds = 6 + round(40 * (time.monotonic() - started))  # A slow computer needs longer to vote.
+    return time.time_ns() // 1_000_000 + 1000 * seconds
 
 
 def get_next_evening(now: datetime, days: int = 0) -> int:
