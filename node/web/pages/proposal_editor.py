@@ -137,6 +137,12 @@ def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
     )
 
 
+async def render_replacement(visit: Visit, proposal: Proposal, filled: FormDefaults) -> Response[str]:
+    """Render the editor with the preview of a prefilled version."""
+    base = format_operation_id(find_base_version(visit.council, proposal).id)
+    return await _render_editor(visit, proposal, None, PreviewRequest(filled.title, filled.text, base))
+
+
 def _read_version(visit: Visit, proposal: Proposal, version: Version) -> FormDefaults:
     title = proposal_title(visit.service, visit.council, proposal, version)
     return FormDefaults(title or "", normalize_line_breaks(read_text(visit, version.id) or ""))

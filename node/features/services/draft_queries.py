@@ -1,0 +1,142 @@
+"""Plan the texts and ballots of a service, for pages and programs alike."""
+
+from datetime import date, timedelta
+from itertools import count
+from typing import Any, Final
+
+import msgspec
+
+from node.api.messages.people import PeopleNames
+from node.councils.visitor_view import CouncilSource
+from node.errors import Refused
+from node.features.accounts.amounts import Money, parse_amount
+from node.features.accounts.amounts_messages import describe_amount_error
+from node.features.accounts.currency_queries import find_usual_currency
+from node.features.services.assessment_queries import LOT_RULE, MAX_POOL
+from node.features.services.assessment_queries import map_versions
+from node.features.services.queries import (
+    find_terms_in_force,
+    list_service_ids,
+    list_warnings,
+    read_terms,
+)
+from node.features.services.schemas import ServiceAnswer, ServiceAsked, ServiceDraft
+from node.features.services.terms import (
+    LABELS,
+    LAST_REVIEW,
+    MAX_NAME,
+    Terms,
+    build_question,
+    format_terms,
+    parse_review,
+    parse_terms,
+    to_line,
+)
+from node.i18n.languages import load_language
+from node.parsing.dates import today
+from protocol.council.council import Council
+from protocol.ids import format_operation_id, parse_operation_id
+from protocol.tellers.question_fields import BallotQuestion
+
+_SHORTEST_PERIOD: Final = timedelta(days=30)
+
+
+def get_base(service: CouncilSource, council: Council, proposal: str) -> tuple[bytes, Terms]:
+    """Return the last adopted version of a service, with its terms. Raise `Refused` if it has none."""
+    adopted = council.head.adopted.get(parse_operation_id(proposal))
+    if adopted is None or (terms := read_terms(service, council, adopted.version)) is None:
+        raise Refused("unknown-service", "That is not the id of an adopted text that commissions a service.")
+    return adopted.version, terms
+
+
+def draft_text(
+    service: CouncilSource, council: Council, names: PeopleNames, asked: ServiceAsked, currency: str | None = None
+) -> ServiceDraft:
+    """Return the text that commissions, changes, renews or ends a service. Raise `Refused` for unusable terms.
+
+    currency: the one to assume if neither the amount, the service nor the accounts have one.
+    """
+    gettext, day = names.language.gettext, today(service.clock(), names.language.zone)
+    base, old = (b"", None) if asked.proposal is None else get_base(service, council, asked.proposal)
+    if old is None:
+        code = asked.language if asked.language in LABELS else "en"
+        books = load_language(code).gettext("The provider shows us its accounts for this service.")
+        terms = Terms("", Money(0, ""), (), day, "", language=code, rest=books)
+    else:
+        terms = _renew(service, council, base, old, day) if asked.action == "renew" else old
+        terms = terms._replace(is_ended=asked.action == "end")
+    if asked.provider is not None:
+        terms = terms._replace(provider=to_line(asked.provider))
+    if asked.promises is not None:
+        terms = terms._replace(promises=tuple(filter(None, map(to_line, asked.promises))))
+    if asked.amount is not None or old is None:
+        money = parse_amount(asked.amount or "", terms.money.unit or find_usual_currency(council) or currency)
+        if not isinstance(money, Money):
+            raise Refused("service-amount", describe_amount_error(money, names.language))
+        terms = terms._replace(money=money)
+    if asked.review is not None or old is None:
+        review = parse_review(asked.review or "")
+        if review is None or (review < day and review != terms.review):
+            raise Refused("service-review", gettext("Choose a review date that is not in the past."))
+        terms = terms._replace(review=review)
+    if asked.lot and not asked.committee and asked.lot <= len(council.head.members) <= MAX_POOL:
+        name = terms.committee if terms.lot else _name_committee(service, council, terms)
+        terms = terms._replace(lot=asked.lot, committee=name)
+    elif asked.lot or asked.committee is not None or old is None:
+        if asked.lot or asked.committee is None or asked.committee not in council.head.committees:
+            raise Refused(
+                "service-assessors", gettext("Choose one of our committees, or a lot among at most 100 members.")
+            )
+        terms = terms._replace(lot=0, committee=asked.committee)
+    if parse_terms(format_terms(terms)) != terms:
+        raise Refused(
+            "service-terms",
+            gettext("Enter a provider and one to five different promises, each with up to 200 visible characters."),
+        )
+    if terms == old:
+        raise Refused("service-idle", gettext("This would not change anything."))
+    replaces = format_operation_id(base) if base else None
+    return ServiceDraft(format_terms(terms), replaces, list_warnings(council, names, b"", terms))
+
+
+def _name_committee(service: CouncilSource, council: Council, terms: Terms) -> str:
+    """Return a name for the people drawn by lot that no committee and no other service uses."""
+    others = (find_terms_in_force(service, council, id) for id in list_service_ids(service, council))
+    taken = {*council.head.committees, *(one.committee for one in others if one)}
+    word = load_language(terms.language).gettext("Assessors")
+    name = f"{word} · {terms.provider}"[: MAX_NAME - 5].strip()
+    return next(one for number in count(1) if (one := name if number == 1 else f"{name} {number}") not in taken)
+
+
+def _renew(service: CouncilSource, council: Council, version: bytes, terms: Terms, day: date) -> Terms:
+    """Return the terms with a further period of the same length and cost as the last one."""
+    start, before = day, 0
+    for id, link in reversed(list(map_versions(council).get(council.talk.proposal_of[version], {}).items())):
+        earlier = read_terms(service, council, id)
+        if (
+            earlier
+            and earlier.review < terms.review
+            and earlier.money.unit == terms.money.unit
+            and earlier.money.amount < terms.money.amount
+        ):
+            start, before = max(start, earlier.review), earlier.money.amount
+            break
+        start = today(council.time_of(link.operation))
+    review = min(max(day, terms.review) + max(terms.review - start, _SHORTEST_PERIOD), LAST_REVIEW)
+    return terms._replace(review=review, money=Money(2 * terms.money.amount - before, terms.money.unit))
+
+
+def draft_vote(
+    service: CouncilSource, council: Council, names: PeopleNames, it: ServiceAnswer
+) -> tuple[str, dict[str, Any]]:
+    """Return the title of the draw or the assessment that comes next, and its fields of `ballot.open` except `pins`."""
+    terms = find_terms_in_force(service, council, parse_operation_id(it.proposal))
+    assert terms is not None
+    gettext, title = load_language(terms.language).gettext, (it.title or terms.provider)[:150]
+    if it.step != "draw":
+        fields = {"question": msgspec.to_builtins(build_question(terms)), "committee": terms.committee}
+        return f"{gettext('Assessment')}: {title}", fields
+    pool = enumerate(map(names.person, sorted(council.head.members)), 1)
+    options = [to_line(f"{one.name[:150]} ({number})") for number, one in pool]
+    question = BallotQuestion(LOT_RULE, options, min(terms.lot, len(options)))
+    return f"{gettext('Assessors')}: {title}", {"question": msgspec.to_builtins(question)}

@@ -1,0 +1,174 @@
+"""Find the services among a council's adopted texts, and describe each with its grades and its next step."""
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping
+from statistics import median_low
+from weakref import WeakKeyDictionary
+
+from node import hooks
+from node.api.messages.discussion.attachments import attachment_text, proposal_title
+from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballot_states import awaits_count, takes_votes
+from node.api.queries.cache import cached_by_epochs
+from node.api.queries.motions.assignments import get_assignment
+from node.councils.visitor_view import CouncilSource
+from node.errors import Refused
+from node.features.accounts.amounts import Money
+from node.features.services.assessment_queries import map_versions, collect_grades, find_drawn, list_assessments, list_draws
+from node.features.services.schemas import PromiseAnswer, ServiceAnswer, ServiceStep, ServiceTermsAnswer
+from node.features.services.terms import Terms, parse_terms
+from node.parsing.dates import today
+from protocol.council.council import Council
+from protocol.ids import Membership, format_operation_id
+
+_TERMS: "WeakKeyDictionary[Council, dict[bytes, Terms | None]]" = WeakKeyDictionary()
+"""The terms of each version that was read from the disk."""
+
+
+def read_terms(service: CouncilSource, council: Council, version: bytes) -> Terms | None:
+    """Return the terms in a version. None if it has none, or if its text was erased or has not arrived."""
+    known = _TERMS.setdefault(council, {})
+    if version in known and known[version] is None:
+        return None
+    index = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body.text
+    if index in council.erased(version):
+        known.pop(version, None)
+    elif version not in known and (text := attachment_text(service, council, version, index)) is not None:
+        known[version] = parse_terms(text)
+    return known.get(version)
+
+
+@cached_by_epochs
+def _list_candidates(council: Council) -> list[bytes]:
+    """List the versions that may have terms. `list_service_ids` removes those that turn out to have none."""
+    return [version for versions in map_versions(council).values() for version in versions]
+
+
+@hooks.preload_data.implement
+def preload_data(service: CouncilSource, council: Council) -> Iterator[None]:
+    """Read the adopted texts, one in each step."""
+    for version in tuple(_list_candidates(council)):
+        read_terms(service, council, version)
+        yield
+
+
+def list_service_ids(service: CouncilSource, council: Council) -> list[bytes]:
+    """List the proposals that have or had terms in force, the latest first."""
+    candidates, known = _list_candidates(council), _TERMS.setdefault(council, {})
+    candidates[:] = [id for id in candidates if read_terms(service, council, id) or id not in known]
+    return list(dict.fromkeys(council.talk.proposal_of[id] for id in reversed(candidates) if id in known))
+
+
+def find_terms_in_force(service: CouncilSource, council: Council, proposal: bytes) -> Terms | None:
+    """Return the terms of the version in force, or None."""
+    text = council.head.in_force(proposal)
+    return None if text is None else read_terms(service, council, text.version)
+
+
+@hooks.find_allocation.implement
+def find_allocation(service: CouncilSource, council: Council, proposal: bytes) -> Money | None:
+    """Return all that may be paid for a service under any of its versions. None if the text is not about one."""
+    terms = find_terms_in_force(service, council, proposal)
+    return None if terms is None else terms.money
+
+
+def list_assessors(council: Council, version: bytes, terms: Terms) -> frozenset[Membership]:
+    """Return the present members who assess a version, or were drawn to do so."""
+    if terms.lot:
+        return frozenset(council.head.members).intersection(find_drawn(council, version, terms) or ())
+    committee = council.head.committees.get(terms.committee)
+    return frozenset(() if committee is None else committee.members)
+
+
+def list_warnings(council: Council, names: PeopleNames, version: bytes, terms: Terms) -> list[str]:
+    """Warn of assessors who have taken on the task, or whom the provider's line names, also through a committee.
+
+    version: empty for terms that are not proposed yet.
+    """
+
+    def is_named(name: str) -> bool:
+        return re.search(rf"(?<!\w){re.escape(name.casefold())}(?!\w)", terms.provider.casefold()) is not None
+
+    workers: set[bytes] = {
+        who for name, one in council.head.committees.items() if is_named(name) for who in one.members
+    }
+    if version in map_versions(council).get(council.talk.proposal_of.get(version, b""), ()):
+        workers.update(get_assignment(council, version).people)
+    assessors = {who: names.person(who).name for who in list_assessors(council, version, terms)}
+    both = sorted(name for who, name in assessors.items() if who in workers or is_named(name))
+    if not both or terms.is_ended:
+        return []
+    people = names.language.format_list(both)
+    return [names.language.gettext("Some of the assessors seem to do the work themselves: %(people)s.", people=people)]
+
+
+def build_service(service: CouncilSource, council: Council, names: PeopleNames, proposal: bytes) -> ServiceAnswer:
+    """Describe a service. Raise `Refused` if this proposal has never had terms in force."""
+    history = {
+        version: _build_terms(council, version, terms)
+        for version in map_versions(council).get(proposal, ())
+        if (terms := read_terms(service, council, version))
+    }
+    text = council.head.in_force(proposal)
+    if text is None or not history:
+        raise Refused("unknown-service", "That is not the id of an adopted text that commissions a service.")
+    record, terms = council.talk.proposals[proposal], read_terms(service, council, text.version)
+    id, title = format_operation_id(proposal), proposal_title(service, council, record, record.versions[text.version])
+    current = history.pop(text.version, None)
+    earlier = [one for one in reversed(history.values()) if one.ballots]
+    if terms is None:
+        return ServiceAnswer(id, title, None, earlier, None, None, [], [], [])
+    assessors, ballots = list_assessors(council, text.version, terms), list_assessments(council, text.version, terms)
+    graded = collect_grades(ballots)
+    waiting = [who for who in assessors if who not in graded and council.head.members[who].has_vote]
+    step = _find_step(council, text.version, terms, waiting, has_grades=bool(graded))
+    if step == "assess" and today(service.clock(), names.language.zone) < terms.review:
+        step = "wait"
+    ballots = list_draws(council, text.version, terms) if step == "draw" else ballots if step == "assess" else []
+    running = [one for one in ballots if takes_votes(service, council, one) or awaits_count(service, council, one)]
+    if running:
+        step = "drawing" if step == "draw" else "grading"
+    return ServiceAnswer(
+        id,
+        title,
+        current,
+        earlier,
+        step,
+        format_operation_id(running[0].id) if running else None,
+        sorted(map(names.person, assessors), key=lambda one: one.name),
+        sorted(map(names.person, waiting), key=lambda one: one.name),
+        list_warnings(council, names, text.version, terms),
+    )
+
+
+def _find_step(
+    council: Council, version: bytes, terms: Terms, waiting: Collection[Membership], *, has_grades: bool
+) -> ServiceStep:
+    if terms.is_ended:
+        return "ended"
+    if terms.lot and find_drawn(council, version, terms) is None:
+        return "draw"
+    if not waiting:
+        return "graded" if has_grades else "no committee"
+    committee = council.head.committees.get(terms.committee)
+    return "assess" if committee and set(committee.members) == list_assessors(council, version, terms) else "appoint"
+
+
+def _build_terms(council: Council, version: bytes, terms: Terms) -> ServiceTermsAnswer:
+    ballots = [ballot for ballot in list_assessments(council, version, terms) if ballot.listed()]
+    votes, promises = collect_grades(ballots), []
+    for index, promise in enumerate(terms.promises):
+        grades = [grade for vote in votes.values() if (grade := vote[index]) is not None]
+        promises.append(PromiseAnswer(promise, median_low(grades) if grades else None, len(grades)))
+    return ServiceTermsAnswer(
+        format_operation_id(version),
+        terms.provider,
+        *terms.money,
+        terms.review.isoformat(),
+        terms.committee,
+        terms.lot,
+        promises,
+        len({who for ballot in ballots for who in ballot.voters or ()}),
+        [format_operation_id(ballot.id) for ballot in ballots],
+    )

@@ -1,0 +1,277 @@
+"""Commissioned services: their terms, who can grade them, and what a dishonest or silent member changes."""
+
+import random
+import time
+from datetime import date, timedelta
+
+import pytest
+
+from node.api.messages.people import PeopleNames
+from node.features.accounts.amounts import Money
+from node.features.services.draft_queries import draft_vote
+from node.features.services.queries import find_allocation
+from node.features.services.schemas import ServiceAsked
+from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
+from node.errors import Refused
+from node.testing import people
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.life.ballots import open_vote
+from tests.life.commune import Commune, ImpossibleAction
+from tests.life.services import read_service, write_terms
+from tests.support.pages.page_client import open_pages
+
+DAY = 86_400_000
+pytestmark = pytest.mark.slow
+PROMISES = ["On time", "Fair pay"]
+QUESTION = {"rule": "majority-judgement/1", "options": PROMISES, "seats": 2, "settings": {"best": 5}}
+TEXT = "Provider: Sunrise\nTotal amount: 900 EUR\nPromise: On time\nReview date: 2027-03-01\nAssessed by the committee: Users"
+
+
+class Care:
+    """Four members with a service, which Ada, Ben and Cyd assess as Users."""
+
+    def __init__(self, days=0, **changes):
+        c = self.c = Commune.of(4)
+        self.form("Users", "Ada", "Ben", "Cyd")
+        terms = {"provider": "Sunrise", "amount": "900 EUR", "promises": PROMISES, "committee": "Users"}
+        text = write_terms(c, ServiceAsked(**terms | {"review": str(c.day + timedelta(days))} | changes))
+        self.id = c.say("Dov", "proposal.open", {"title": 0, "text": 1}, texts=("Home care", text))
+        self.adopt(self.id)
+
+    def adopt(self, id):
+        for who in ("Ada", "Ben", "Cyd"):
+            self.c.agree(who, id)
+        self.c.epoch()
+
+    def move(self, **effect):
+        motion = self.c.say("Dov", "motion.move", {"effect": effect})
+        for who in ("Ada", "Ben"):
+            self.c.agree(who, motion)
+        self.c.epoch()
+
+    def form(self, name, *people, kind="form"):
+        self.move(kind=kind, committee=name, remit="Care", members=list(map(self.c.member, people)))
+
+    def amend(self, text=None, **asked):
+        text = text or write_terms(self.c, ServiceAsked(format_operation_id(self.id), **asked))
+        base = self.c.council.head.adopted[self.id].version
+        return self.c.say(
+            "Dov", "proposal.amend", {"proposal": self.id, "replaces": base, "text": 0}, base, texts=(text,)
+        )
+
+    def open(self, who="Ada", question=QUESTION, **more):
+        fields = {
+            key: value for key, value in ({"pins": [self.id], "committee": "Users"} | more).items() if value is not None
+        }
+        ballot = open_vote(self.c, who, question, "Assessment", *fields["pins"], **fields)
+        self.c.epoch()
+        return ballot
+
+    def vote(self, ballot, days=3, **choices):
+        for who, choice in choices.items():
+            self.c.say(who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, ballot)
+        self.c.pass_by(days * DAY)
+
+    @property
+    def it(self):
+        return read_service(self.c, self.id)
+
+    @property
+    def grades(self):
+        return [(one.grade, one.graded) for one in self.it.terms.promises]
+
+    def list_asked(self):
+        return [
+            who
+            for who in self.c.here()
+            if any((one.kind, one.section) == ("assess", "waiting") for one in self.c.now(who))
+        ]
+
+
+def test_terms_are_read_back_in_every_language():
+    rng = random.Random(1)
+    pieces = ["Promise:", "Total amount: 1 EUR", "#", "رعاية", "İş", "é", "2027-01-01", ":", "•", "王"]
+
+    def write():
+        return " ".join(rng.choices(pieces, k=rng.randint(1, 3)))
+
+    for _ in range(300):
+        money = Money(rng.randrange(10 ** rng.randint(1, 9)), rng.choice(["EUR", "JPY", "KWD"]))
+        promises = tuple(dict.fromkeys(write() for _ in range(rng.randint(1, 5))))
+        day = date(2020, 1, 1) + timedelta(rng.randrange(9999))
+        terms = Terms(
+            write(),
+            money,
+            promises,
+            day,
+            write(),
+            rng.randrange(9),
+            rng.random() < 0.5,
+            rng.choice([*LABELS]),
+            "So: on",
+        )
+        text = format_terms(terms)
+        assert parse_terms(text) == parse_terms(text.replace("\n\n", "\r\n")) == terms
+        assert parse_terms(text + "\n" + rng.choice(text.split("\n\n")[:-1])) is None
+
+
+def test_unclear_terms_are_not_read():
+    assert parse_terms(TEXT) == Terms("Sunrise", Money(90_000, "EUR"), ("On time",), date(2027, 3, 1), "Users")
+    for old, new in [
+        ("Provider", "We reject this:\nProvider"),
+        ("Total", "T\u043etal amount: 9 EUR\nTotal"),
+        ("900 EUR", "900 EUR\nGesamtbetrag: 9 EUR"),
+        ("900", "1.900"),
+        ("On time", "\u202eOn time"),
+        ("On time", "On time\nPromise: on  time"),
+        ("On time", "\nPromise: ".join("abcdef")),
+        ("03-01", "02-30"),
+        ("2027", "9999"),
+    ]:
+        assert parse_terms(TEXT.replace(old, new)) is None, new
+
+
+def test_unusable_terms_are_refused():
+    care = Care()
+    for rule, asked in {
+        "terms": {"promises": []},
+        "amount": {"amount": "1.200"},
+        "review": {"review": "1999-01-01"},
+        "assessors": {"lot": 5},
+        "idle": {},
+    }.items():
+        with pytest.raises(ImpossibleAction, match=f"service-{rule}"):
+            care.amend(**asked)
+
+
+def test_grades_survive_silence_rival_votes_and_repetition():
+    care = Care()
+    assert care.list_asked() == ["Ada", "Ben", "Cyd"]
+    first, second = care.open("Ada"), care.open("Ben")
+    assert (care.it.step, care.list_asked()) == ("grading", [])
+    care.vote(first, 0, Ada=[1, None])
+    care.vote(second, Ben=[2, 4])
+    assert (care.grades, care.it.terms.asked, care.list_asked()) == ([(1, 2), (4, 1)], 3, ["Cyd"])
+    care.vote(care.open("Cyd"), Ben=[5, 5], Cyd=[5, 5])
+    assert (care.grades, care.it.step) == ([(2, 3), (4, 2)], "graded")
+
+
+def test_opener_cannot_hide_a_grade_by_withdrawing():
+    care = Care()
+    ballot = care.open()
+    care.c.part("Ada")
+    care.vote(ballot, 0, Ben=[0, 1])
+    care.c.apart["Ada"].say("Ada", "ballot.withdraw", {"ballot": ballot}, ballot)
+    care.c.meet("Ada")
+    care.c.pass_by(3 * DAY)
+    assert care.grades == [(0, 1), (1, 1)]
+
+
+def test_other_votes_are_not_the_assessment():
+    care = Care(days=2)
+    care.form("Friends", "Ada")
+    assert (care.it.step, care.list_asked()) == ("wait", [])
+    care.vote(care.open(), Ada=[5, 5])
+    for lie in [
+        {"committee": "Friends"},
+        {"committee": None},
+        {"question": QUESTION | {"options": PROMISES[::-1]}},
+        {"question": QUESTION | {"settings": {"best": 10}}},
+        {"weights": [[care.c.member("Ada"), 9, 1]]},
+        {"text": 0},
+        {"pins": [care.amend(amount="9000")]},
+        {"deadline": care.c.world.clock + 300 * DAY},
+    ]:
+        care.vote(care.open(**lie), 0, Ada=[5, 5])
+        assert care.it.step == "assess", lie
+    care.vote(care.open(), Ada=[1, 2])
+    assert (care.grades, care.it.terms.amount) == ([(1, 1), (2, 1)], 90_000)
+
+
+def test_replacements_keep_the_language_and_the_earlier_grades():
+    care = Care(language="de")
+    care.vote(care.open(), Ada=[1, 2])
+    for total in (180_000, 270_000):
+        care.adopt(care.amend(action="renew"))
+        assert (find_allocation(care.c.shelf, care.c.council, care.id), care.it.step) == ((total, "EUR"), "wait")
+    assert write_terms(care.c, ServiceAsked(care.it.proposal, "end")).startswith("Wir beenden")
+    end = care.amend(action="end")
+    assert care.it.step == "wait"
+    care.adopt(end)
+    assert care.it.step == "ended"
+    care.adopt(care.amend("Something else."))
+    assert care.it.terms is None
+    assert [[one.grade for one in terms.promises] for terms in care.it.earlier] == [[1, 2]]
+
+
+def test_dissolved_committee_is_replaced_and_workers_are_named():
+    care = Care(provider="Workers")
+    care.form("Workers", "Dov")
+    assert not care.it.warnings
+    care.open()
+    care.move(kind="dissolve", committee="Users")
+    assert (care.it.step, len(care.list_asked())) == ("no committee", 4)
+    care.adopt(care.amend(committee="Workers"))
+    assert care.list_asked() == ["Dov"]
+    assert care.it.warnings == ["Some of the assessors seem to do the work themselves: Dov."]
+
+
+def test_only_the_first_lot_among_all_members_chooses_the_assessors():
+    care = Care(committee=None, lot=2)
+    c, name = care.c, care.it.terms.committee
+    lot = draft_vote(c.shelf, c.council, PeopleNames(c.shelf, c.council), care.it)[1]["question"]
+    care.vote(care.open(question=lot | {"options": lot["options"][:3]}, committee=None))
+    assert care.it.step == "draw"
+    draws = set()
+    for _ in range(4):
+        care.vote(care.open(question=lot, committee=None))
+        draws.add(tuple(c.called(parse_operation_id(one.membership)) for one in care.it.assessors))
+    ((first, second),) = draws
+    care.form(name, first)
+    care.vote(care.open(first, committee=name), **{first: [5, 5]})
+    assert care.it.step == "appoint"
+    care.form(name, first, second, kind="reform")
+    care.vote(care.open(first, committee=name), **{second: [0, 3]})
+    assert care.grades == [(0, 1), (3, 1)]
+    renewal = care.amend(action="renew")
+    care.vote(care.open(question=lot, committee=None, pins=[renewal]))
+    care.adopt(renewal)
+    assert care.it.step == "draw"
+
+
+@pytest.mark.trio
+async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
+    care = Care()
+    true, false, ada = care.open(), care.open(committee=None), care.c.people["Ada"].person
+    broken, id = format_operation_id(care.amend("Provider: Ada")), care.it.proposal
+    async with open_pages(tmp_path, care.c.world) as pages:
+        for ballot in (true, false):
+            page = await pages.page(ada, f"/b/{format_operation_id(ballot)}")
+            assert ("does not count as the assessment" in page, "fully kept" in page) == (
+                ballot == false,
+                ballot == true,
+            )
+        assert "Grade the promises" in await pages.page(ada, f"/p/{id}")
+        assert "cannot be read" in await pages.page(ada, f"/p/{id}?text={broken}")
+        assert 'value="900.00 EUR"' in await pages.page(ada, f"/services/{id}")
+        assert "1800.00 EUR" in await pages.page(ada, f"/services/{id}?action=renew")
+        assert "Home care" in await pages.page(ada, "/services")
+
+
+@pytest.mark.long
+def test_program_takes_each_step():
+    with people("Ana") as (person,):
+        ana = person.at(person.found("Care", template="working-group", size={"min": 1}, durations={"notice": "0s", "discussion": "0s", "grace": "1s"}))
+        id = ana.commission("Care", provider="Ana", amount="900 EUR", promises=PROMISES, review=time.strftime("%Y-%m-%d"), lot=1)
+        ana.wait_for(ana.assent(id))
+        with pytest.raises(Refused, match="drawn by lot first"):
+            ana.assess_service(id, lasts="1d")
+        ana.wait_for(ana.draw_assessors(id, lasts="8s"))
+        ana.wait_for(ana.appoint_assessors(id))
+        ballot = ana.assess_service(id, lasts="1d")
+        assert ana.assess_service(id, lasts="2d") == ballot
+        ana.wait_for(ana.vote(ballot, {"On time": 1, "Fair pay": 4}))
+        ana.wait_for(ana.assent(ana.change_service(id, amount="1000")))
+        ana.wait_for(ana.assent(ana.renew_service(id)))
+        ana.wait_for(ana.assent(ana.end_service(id)))
+        assert [(one["step"], one["terms"]["amount"]) for one in ana.get("/services")] == [("ended", 200_000)]
