@@ -12,9 +12,9 @@ from node.api.queries.cache import cached_by_epochs, cached_by_proposals_and_bal
 from node.features.services.terms import Terms, build_question
 from node.parsing.dates import day_start
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
-from protocol.council.epoch.branch import BranchEpoch
 from protocol.ids import Membership
 
 LOT_RULE: Final = "sortition/1"
@@ -63,7 +63,9 @@ def _list_plain_ballots(council: Council, version: bytes) -> list[Ballot]:
     ballots = [
         ballot
         for ballot in _map_pinning_ballots(council).get(version, ())
-        if start is not None and ballot.epoch >= start.number and ballot.body.text is None
+        if start is not None
+        and ballot.epoch >= start.number
+        and ballot.body.text is None
         and not (ballot.secret or ballot.body.hidden or ballot.body.weights or ballot.body.classes)
         and ballot.body.deadline <= _get_start(council, ballot) + (ballot.notice + MAX_SECONDS) * 1000 + _SLACK
     ]

@@ -12,14 +12,8 @@ from node.errors import Refused
 from node.features.accounts.amounts import Money, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.currency_queries import find_usual_currency
-from node.features.services.assessment_queries import LOT_RULE, MAX_POOL
-from node.features.services.assessment_queries import map_versions
-from node.features.services.queries import (
-    find_terms_in_force,
-    list_service_ids,
-    list_warnings,
-    read_terms,
-)
+from node.features.services.assessment_queries import LOT_RULE, MAX_POOL, map_versions
+from node.features.services.queries import find_terms_in_force, list_service_ids, list_warnings, read_terms
 from node.features.services.schemas import ServiceAnswer, ServiceAsked, ServiceDraft
 from node.features.services.terms import (
     LABELS,

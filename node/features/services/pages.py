@@ -9,12 +9,17 @@ from litestar.params import FromPath, FromQuery
 from node import hooks
 from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.discussion.current_text import find_current_text
-from node.features.services.assessment_queries import find_drawn
 from node.errors import Refused
 from node.features.accounts.amounts import format_amount, guess_currency
-from node.features.services.assessment_queries import MAX_POOL, MAX_SECONDS, list_assessments, list_draws
+from node.features.services.assessment_queries import (
+    MAX_POOL,
+    MAX_SECONDS,
+    find_drawn,
+    list_assessments,
+    list_draws,
+    map_versions,
+)
 from node.features.services.draft_queries import draft_text, draft_vote, get_base
-from node.features.services.assessment_queries import map_versions
 from node.features.services.queries import build_service, list_service_ids, list_warnings, read_terms
 from node.features.services.schemas import ServiceAsked, ServiceDraft
 from node.features.services.terms import MAX_PROMISES, to_line

@@ -1,8 +1,7 @@
 """Find the services among a council's adopted texts, and describe each with its grades and its next step."""
 
 import re
-from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from statistics import median_low
 from weakref import WeakKeyDictionary
 
@@ -15,7 +14,13 @@ from node.api.queries.motions.assignments import get_assignment
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.accounts.amounts import Money
-from node.features.services.assessment_queries import map_versions, collect_grades, find_drawn, list_assessments, list_draws
+from node.features.services.assessment_queries import (
+    collect_grades,
+    find_drawn,
+    list_assessments,
+    list_draws,
+    map_versions,
+)
 from node.features.services.schemas import PromiseAnswer, ServiceAnswer, ServiceStep, ServiceTermsAnswer
 from node.features.services.terms import Terms, parse_terms
 from node.parsing.dates import today

@@ -7,12 +7,12 @@ from datetime import date, timedelta
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.errors import Refused
 from node.features.accounts.amounts import Money
 from node.features.services.draft_queries import draft_vote
 from node.features.services.queries import find_allocation
 from node.features.services.schemas import ServiceAsked
 from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
-from node.errors import Refused
 from node.testing import people
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.ballots import open_vote
@@ -261,8 +261,17 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
 @pytest.mark.long
 def test_program_takes_each_step():
     with people("Ana") as (person,):
-        ana = person.at(person.found("Care", template="working-group", size={"min": 1}, durations={"notice": "0s", "discussion": "0s", "grace": "1s"}))
-        id = ana.commission("Care", provider="Ana", amount="900 EUR", promises=PROMISES, review=time.strftime("%Y-%m-%d"), lot=1)
+        ana = person.at(
+            person.found(
+                "Care",
+                template="working-group",
+                size={"min": 1},
+                durations={"notice": "0s", "discussion": "0s", "grace": "1s"},
+            )
+        )
+        id = ana.commission(
+            "Care", provider="Ana", amount="900 EUR", promises=PROMISES, review=time.strftime("%Y-%m-%d"), lot=1
+        )
         ana.wait_for(ana.assent(id))
         with pytest.raises(Refused, match="drawn by lot first"):
             ana.assess_service(id, lasts="1d")
