@@ -117,9 +117,12 @@ async def _render_preview(visit: Visit, proposal: str | None, title: str, draft:
 
 @hooks.list_decision_sections.implement
 def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.AnswerForm]:
-    """Yield the grades and next steps for the text in force, and only warnings for another version."""
+    """Yield the grades and next steps for the text in force, warnings for another version, or notes on a result."""
     service, council = visit.service, visit.council
     if (record := council.talk.proposals.get(proposal)) is None:
+        if proposal in council.box.ballots and (notes := list(list_ballot_notes(visit, proposal))):
+            text_id = council.talk.proposal_of[council.box.ballots[proposal].body.pins[0]]
+            yield hooks.AnswerForm("service_result.html", {"notes": notes, "address": visit.get_page_path(text_id)})
         return
     shown = get_version(record, visit.browser.query_params.get("text")) or find_current_text(council, record).version
     version, terms = shown.id, read_terms(service, council, shown.id)

@@ -28,7 +28,7 @@ LABELS: Final = {
     "de": ("Wir beenden diese Leistung. Vereinbart war", "Anbieter", "Gesamtbetrag", "Tag der Bewertung", "Bewertet vom Ausschuss", "Seine ausgelosten Mitglieder", "Zusage"),
     "es": ("Ponemos fin a este servicio. Sus condiciones eran", "Proveedor", "Importe total", "Fecha de evaluación", "Lo evalúa la comisión", "Sus miembros, por sorteo", "Compromiso"),
     "fr": ("Nous mettons fin à ce service. Ses conditions étaient", "Prestataire", "Montant total", "Date d’évaluation", "Évalué par la commission", "Ses membres, tirés au sort", "Engagement"),
-    "tr": ("Bu hizmeti sonlandırıyoruz. Koşulları şunlardı", "Sağlayıcı", "Toplam tutar", "Değerlendirme tarihi", "Değerlendiren komite", "Kurayla seçilen üye sayısı", "Taahhüt"),
+    "tr": ("Bu hizmeti sonlandırıyoruz. Koşulları şunlardı", "Sağlayıcı", "Toplam tutar", "Değerlendirme tarihi", "Değerlendiren komisyon", "Kurayla seçilen üye sayısı", "Taahhüt"),
     "ar": ("ننهي هذه الخدمة. وكانت شروطها", "مقدم الخدمة", "المبلغ الإجمالي", "تاريخ التقييم", "لجنة التقييم", "عدد أعضائها بالقرعة", "تعهد"),
 }  # fmt: skip
 _MEANINGS: Final = {

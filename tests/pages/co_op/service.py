@@ -47,7 +47,7 @@ def end_a_bad_service(co_op: CoOp) -> None:
         for promise, grade in zip(PROMISES, grades, strict=True):
             phone.get_by_role("group", name=promise).get_by_text(grade, exact=True).click()
         press_button(phone, "Vote")
-        expect(phone.get_by_text("Your vote has arrived.")).to_be_visible()
+        expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
     co_op.count(phone)
 
     lea = co_op.open(LEA, address)
