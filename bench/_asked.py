@@ -31,7 +31,7 @@ _UNUSED_ROUTES: Final = re.compile(
     r"\{parent\}|\{child\}|\{subject\}|/asked/|/foreign/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
     r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/undo/|^/along$|^/hello$|^/keeper"  # need an action that no member took
     r"|/a/\{proposal\}/page$"  # the file itself, which a frame requests
-    r"|\{(archive|assembly|offer|survey)\}|/ideas/\{ask\}"  # features that the commune does not use
+    r"|\{(archive|assembly|offer|plan|survey)\}|/ideas/\{ask\}"  # features that the commune does not use
     r"|^/(bring|host)$|/(choose|guests|move|restored)$"  # only in groups, and in public, hosted or restored councils
     r"|^/rescue/arrival$"  # only on a server that has got a council from phones
     r"|\}/start$|/question/|/upward-proposals/"  # only in a federation

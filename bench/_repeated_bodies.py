@@ -294,6 +294,13 @@ _KINDS: Final[dict[str, _Body]] = {
     "survey.ask": _fixed(**_TITLE, statements=["It is cold.", "It is dark."], until=_LATER),
     "survey.end": _on("survey.ask", "ask"),
     "survey.sum": lambda r: {"ask": r.last("survey.ask"), "seat": r.seat, **r.application, **_SIGNED, "opening": b"0"},
+    "plan.open": _fixed(**_TITLE, names="Care", until=_LATER),
+    "plan.say": _on("plan.open", "plan", round=1, figures=[[1, 2]], at=0),
+    "plan.again": _on("plan.open", "plan", round=2, until=_LATER),
+    "plan.end": _on("plan.open", "plan"),
+    "plan.pass": _fixed(
+        **_TITLE, origin="a b", names="Care", round=1, until=_LATER, state="open", figures=[[1, 2]], people=1
+    ),
     "meet.call": _fixed(at=_LATER, **_TITLE),
     "meet.say": _on("meet.call", at=_LATER, says="yes"),
     "meet.point": _fixed(**_TITLE),

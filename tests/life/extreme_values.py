@@ -23,7 +23,7 @@ TEXTS: Final = (
 NAMED: Final = {
     "app": "proposal.open", "archive": "archive.open", "ballot": "ballot.open proposal.open", "book": "book.entry", "comment": "ballot.open comment.write proposal.open proposal.suggest talk.open", "list": "list.add", "meet": "meet.call meet.hold", "motion": "motion.move",
     "order": "order.open", "proposal": "proposal.open proposal.amend", "quick": "quick.ask", "rota": "proposal.open rota.list rota.swap", "survey": "survey.ask", "talk": "proposal.open proposal.suggest comment.write talk.open",
-    "signup": "signup.offer", "topic": "topic.ask topic.idea",
+    "plan": "plan.open", "signup": "signup.offer", "topic": "topic.ask topic.idea",
 }  # fmt: skip
 """Group of operations, the first part of their kind -> the kinds of operation that they usually refer to."""
 SIGNING_TIMES: Final = (0, (LAST_CALENDAR_TIME // 1000) * 1000, LATEST - 10**6)

@@ -84,6 +84,7 @@ from tests.vectors.operation_bodies import (
     convene_bodies_vector,
     draft_bodies_vector,
     pass_bodies_vector,
+    plan_bodies_vector,
     resume_bodies_vector,
 )
 from tests.vectors.operations_without_effect import invalid_ballots, invalid_secret_ballots, refused_openings
@@ -511,7 +512,7 @@ def build_files() -> dict[str, str]:
         "council": council_vector, "tickets": tickets_vector, "tickets-door": door_tickets_vector, "seats": light_clients_vector, "federation": federation_vector, "federation-ballot": instructions_vector, "federation-endorsement": endorsement_vector, "federation-check": reviews_vector, "counting": counting_vector, "counting-lots": long_lots_vector, "bundles": bundles_vector,
         "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector, "frames": frames_vector,
         "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
-        "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
+        "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "shapes-plan": plan_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
     }  # fmt: skip
     vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | history_vectors()
     vectors |= build_convened_vectors()
@@ -531,6 +532,7 @@ def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
         "shapes-draft": draft_bodies_vector,
         "shapes-resume": resume_bodies_vector,
         "shapes-pass": pass_bodies_vector,
+        "shapes-plan": plan_bodies_vector,
         "federation-passes": passes_vector,
         "tickets-door": door_tickets_vector,
         **RULE_COUNCILS,

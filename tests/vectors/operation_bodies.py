@@ -11,6 +11,7 @@ from msgspec import inspect
 from protocol.codec import encode
 from protocol.council.operations.assemblies import ASSEMBLY_KINDS
 from protocol.council.operations.kinds import OPERATION_KINDS, Effect, SetShares
+from protocol.council.operations.plans import PLAN_KINDS
 from protocol.council.operations.seats import Resume
 from protocol.errors import Malformed
 
@@ -21,6 +22,7 @@ __all__ = [
     "convene_bodies_vector",
     "draft_bodies_vector",
     "pass_bodies_vector",
+    "plan_bodies_vector",
     "resume_bodies_vector",
 ]
 
@@ -64,6 +66,14 @@ def pass_bodies_vector() -> dict[str, Any]:
     }
 
 
+def plan_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for plans."""
+    return {
+        "what": "Bodies of operations about plans (chapter 5), as in `shapes.json`.",
+        "kinds": {kind: _build_cases(struct) for kind, struct in PLAN_KINDS.items()},
+    }
+
+
 def resume_bodies_vector() -> dict[str, Any]:
     """Return the vector of bodies, as `bodies_vector` does, for the effect `resume`."""
     return {
@@ -75,7 +85,7 @@ def resume_bodies_vector() -> dict[str, Any]:
 def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    The kinds of chapter 18, anchors, passes, `resume` and `talk.draft` have files of their own.
+    The kinds of chapter 18, anchors, passes, plans, `resume` and `talk.draft` have files of their own.
     """
     effects = {
         f"effect {struct.__struct_config__.tag}": struct
@@ -85,7 +95,7 @@ def bodies_vector() -> dict[str, Any]:
     kinds = {
         kind: struct
         for kind, struct in OPERATION_KINDS.items()
-        if kind not in (*ASSEMBLY_KINDS, "talk.draft", "talk.about", "talk.pass")
+        if kind not in (*ASSEMBLY_KINDS, *PLAN_KINDS, "talk.draft", "talk.about", "talk.pass")
     }
     return {
         "what": "Bodies (chapters 5, 10, 15, 17): for each kind one that fits, and fields with another value, which then fits or not; without a value the field is left out. `effect KIND` is what a motion can ask for. `{times, of}` is a byte string, a text or a list of so many times the same.",

@@ -26,6 +26,7 @@ from .lists import LIST_KINDS
 from .meetings import MEETING_KINDS
 from .members import MEMBER_KINDS, Absent, EnrolDevice, EnrolNode, EnrolProgram, Leave, Return, RevokeDevice, RevokeNode
 from .orders import ORDER_KINDS
+from .plans import PLAN_KINDS
 from .proposals import DISCUSSION_KINDS, Amend, Comment, Erasure, Open, WithdrawProposal
 from .quick_questions import QUICK_KINDS
 from .reviews import Answer, Ask, Stay
@@ -487,6 +488,7 @@ OPERATION_KINDS: Final[dict[str, type[Body]]] = {
     **LIST_KINDS,
     **ARCHIVE_KINDS,
     **SURVEY_KINDS,
+    **PLAN_KINDS,
     **MEETING_KINDS,
     **SIGNUP_KINDS,
     **TALK_KINDS,

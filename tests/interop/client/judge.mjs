@@ -97,6 +97,7 @@ export class Judge {
     if (Lists.judges(kind)) return this.lists.take(fact, deps);
     if (Archives.judges(kind)) return this.archives.take(fact, deps);
     if (Surveys.judges(kind)) return this.surveys.take(fact, deps);
+    if (kind.startsWith("plan.")) return !body.plan || deps.includes(hex(body.plan)) ? null : "posting";
     if (Meetings.judges(kind)) return this.meetings.take(fact, deps);
     if (Rota.judges(kind)) return this.rota.take(fact, deps);
     if (Book.judges(kind)) return this.book.take(fact, deps);

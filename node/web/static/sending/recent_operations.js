@@ -6,7 +6,7 @@ import { noteSent } from "./sent_operations.js";
 
 const TWO_WEEKS = 14 * 86400000, MAX_OPERATIONS = 200, MAX_OPERATION_BYTES = 100000;
 // Votes are left out: a restored hall has to ask for them again. Departures and revocations are in revoked_access.js.
-const REPEATED = /^(app|book|comment|list|meet|motion|order|proposal|quick|rota|talk|topic)\./;
+const REPEATED = /^(app|book|comment|list|meet|motion|order|plan|proposal|quick|rota|talk|topic)\./;
 export const readHeader = (bytes) => decode(decode(bytes)[0]);
 export const storageKey = (council) => `signed ${council}`;
 

@@ -1,0 +1,78 @@
+"""Read the amounts of a plan as people type them, and write them exactly."""
+
+import re
+from decimal import Decimal
+from typing import Final
+
+from node.errors import Refused
+from node.i18n.languages import Language
+from node.support.text_files import is_ambiguous, normalize_digits, parse_money, shorten_text
+
+MAX_AMOUNT: Final = 10**11
+"""The most that one person can enter, in hundredths."""
+_MAX_LENGTH: Final = 100
+_TYPED: Final = re.compile(r"([€$£₺]?) ?([.,]?[0-9](?:[0-9.,'\u2019 ]*[0-9])?) ?([^0-9]*)")
+_SPELLINGS: Final = (
+    "h hr hour std stunde stunden hora heure sa saat saati س ساعة ساعات",
+    "min minute minuten minuto dk dakika دقيقة دقائق",
+    "d day tag tage día jour gün يوم أيام",
+    "week woche wochen semana semaine hafta أسبوع",
+    "month monat monate mes meses mois ay شهر",
+    "kg kilo kilogram kilogramm kilogramo kilogramme كغ كجم كيلو",
+    "l litre liter litro لتر",
+    "€ eur euro avro يورو",
+    "$ usd dollar",
+    "£ gbp",
+    "₺ tl lira",
+)
+_UNITS: Final = {word.removesuffix("s"): line for line in _SPELLINGS for word in line.split()}
+
+
+def to_decimal(amount: int) -> Decimal:
+    """Convert hundredths to a number without trailing zeros."""
+    return Decimal(amount) / 100
+
+
+def parse_amount(typed: str, item: str, language: Language) -> int:
+    """Return hundredths, or 0 for an empty field. Raise `Refused` unless the text has exactly one reading.
+
+    item: the item's name. A unit is accepted only if it is the item's, since nothing is converted.
+    """
+    text = " ".join(normalize_digits(re.sub("[\u200e\u200f\u061c]", "", typed).replace("\u066c", " ")).split())
+    if not text:
+        return 0
+    match = _TYPED.fullmatch(text) if len(text) <= _MAX_LENGTH else None
+    if match and not all(_is_unit_of(unit, item) for unit in (match[1], match[3]) if unit):
+        problem = language.gettext("Write only the number, in the unit of this item.")
+    elif match and is_ambiguous(match[2]):
+        problem = language.gettext(
+            "This can be read in two ways. Write %(number)s, or use at most two decimals.",
+            number=re.sub("[.,]", "", match[2]),
+        )
+    else:
+        value = parse_money(match[2]) if match else None
+        if value is not None and (100 * value).denominator == 1 and 100 * value <= MAX_AMOUNT:
+            return int(100 * value)
+        problem = language.gettext(
+            "Write a number from 0 to %(most)s, with at most two decimals.", most=language.number(MAX_AMOUNT // 100)
+        )
+    message = language.gettext(
+        "%(item)s, “%(typed)s”: %(problem)s", item=item, typed=shorten_text(typed), problem=problem
+    )
+    raise Refused("plan-amount", message)
+
+
+def _is_unit_of(unit: str, item: str) -> bool:
+    """Return whether an item is counted in this unit: the first word in its brackets, or else its first or last."""
+    name, unit = item.casefold(), unit.casefold().rstrip(".").removesuffix("s")
+    brackets = re.findall(r"\(([^()]+)\)", name)
+    words = [word.removesuffix("s") for word in re.findall(r"[\w']+|[€$£₺]", brackets[-1] if brackets else name)]
+    # In "Flour, 25 kg" and "Meals per day", the last word is not what is counted.
+    is_last = not brackets and (len(words) == 2 or words[-2:-1] in (["in"], ["en"]))
+    return _UNITS.get(unit, unit) in {_UNITS.get(word, word) for word in words[:1] + (words[-1:] if is_last else [])}
+
+
+def read_written_amounts(text: str) -> list[int]:
+    """Return the hundredths of each number that `Language.number` wrote into a text, in any language."""
+    numbers = re.findall(r"(\d{1,15}(?:[.,\u00a0\u202f]\d{3}){0,5})(?:[.,](\d\d?))?", normalize_digits(text))
+    return [int(re.sub(r"\D", "", whole) + decimals.ljust(2, "0")) for whole, decimals in numbers]
