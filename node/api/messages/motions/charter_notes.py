@@ -119,7 +119,7 @@ def list_consequences(
     if new.secret and not old.secret:
         lines.append(describe_vote_observers(council, names, language))
     if new.check is not None and (old.check is None or old.check.council != new.check.council):
-        lines.append(language.gettext("The reviewer has no vote. A text waits until its questions are answered."))
+        lines.append(language.gettext("A text waits until the reviewer’s questions are answered."))
     if new.mandates and council.head.mandates and (old.mandates is None or old.mandates.term != new.mandates.term):
         lines.append(
             language.gettext("Sitting delegates keep their present term. The new length applies from the next one.")

@@ -7,7 +7,7 @@ addEventListener("click", ({ target }) => {
   const { form } = target.closest("form button") ?? {};
   if (!form) return;
   for (const field of form.querySelectorAll("[data-needed]")) field.required = Boolean(form.querySelector(field.dataset.needed));
-  for (const field of form.querySelectorAll("[required]")) if (INVISIBLE.test(field.value)) field.value = "";
+  for (const field of form.querySelectorAll("[required]:not(select)")) if (INVISIBLE.test(field.value)) field.value = "";
 }, true);
 const INVISIBLE = /^[\s\p{Cc}\p{Cf}\p{Mn}\p{Me}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
 

@@ -12,7 +12,7 @@ export async function showSent(form, update) {
   sent.delete(form);
 }
 export const isPressed = (part) => [...part.querySelectorAll("form[aria-busy=true]")].some((form) => !sent.has(form));
-const isChanged = ({ options, value }) => value !== ([...options].find((option) => option.defaultSelected) ?? options[0])?.value;
+const isChanged = ({ options }) => ([...options].find((option) => option.defaultSelected) ?? options[0])?.selected === false;
 export const begun = (part) =>
   isPressed(part) ||
   (part.contains(document.activeElement) && document.activeElement.matches("textarea, input, select")) ||
