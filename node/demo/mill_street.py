@@ -175,7 +175,7 @@ class MillStreet:
 
     def decide(self, batch: OperationBatch, effect: Adopt, ago: float) -> None:
         """Let a majority agree to a text, and wait until it is in force."""
-        StreetTopics(batch, self.people).agree(_FOUNDERS[:15], Move(effect), [effect.version], ago)
+        StreetTopics(batch, self.people).agree([*_FOUNDERS[:12], "Nina"], Move(effect), [effect.version], ago)
         batch.submit()
         path = f"{batch.path}/proposals/{format_operation_id(effect.proposal)}"
 

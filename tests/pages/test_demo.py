@@ -59,6 +59,10 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
             find_topic(phone, "A cargo bike?").click()
             expect(phone.get_by_text("New for you")).to_be_visible()
             expect(phone.get_by_alt_text("Photo by Ana")).to_have_js_property("naturalWidth", 512)
+            open_us_row(phone, "Tools", "Services", "Cleaning the stairs")
+            expect(phone.locator("#assessment")).to_contain_text("No harsh chemicals Graded by 5 of 5 2 out of 5")
+            open_us_row(phone, "Tools", "Plan together", "Help at home next month")
+            expect(phone.locator("#plan-totals")).to_contain_text("short")
             faults = crawl(phone)
             assert {address: found for address, found in faults.items() if found} == {}
             assert len(faults) > 60

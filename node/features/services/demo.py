@@ -1,0 +1,42 @@
+"""Sample data for the demonstration council, Mill Street: a cleaning service, with its payments and grades."""
+
+from datetime import datetime, timedelta
+from typing import Final
+
+from node import hooks
+from node.demo.mill_street import COMMITTEE, COMMITTEE_MEMBERS, TREASURER, MillStreet, choose_short_deadline
+from node.demo.people import OperationBatch
+from node.demo.street_topics import StreetTopics
+from node.features.accounts.amounts import Money
+from node.features.accounts.common_fund import COUNT_HEADING, TILL, make_entry_lines
+from node.features.services.terms import Terms, build_question, format_terms
+from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT
+from protocol.council.operations.accounts import Entry
+from protocol.council.operations.kinds import Adopt
+
+_TITLE: Final = "Cleaning the stairs"
+_PROMISES: Final = ("Clean stairs every week", "A living wage", "No harsh chemicals")
+_GRADES: Final = ([4, 5, 1], [3, 5, 2], [4, 4, 2], [5, 5, 3], [4, 5, 2])
+
+
+@hooks.hold_demo_vote.implement
+def hold_demo_vote(street: MillStreet, batch: OperationBatch) -> bytes:
+    """Commission the service, pay for it, and let the committee grade it."""
+    day = datetime.now().astimezone().date() - timedelta(days=2)
+    terms = Terms("The Broom Co-op", Money(600_00, "EUR"), _PROMISES, day, COMMITTEE)
+    text = StreetTopics(batch, street.people).propose("Grace", _TITLE, format_terms(terms), 99, is_rule=True)
+    street.decide(batch, Adopt(text, text), 98)
+
+    question, deadline = build_question(terms), choose_short_deadline(batch)
+    title = f"Assessment: {_TITLE}"
+    ballot = street.open_ballot(batch, "Grace", title, question, deadline, committee=COMMITTEE, pins=[text])
+    for name, grades in zip(COMMITTEE_MEMBERS, _GRADES, strict=True):
+        street.cast_vote(batch, ballot, name, grades, ago=0)
+
+    treasurer, ours, till = street.people[TREASURER], (COMMON_ACCOUNT, b""), (PLACE_ACCOUNT, TILL)
+    count = Entry(day.isoformat(), "EUR", make_entry_lines(ours, till, 1450_00), heading=COUNT_HEADING).data()
+    payment = Entry(day.isoformat(), "EUR", make_entry_lines(till, ours, 450_00), text=0, on=text).data()
+    batch.sign_operation(treasurer, "book.entry", count, ago=48)
+    batch.sign_operation(treasurer, "book.entry", payment, "Three months of cleaning", needs=[text], ago=48)
+    batch.submit()
+    return ballot
