@@ -16,6 +16,7 @@ from protocol.council.household.rota_draft import prepare_rota_draft
 from protocol.council.units import is_money
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
+from tests.life.money_laws import find_wrong_money
 
 __all__ = ["find_unequal_sums"]
 
@@ -25,6 +26,7 @@ def find_unequal_sums(c: Commune) -> Iterator[str]:
     names = PeopleNames(c.shelf, c.council)
     yield from _check_waiting_entries(c, names)
     yield from _check_year(c, names)
+    yield from find_wrong_money(c, names)
     yield from _check_months(c, names)
     yield from _check_orders(c)
     yield from _check_shifts(c, names)

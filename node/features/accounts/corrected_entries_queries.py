@@ -5,9 +5,11 @@ from typing import TypeVar
 
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.book import Book, SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
+from protocol.council.units import is_money
 
 T = TypeVar("T")
 
@@ -58,6 +60,19 @@ def list_corrected_entries(pairs: list[tuple[bytes, bytes]]) -> dict[bytes, byte
             corrected[original] = reversal
             reversals.add(reversal)
     return corrected
+
+
+@cached_by_entry
+def _select_fund_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
+    is_common = is_money(entry.body.unit) and any(kind != MEMBER_ACCOUNT for kind, _, _ in entry.body.lines)
+    return entry if is_common and book.counts(entry.id) else None
+
+
+@cached_sum(_select_fund_entry, list_corrected_entries)
+def list_fund_entries(entries: list[SignedEntry[Entry]], corrected: dict[bytes, bytes]) -> list[SignedEntry[Entry]]:
+    """Return the entries about common money that count, except pairs that cancel out. Callers pass only a council."""
+    cancelled = list_cancelled_entries(corrected, {entry.id for entry in entries})
+    return [entry for entry in entries if entry.id not in cancelled]
 
 
 def cached_by_standing_entry(compute: Callable[[SignedEntry[Entry]], T | None]) -> Callable[[Council], list[T]]:

@@ -197,6 +197,13 @@ class YearAnswer(Answer, frozen=True, omit_defaults=True):
     """The number of accounting entries of the period that count only because no one objected. Left out if there are
     none.
     """
+    decided: list[SumAnswer] = msgspec.field(default_factory=list)
+    """What was paid under each decision, by its title. Left out if there is none.
+
+    Unlike `went`, it includes purchases for which members have not been paid back.
+    """
+    undecided: int = 0
+    """What was paid without naming a decision. Left out if there is none."""
 
 
 class PeriodAnswer(Answer, frozen=True):

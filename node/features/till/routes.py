@@ -9,7 +9,10 @@ from node.api.routes.dependencies import NodeDependency
 from node.api.schemas import Accepted
 from node.features.accounts.receipt_observers import copy_receipts, pack_yearly_receipts
 from node.features.till import queries as ours
-from node.features.till.schemas import TillAnswer
+from node.features.till.contributions_queries import list_open_contributions
+from node.features.till.decision_queries import build_decision_money, build_spending
+from node.features.till.schemas import ContributionAnswer, DecisionMoney, SpendingAnswer, TillAnswer
+from node.features.till.spending_queries import get_decision
 from protocol.ids import Membership, parse_operation_id
 
 
@@ -45,4 +48,30 @@ def receipts(local: NodeDependency, council: FromPath[str], year: FromPath[str])
     return Response(pack_yearly_receipts(local.config, local.get_council(council), year), media_type="application/zip")
 
 
-ROUTES = hooks.api_routes.provide([keep, receipts, till])
+@get("/v1/councils/{council:str}/spending", sync_to_thread=False)
+def show_spending(local: NodeDependency, council: FromPath[str]) -> SpendingAnswer:
+    """Return the sums of all decisions that have accounting entries, and the total paid without a decision."""
+    loaded = local.get_council(council)
+    return build_spending(local.service, loaded, PeopleNames(local.service, loaded))
+
+
+@get("/v1/councils/{council:str}/spending/{id:str}", sync_to_thread=False)
+def show_decision_money(local: NodeDependency, council: FromPath[str], id: FromPath[str]) -> DecisionMoney:
+    """Return what a proposal or ballot allocated and paid, or what was promised and received, with the entries."""
+    loaded = local.get_council(council)
+    return build_decision_money(local.service, loaded, PeopleNames(local.service, loaded), get_decision(loaded, id))
+
+
+@get("/v1/councils/{council:str}/contributions", sync_to_thread=False)
+def list_contributions(
+    local: NodeDependency, council: FromPath[str], member: FromQuery[str | None] = None
+) -> list[ContributionAnswer]:
+    """Return the contributions that are due. A `book.entry` pays one by crediting its household's `home` account.
+
+    member: a membership whose own contributions come first.
+    """
+    loaded, me = local.get_council(council), None if member is None else Membership(parse_operation_id(member))
+    return list_open_contributions(local.service, loaded, PeopleNames(local.service, loaded), me)
+
+
+ROUTES = hooks.api_routes.provide([keep, list_contributions, receipts, show_decision_money, show_spending, till])

@@ -139,3 +139,82 @@ class TillAnswer(Answer, frozen=True):
     moves: list[MoveAnswer]
     without: int
     """The number of payments without a receipt."""
+
+
+class ContributionAnswer(Answer, frozen=True):
+    """What a household still has to pay, for one pledge round or for its other contributions."""
+
+    household: str
+    on: str
+    """The pledge round, or else the oldest unpaid request. A payment names it in its field `on`."""
+    title: str | None
+    """The title of the pledge round."""
+    unit: str
+    due: int
+    waiting: int
+    """The payments for it that no treasurer has confirmed yet. They are not subtracted from `due`."""
+    secret: bool
+    """True if the round was secret. `household` then stands for everyone."""
+    own: bool
+    """True if the household has the name of the member who asks."""
+
+
+class DecisionSums(Answer, frozen=True):
+    """The money of a decision in one currency."""
+
+    unit: str
+    allocated: int | None
+    """A budget's winning costs, a service's amount, or the money set aside. Null if there is none of these."""
+    paid: int
+    """Confirmed payments and purchases, whether or not the buyers have been paid back."""
+    promised: int | None
+    """The result of a pledge round, once a treasurer has asked for it. Otherwise null."""
+    received: int
+    due: int
+    """What households were asked for, and have not paid."""
+
+    @property
+    def excess(self) -> int:
+        """How much more was paid than allocated."""
+        return 0 if self.allocated is None else max(0, self.paid - self.allocated)
+
+
+class DecisionEntry(Answer, frozen=True):
+    """An accounting entry that counts under a decision."""
+
+    entry: str
+    sort: Literal["paid", "apart", "received"]
+    day: str
+    unit: str
+    amount: int
+    """The part that counts under this decision. Negative if money went back."""
+    text: str | None
+    """What was paid for, or the household from which the money was received."""
+
+
+class DecisionMoney(Answer, frozen=True):
+    """The money of a ballot, or of a proposal with all its versions."""
+
+    id: str
+    sort: Literal["proposal", "ballot"]
+    title: str
+    sums: list[DecisionSums]
+    entries: list[DecisionEntry]
+    """The latest first, without those that were undone, and without the payments for a secret round."""
+    count: int
+    """The length of `entries` if it is not cut short."""
+
+
+class UnitSum(Answer, frozen=True):
+    """An amount with its currency."""
+
+    unit: str
+    amount: int
+
+
+class SpendingAnswer(Answer, frozen=True):
+    """The sums of the decisions that have accounting entries, without the entries."""
+
+    decisions: list[DecisionMoney]
+    undecided: list[UnitSum]
+    """The total that was paid without naming something that the council decided."""

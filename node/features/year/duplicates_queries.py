@@ -31,7 +31,8 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
         return entry.id not in corrected and book.counts(entry.id)
 
     duplicates = dict[bytes, SignedEntry[Entry]]()
-    for entries in book.marks().values():
+    for mark, marked in book.marks().items():
+        entries = marked | {mark} if book.entry(mark) else marked  # The copy of a cash payment has its id as a mark.
         if len(entries) > 1:
             copies = sorted(
                 (entry for entry in map(book.entry, entries) if entry is not None and is_in_force(entry)),
@@ -41,10 +42,11 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
     requests = defaultdict[tuple[str, str], list[SignedEntry[Entry]]](list)
     imports = defaultdict[tuple[object, ...], list[SignedEntry[Entry]]](list)
     for entry in filter(is_in_force, _select_repeatable_entry(council)):
-        if entry.body.mark is not None:
-            imports[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
-        elif _is_contribution_request(entry):
+        if _is_contribution_request(entry):
             requests[entry.body.day[_MONTH], entry.body.unit].append(entry)
+        elif entry.body.mark is not None:
+            if book.entry(entry.body.mark) is None:
+                imports[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
         elif corrected.get(entry.body.on or b"", entry.id) != entry.id:  # Another reversal came first.
             duplicates[entry.id] = entry
     for group in requests.values():
@@ -59,7 +61,9 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
     for group in imports.values():
         for index, entry in enumerate(group):
             if entry.id not in duplicates and any(
-                _are_concurrent(council, entry, other) for other in group[:index] if other.id not in duplicates
+                entry.author != other.author and _are_concurrent(council, entry, other)
+                for other in group[:index]
+                if other.id not in duplicates
             ):
                 duplicates[entry.id] = entry
     return sorted(duplicates.values(), key=get_log_position)
@@ -77,11 +81,9 @@ def _select_repeatable_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEnt
 
 
 def _are_concurrent(council: Council, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
-    """Return whether two accounting entries have different authors, and neither author had received the other entry."""
+    """Return whether two accounting entries were signed on devices of which neither had received the other one."""
     dag = council.dag
-    return entry.author != other.author and not (
-        dag.builds_on(entry.id, [other.id]) or dag.builds_on(other.id, [entry.id])
-    )
+    return entry.id != other.id and not (dag.builds_on(entry.id, [other.id]) or dag.builds_on(other.id, [entry.id]))
 
 
 def _is_contribution_request(entry: SignedEntry[Entry]) -> bool:

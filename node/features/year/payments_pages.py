@@ -7,15 +7,20 @@ from litestar.params import FromQuery
 
 from node import hooks
 from node.api.queries.discussion.comments import list_comments
+from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.schemas import SampledAnswer
+from node.features.till.decision_queries import format_decision_title, list_decision_choices
 from node.features.till.messages import describe_payment
 from node.features.till.payments_queries import get_payment
 from node.features.till.queries import list_receipts
+from node.features.till.spending_queries import find_decision
+from node.features.year.drafts_queries import can_assign
 from node.features.year.queries import draw_sample, list_months
 from node.parsing.dates import today
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
 from protocol.council.units import is_money
+from protocol.ids import format_operation_id
 
 _SAMPLE_SIZES: Final = (10, 20, 40)
 """The sample sizes to choose from, so that no one has to type a number."""
@@ -28,6 +33,9 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
     if entry is None or not is_money(entry.body.unit):
         return None
     payment = get_payment(visit.service, visit.council, visit.names, id)
+    council = visit.council
+    decision = find_decision(council, entry.body.on)
+    can_name = visit.me in council.book.keepers() and can_assign(council, entry, "out")
     return render_page(
         visit,
         "payment.html",
@@ -37,6 +45,13 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         author=visit.names.person(entry.author),
         receipts=list_receipts(visit.service, visit.council, id),
         counts=visit.council.book.counts(id),
+        is_undone=id in list_corrected_entries(council),
+        decision=decision
+        and (
+            f"{'b' if decision in council.box.ballots else 'p'}/{format_operation_id(decision)}",
+            format_decision_title(visit.service, council, visit.names, decision),
+        ),
+        decisions=list_decision_choices(visit.service, council, visit.names) if can_name else [],
         said=list_comments(visit.service, visit.council, visit.names, id),
         on=get_reader(visit).language.format_calendar_day(payment.day, get_reader(visit).now),
     )

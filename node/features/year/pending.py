@@ -85,7 +85,7 @@ FEATURE: Final = hooks.pending_items.provide(Feature(
     list_responsibilities=_list_responsibilities,
     item_kinds={
         "twice": ItemKind(6, DUPLICATES_WARNING, ("look",), "year", "moot year undo --twice"),
-        "promised": ItemKind(6, gettext_noop("We know what each of us will give. One press asks for it every month."), ("look",), "year#promised", "moot year due"),
+        "promised": ItemKind(6, gettext_noop("We know what each of us will give. Ask for it once or every month."), ("look",), "year#promised", "moot year ask {id}"),
         "due": ItemKind(6, gettext_noop("A new month has begun. One press asks each household for its contribution."), ("look",), "year#due", "moot year due"),
     },
     undo_operations={"book.entry": "book.entry"},

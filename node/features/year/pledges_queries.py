@@ -1,4 +1,4 @@
-"""Turn the result of a ballot, in which everyone said what they can give, into monthly contributions.
+"""Turn the result of a ballot, in which everyone said what they can give, into contributions.
 
 Each household is asked for its contribution. If the votes were secret, no one knows who gives how much. One account is
 then asked for the whole sum, and payments for it are recorded without names.
@@ -17,7 +17,8 @@ from node.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import DueAnswer
-from node.features.year.queries import get_last_contributions, list_contribution_requests
+from node.features.till.contributions_queries import get_household_name, shorten_account_name
+from node.features.year.queries import get_last_contributions, list_contribution_requests, list_monthly_requests
 from node.file_formats.accounts.bank_statement import Payment
 from node.file_formats.spreadsheets.word_matching import normalize_words
 from protocol.council.accounting.accounts import HOUSEHOLD_ACCOUNT
@@ -28,8 +29,6 @@ from protocol.ids import Membership, format_operation_id
 
 _OFFERED_FOR: Final = 400 * 86_400_000
 """The time after the end of a pledge round in which its result can be turned into contributions, in ms."""
-_MAX_NAME: Final = 40
-"""The longest name of an account, in characters."""
 
 
 class PledgeRound(NamedTuple):
@@ -40,12 +39,14 @@ class PledgeRound(NamedTuple):
     secret: whether the votes are secret.
     homes: the name of each household with its amount in the smallest coin, or a single account if no one knows who
         gives how much.
+    need: which of the things that the round asked for, from 1.
     """
 
     ballot: str
     title: str
     secret: bool
     homes: list[tuple[str, int]]
+    need: int
 
 
 def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, unit: str | None) -> list[PledgeRound]:
@@ -59,7 +60,11 @@ def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, u
     since = service.clock() - _OFFERED_FOR
     recent = [vote for vote in council.box.ballots.values() if vote.body.deadline >= since]
     rounds = [vote for vote in recent if (question := find_pledge_question(vote)) is not None and question.days is None]
-    billed = {entry.body.on for entry in (list_contribution_requests(council) if rounds else ())}
+    billed = {
+        entry.body.on
+        for entry in (list_contribution_requests(council) if rounds else ())
+        if council.book.counts(entry.id)
+    }
     pledges = list[tuple[int, PledgeRound]]()
     for ballot in rounds:
         if ballot.id in billed or ballot.withdrawn():
@@ -71,7 +76,7 @@ def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, u
             label = " ".join(filter(None, (title, totals.name)))
             scale = 10 ** (0 if unit is None else get_decimal_places(unit) or 0)
             households = (
-                {label[:_MAX_NAME].strip(): totals.counted_sum}
+                {shorten_account_name(label): totals.counted_sum}
                 if ballot.secret
                 else _sum_pledges_by_household(council, names, ballot, index, totals.enough)
             )
@@ -80,7 +85,7 @@ def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, u
                 pledges.append(
                     (
                         ballot.body.deadline,
-                        PledgeRound(format_operation_id(ballot.id), label, bool(ballot.secret), parts),
+                        PledgeRound(format_operation_id(ballot.id), label, bool(ballot.secret), parts, index + 1),
                     )
                 )
     return [pledge for _, pledge in sorted(pledges, key=lambda pair: -pair[0])]
@@ -102,7 +107,7 @@ def _sum_pledges_by_household(
     for cast in (find_counted_votes(ballot) or {}).values():
         choice = ballot.opened.get(cast.id, cast.choice)
         if cast.voter in council.head.members and isinstance(choice, list):
-            name = _get_household_name(names, Membership(cast.voter))
+            name = get_household_name(names, Membership(cast.voter))
             sums[name] = sums.get(name, 0) + question.to_amounts(choice)[need][level]
     return sums
 
@@ -113,9 +118,9 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
     """
     last, members = get_last_contributions(council), council.head.members.keys()
-    departed = {_get_household_name(names, member) for member in _list_pledgers(council) - members}
+    departed = {get_household_name(names, member) for member in _list_pledgers(council) - members}
     if departed:
-        departed -= {_get_household_name(names, member) for member in members}
+        departed -= {get_household_name(names, member) for member in members}
     return (
         replace(last, homes=[household for household in last.homes if household.name not in departed])
         if departed
@@ -133,9 +138,7 @@ def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Me
         {household.name: household.amount for household in get_last_contributions(council).homes} if pledgers else {}
     )
     yield from (
-        (member, amounts[name])
-        for member in sorted(pledgers)
-        if (name := _get_household_name(names, member)) in amounts
+        (member, amounts[name]) for member in sorted(pledgers) if (name := get_household_name(names, member)) in amounts
     )
 
 
@@ -144,15 +147,10 @@ def _list_pledgers(council: Council) -> frozenset[Membership]:
     ballots = council.box.ballots
     rounds = [
         ballots[on]
-        for entry in list_contribution_requests(council)
+        for entry in list_monthly_requests(council)
         if (on := entry.body.on) in ballots and not ballots[on].secret
     ]
     return frozenset(Membership(cast.voter) for ballot in rounds for cast in ballot.casts.values())
-
-
-def _get_household_name(names: PeopleNames, member: Membership) -> str:
-    """Return the name of a member's household."""
-    return names.person(member).name[:_MAX_NAME]
 
 
 def list_anonymous_accounts(council: Council) -> frozenset[str]:

@@ -1,6 +1,7 @@
-"""The API's answer for undoing an accounting entry about money by recording one with the opposite amounts."""
+"""The API's answers for treasurers who request contributions, or undo or replace an entry."""
 
 from node.api.schemas.base import Answer
+from node.features.till.schemas import ContributionAnswer
 
 
 class UndoAnswer(Answer, frozen=True):
@@ -16,3 +17,31 @@ class UndoAnswer(Answer, frozen=True):
     """The id of the entry that the one in question corrects, or null. A correction cannot be undone, but the original
     can be recorded again.
     """
+
+
+class EntryDraft(Answer, frozen=True, omit_defaults=True):
+    """The fields of a `book.entry` for a treasurer to sign. Those that it does not have are left out."""
+
+    day: str
+    unit: str
+    lines: list[tuple[str, str, int]]
+    """For each account, its kind, its name in hex, and by how much its balance rises."""
+    on: str
+    heading: str | None = None
+    text: str | None = None
+    mark: str | None = None
+    """64 hex digits. Entries with the same mark are duplicates."""
+
+
+class LoosePayment(Answer, frozen=True):
+    """Money that was recorded as general income, and may have been meant for a contribution that is still due."""
+
+    entry: str
+    day: str
+    unit: str
+    amount: int
+    author: str
+    """The name of the member who recorded it."""
+    text: str | None
+    contributions: list[ContributionAnswer]
+    """What it may settle, the most likely first."""

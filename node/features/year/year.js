@@ -13,20 +13,35 @@ export function due(context, { day, unit, towards }, formData) {
   return chargeHouseholds(context, { day, unit, towards }, homes);
 }
 
-// Turn what everyone pledged into contributions, which can then be charged each month with one press. Before there is
-// any money in the book, the treasurer names the currency, and amounts are whole units of it.
-export async function duePromised(context, { day, unit, towards, on, homes }, formData) {
-  const months = Number(formData.get("months"));
-  const wholeUnit = unit ? { amount: 1, unit } : await call(`${context.path}/till/amount`, { amount: "1", unit: formData.get("unit") });
-  const parts = JSON.parse(homes).map(([name, amount]) => [name, Math.ceil((amount * wholeUnit.amount) / months)]);
-  return chargeHouseholds(context, { day, unit: wholeUnit.unit, towards, on }, parts);
+// Sign the entries that the server drafts at `address`, in their order. Return the id of the first.
+async function signDrafts({ path, say }, address, query) {
+  const ids = [];
+  for (const { lines, on, mark, text, ...rest } of await call(`${path}/year/${address}?${new URLSearchParams(query)}`, {})) {
+    const body = { ...rest, lines: lines.map(([kind, name, amount]) => [kind, unhex(name), amount]), on: parseOperation(on), ...(mark && { mark: unhex(mark) }), ...(text && { text: 0 }) };
+    ids.push(await say("book.entry", body, { needs: [on], texts: text ? [text] : [] }));
+  }
+  return ids[0];
 }
 
-function chargeHouseholds({ say }, { day, unit, towards, on }, homes) {
+// Turn what everyone pledged into contributions, to be paid once or each month.
+export async function duePromised(context, { on, need }, formData, _form, button) {
+  await signDrafts(context, `ask/${on}`, { need, unit: formData.get("unit"), months: button.value === "once" ? 0 : formData.get("months") });
+}
+
+export async function settleContribution(context, { entry }, formData) {
+  const [on, household] = JSON.parse(formData.get("contribution"));
+  await signDrafts(context, `assign/${entry}`, { on, household });
+}
+
+export async function nameDecision(context, { entry }, formData) {
+  return { go: `${context.path}/w/${await signDrafts(context, `assign/${entry}`, { on: formData.get("on") })}` };
+}
+
+function chargeHouseholds({ say }, { day, unit, towards }, homes) {
   const total = homes.reduce((sum, [, amount]) => sum + amount, 0);
   const lines = homes.map(([name, amount]) => ["home", toBytes(name), -amount]).sort(([, a], [, b]) => compare(a, b));
-  const body = { day, unit, lines: [...lines, ["ours", toBytes(towards), total]], heading: "contributions", ...(on && { on: parseOperation(on) }) };
-  return say("book.entry", body, { needs: on ? [on] : [] });
+  const body = { day, unit, lines: [...lines, ["ours", toBytes(towards), total]], heading: "contributions" };
+  return say("book.entry", body);
 }
 
 // The first time, charge each household separately.

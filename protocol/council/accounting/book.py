@@ -275,6 +275,16 @@ class Book:
         """
         return {response.author for response in self._list_responses(id, no) if self._rights.holds(response.id)}
 
+    def confirmed_at(self, id: bytes) -> int:
+        """Return when a treasurer whom an entry does not pay first signed it, or else when it was written, in ms."""
+        entry = self._entries[id]
+        times = [
+            one.time
+            for one in self._list_responses(id)
+            if self._rights.holds(one.id, keeper=True) and not is_recipient(one.author, entry.body)
+        ]
+        return min(times, default=entry.time)
+
     def may_say(self, who: Membership, id: bytes) -> frozenset[Account]:
         """Return the accounts on whose behalf the member `who` could now confirm a record of hours or money (an entry).
 

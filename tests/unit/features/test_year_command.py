@@ -73,6 +73,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
             "- power: €61.50",
             "There is €189.25 now.",
             "- bank: €189.25",
+            "€61.50 was paid without a decision being named.",
             "What we can spend it on, once everything still due has come in:",
             "- all of us: €39.25",
             "- house: €160.50",
@@ -94,6 +95,13 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
         again = ana.moot("year", "undo", power, passphrase=PASSPHRASE)
         assert "This entry has already been undone" in again.err
         assert "€30.00 went out.\n" in ana.moot("year", "report").out
+        assert ana.moot("till", "decisions").out == "€30.00 was paid without a decision being named.\n"
+        ana.sign("till", "put", "20", "--household", "flat 08")
+        ana.sign("till", "put", "40.50")
+        due, _, payment = ana.moot("year", "settle").out.splitlines()
+        assert due == "flat 08: €40.50 due"
+        ana.sign("year", "settle", payment.split()[0], "--household", "flat 08")
+        assert ana.moot("year", "settle").out == "No contribution is due.\n"
 
 
 def test_the_banks_balance_is_shown_beside_the_books_and_a_line_can_be_split(tmp_path: Path) -> None:

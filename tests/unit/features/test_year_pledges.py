@@ -4,8 +4,6 @@ For a secret round, the accounts contain only the sum.
 """
 
 import re
-from html import unescape
-from json import loads
 from pathlib import Path
 
 import pytest
@@ -19,7 +17,7 @@ from node.features.year.routes import compare_bank_file
 from node.parsing.pledges import build_pledge_question
 from protocol.codec import encode
 from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import parse_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave
 from tests.life import life_events
 from tests.life.stories import commune_after
@@ -54,13 +52,12 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
         run_tellers(world, teller, 60)
         world.epoch()
         await hall.hears()
-        page = await hall.page(ADA, "/year")
-        match = re.search(r'data-act="duePromised".*?data-homes="([^"]+)"', page, re.DOTALL)
-        assert match is not None
-        homes = loads(unescape(match[1]))
+        assert "duePromised" in await hall.page(ADA, "/year")
+        _, (draft,) = await hall.press(ADA, f"/year/ask/{format_operation_id(ballot)}?months=1&unit=EUR&need=1", {})
+        homes = [(bytes.fromhex(name).decode(), -amount) for kind, name, amount in draft["lines"] if kind == "home"]
         assert sorted(amount for _, amount in homes) == [6000, 8000, 9000], "the second amounts are enough"
         assert "duePromised" not in await hall.page(BEN, "/year"), "she does not look after the money"
-        reminder = "One press asks for it every month."
+        reminder = "Ask for it once or every month."
         assert reminder in await hall.page(ADA)
         assert reminder not in await hall.page(BEN)
         lines = [(("home", name), -amount) for name, amount in homes]
@@ -106,6 +103,11 @@ async def test_payments_for_a_secret_round_are_matched_next_month_without_names(
         assert [line.name for line in (await compare_statement(hall, JUNE)).lines] == ["Shall we?"] * 2
         stored = b"".join(path.read_bytes() for path in hall.hall.local.config.home.glob("*.json"))
         assert b"Kaya" not in stored, "names are not kept"
+        page = await hall.page(BEN, f"/b/{pledge.ballot}")
+        assert "Promised €230.00 · received €170.00" in page
+        assert "€80.00" not in page
+        assert 'name="contribution"' not in await hall.page(BEN, "/till"), "his entry would show his name"
+        assert 'name="contribution"' in await hall.page(ADA, "/till")
 
         leave(world, CYD)
         world.epoch()

@@ -54,7 +54,9 @@ def test_the_treasurer_refunds_purchases_for_the_group(world: World) -> None:
     assert not book.counts(flour), "only who looks after the money says so"
     assert [one.id for one in book.asked(membership(world, MEI))] == [flour]
     assert book.asked(membership(world, CYD)) == []
-    confirm_entries(world, MEI, flour)
+    world.clock += 1000
+    confirmation = confirm_entries(world, MEI, flour)
+    assert book.confirmed_at(flour) == book.word(confirmation).time > book.word(flour).time
     back = write_euros(world, MEI, (TILL, 1234), (BEN, -1234))
     assert get_balances(world) == {"place till": -3766, "ours kitchen": 3766, "Ben": 1234, "way": -1234}
     assert [one.id for one in book.asked(membership(world, BEN))] == [back]

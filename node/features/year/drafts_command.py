@@ -1,0 +1,106 @@
+"""`moot year ask` and `moot year settle`: request what was pledged, and say what a payment was for."""
+
+import click
+from msgspec.structs import asdict
+
+from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.common_options import signs_in_council
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, short_id
+from node.cli.terminal.reader_language import terminal_language
+from node.cli.terminal.selection import pick_operation
+from node.errors import Refused
+from node.features.till.decision_command import DECISION_KINDS, household_option, list_contributions, round_option
+from node.features.till.decision_messages import describe_contribution
+from node.features.till.schemas import ContributionAnswer, TillAnswer
+from node.features.year.schemas import EntryDraft, LoosePayment
+
+
+def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[str]:
+    me, ids = signer.me.membership, []
+    if all(one.membership != me for one in signer.client.get(f"{signer.path}/till/{me}", TillAnswer, most=0).keepers):
+        raise Refused("year-treasurer", "Only a treasurer can do this. To see who that is: moot till list")
+    for draft in signer.client.get(f"{signer.path}/year/{path}", list[EntryDraft], **query):
+        lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in draft.lines]
+        fields = asdict(draft) | {"lines": lines, "mark": draft.mark and bytes.fromhex(draft.mark)}
+        ids.append(signer.sign("book.entry", **fields))
+    return ids
+
+
+@click.command("ask", short_help="Ask members for what they promised in a pledge round.")
+@click.argument("title")
+@click.option(
+    "--months",
+    type=click.Choice(["1", "12"]),
+    help="Ask monthly instead of once, for amounts that were promised for this many months.",
+)
+@click.option("--unit", metavar="CURRENCY", help="The currency, such as EUR.  [default: the usual one]")
+@click.option(
+    "--need",
+    type=click.IntRange(1),
+    metavar="NUMBER",
+    help="If the round asked for several things, which one is money, counting from 1.",
+)
+@signs_in_council
+def ask(caller: CommandContext, title: str, months: str | None, unit: str | None, need: int | None) -> None:
+    """Ask members for what they promised in a pledge round.
+
+    Arguments:
+        TITLE: The round's title.
+
+    JSON:
+        entry: The id of the new entry.
+    """
+    signer = unlock_signer(caller, members_only=True)
+    ballot = pick_operation(signer.client, title, signer.council.council, ("ballot.open",)).id
+    (entry,) = _sign_drafts(signer, f"ask/{ballot}", months=months, unit=unit and unit.upper(), need=need)
+    caller.print_answer({"entry": entry}, "Recorded. To see what has been received: moot till decisions")
+
+
+@click.command("settle", short_help="Assign a payment to a contribution or a decision.")
+@click.argument("entry", required=False)
+@household_option
+@round_option
+@click.option("--decision", metavar="TITLE", help="The proposal or vote that approved a payment from the fund.")
+@signs_in_council
+def settle(
+    caller: CommandContext, entry: str | None, household: str | None, ballot: str | None, decision: str | None
+) -> None:
+    """Assign a recorded payment to a contribution or a decision.
+
+    Folkmoot records the payment again, and undoes the original entry. Without ENTRY, the command lists the
+    contributions that are due, and the payments that may settle them.
+
+    Arguments:
+        ENTRY: The first characters of the payment's id.
+
+    JSON:
+        entries: The ids of the new entries.
+    Without ENTRY, the fields are:
+        contributions: The contributions that are due.
+        payments: The payments that may settle them.
+    """
+    if (entry and bool(household) == bool(decision)) or (decision and (ballot or not entry)):
+        raise click.UsageError("Name an ENTRY, and either --household or --decision.")
+    signer = unlock_signer(caller, members_only=True, about=entry)
+    due = list_contributions(signer, household, ballot)
+    if entry is None:
+        return _print_open(caller, due, signer.client.get(f"{signer.path}/year/loose", list[LoosePayment]))
+    id = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
+    on = pick_operation(signer.client, decision, signer.council.council, DECISION_KINDS).id if decision else due[0].on
+    entries = _sign_drafts(signer, f"assign/{id}", on=on, household=None if decision else due[0].household)
+    return caller.print_answer({"entries": entries}, "Recorded. To see the totals: moot till decisions")
+
+
+def _print_open(caller: CommandContext, due: list[ContributionAnswer], payments: list[LoosePayment]) -> None:
+    if caller.as_json:
+        return print_json({"contributions": due, "payments": payments})
+    language = terminal_language()
+    for line in [describe_contribution(one, language) for one in due] or ["No contribution is due."]:
+        print_lines(clean_text(line))
+    if payments:
+        print_lines("If one of these payments was a contribution: moot year settle ENTRY --household NAME")
+    for one in payments:
+        words = f"{language.money(one.amount, one.unit)}  {one.author}  {one_line(one.text or '', 60)}"
+        print_lines(f"  {short_id(one.entry)}  {one.day}  {clean_text(words)}".rstrip())
+    return None

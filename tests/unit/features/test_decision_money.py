@@ -1,0 +1,156 @@
+"""Tests of a decision's money, and of payments that settle contributions."""
+
+from pathlib import Path
+
+import pytest
+from msgspec import to_builtins
+
+from node.api.messages.people import PeopleNames
+from node.client.fields import read_body
+from node.errors import Refused
+from node.features.till.decision_queries import build_spending, list_overspending
+from node.features.till.schemas import DecisionSums
+from node.features.year.bank_queries import compare_statement
+from node.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
+from node.features.year.duplicates_queries import list_duplicates
+from node.features.year.queries import get_last_contributions, get_period_sums
+from node.file_formats.accounts.bank_statement import Payment, Statement
+from protocol.ids import format_operation_id
+from tests.life.account_entries import _entry, yes
+from tests.life.bank_payments import put_right
+from tests.life.commune import Commune
+from tests.life.consistent_sums import find_unequal_sums
+from tests.life.decision_money import _sign_drafts, contribute, pay_as_decided, settle_payment
+from tests.life.stories import commune_after
+from tests.life.treasurer import _TILL, buy_directly, buy_for
+from tests.support.pages.page_client import open_pages
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+
+ROUND = "Ada ask_money; Ada vote 1; Ben vote 1; Cyd vote 1; Dov vote 1; Ada a_day - 2; Ada ask_once"
+"""Four members each owe 2 euros."""
+TEXT = "Ada propose; Ben agree 1; Cyd agree 1; Ada allocate"
+"""A text has 5 euros in the garden's pot."""
+OURS, BANK = ["ours", b""], ["place", b"bank"]
+
+
+def read(c: Commune, query, *args):
+    return query(c.shelf, c.council, PeopleNames(c.shelf, c.council), *args)
+
+
+def list_sums(c: Commune) -> list[DecisionSums]:
+    assert list(find_unequal_sums(c)) == []
+    return [sums for one in read(c, build_spending).decisions for sums in one.sums]
+
+
+@pytest.mark.parametrize(
+    ("how", "received", "owed"), [(0, 200, 0), (1, 100, 0), (2, 200, 200)], ids=["all", "part", "more"]
+)
+def test_a_confirmed_payment_settles_a_contribution(how: int, received: int, owed: int) -> None:
+    c = commune_after(ROUND)
+    payment = contribute(c, "Ben", b"", how)
+    assert list_sums(c) == [DecisionSums("EUR", None, 0, 800, 0, 800)]
+    yes(c, "Ada", payment, 0)
+    assert list_sums(c) == [DecisionSums("EUR", None, 0, 800, received, 800 - received)]
+    report = read(c, get_period_sums, "EUR", None)
+    assert (report.owing, report.owed, report.ours[0].amount) == (800 - received, owed, 800)
+    _entry(c, "Ada", "EUR", _TILL, ["home", b"Ben"], owed + 50)
+    assert list_sums(c)[0].received == received - 50
+
+
+def test_a_single_request_is_not_repeated() -> None:
+    c = commune_after(ROUND)
+    assert get_last_contributions(c.council).homes == []
+    with pytest.raises(Refused, match="asked already"):
+        draft_request(c.shelf, c.council, read(c, build_spending).decisions[0].id, "2027-01-01")
+
+
+def test_a_program_can_sign_a_draft_and_a_second_copy_is_a_duplicate() -> None:
+    c = commune_after(ROUND.removesuffix("; Ada ask_once"))
+    (ballot,) = c.council.box.ballots
+    (draft,) = draft_request(c.shelf, c.council, format_operation_id(ballot), "2027-01-01", 0, "EUR")
+    body, _, _ = read_body("book.entry", to_builtins(draft))
+    ids = [c.say("Ada", "book.entry", body.data(), ballot) for _ in range(2)]
+    assert [one.id for one in list_duplicates(c.council)] == ids[1:]
+
+
+def test_later_months_count_under_their_round() -> None:
+    c = commune_after(ROUND.replace("ask_once", "ask_promised; Ada a_day - 11; Ada ask_as_before; Ada contribute"))
+    assert list_sums(c) == [DecisionSums("EUR", None, 0, 800, 400, 1200)]
+
+
+@pytest.mark.parametrize(
+    ("signed", "received"), [(2, 200), (4, 200), (1, 0)], ids=["once", "two devices", "interrupted"]
+)
+def test_settling_a_payment_never_creates_money(signed: int, received: int) -> None:
+    c = commune_after(ROUND)
+    yes(c, "Ada", _entry(c, "Cyd", "EUR", OURS, _TILL, 200), 0)
+    (payment,) = read(c, list_loose_payments)
+    due = payment.contributions[0]
+    assert due.household == "Cyd"
+    _sign_drafts(c, "Ada", (2 * draft_assignment(c.shelf, c.council, payment.entry, due.on, "Cyd"))[:signed])
+    for duplicate in list_duplicates(c.council):
+        put_right(c, "Ada", duplicate.id, 0)
+    assert (list_sums(c)[0].received, read(c, get_period_sums, "EUR", None).end) == (received, 200)
+    assert list(read(c, list_loose_payments)) == ([] if received else [payment])
+
+
+def test_a_settled_bank_payment_is_not_imported_again() -> None:
+    c = commune_after(ROUND)
+    statement = Statement([Payment(c.day.isoformat(), "EUR", 200, "Ben Berg", "house")])
+    (line,) = read(c, compare_statement, statement, "bank").lines
+    assert (line.sort, line.name) == ("home", "Ben")
+    _entry(c, "Ada", "EUR", OURS, BANK, 200, mark=bytes.fromhex(line.mark))
+    settle_payment(c, "Ada", b"", 0)
+    assert (read(c, compare_statement, statement, "bank").lines, list_duplicates(c.council)) == ([], [])
+    assert list_sums(c)[0].received == 200
+
+
+def test_two_decisions_share_a_pot_in_order() -> None:
+    c = commune_after(f"{TEXT}; Ada propose - 1; Ben agree 5; Cyd agree 5; Ada allocate; Ben buy_for; Ada yes 9")
+    assert [(one.allocated, one.paid) for one in list_sums(c)] == [(500, 500), (500, 200)]
+
+
+def test_a_changed_text_keeps_its_payments_and_reversals() -> None:
+    c = commune_after(f"{TEXT}; Ada pay_as_decided; Ada change 1 1; Ben agree 6; Cyd agree 6")
+    payment = pay_as_decided(c, "Ada", b"", 0)
+    assert c.council.book.entry(payment).body.on not in c.council.talk.proposals
+    assert [one.paid for one in list_sums(c)] == [800]
+    put_right(c, "Ada", payment, 0)
+    _entry(c, "Ada", "EUR", OURS, _TILL, 150, pay_as_decided(c, "Ada", b"", 0))
+    assert read(c, build_spending).decisions[0].sums[0].paid == 650
+
+
+def test_only_an_adopted_text_counts_as_a_decision() -> None:
+    c = commune_after(f"{TEXT}; Ada propose - 1")
+    adopted, proposed = c.council.talk.proposals
+    _entry(c, "Ada", "EUR", _TILL, OURS, 70, proposed)
+    payment = format_operation_id(buy_directly(c, "Ada", b"", 0))
+    assert read(c, build_spending).undecided[0].amount == 370
+    with pytest.raises(Refused, match="has not decided"):
+        draft_assignment(c.shelf, c.council, payment, format_operation_id(proposed))
+    _sign_drafts(c, "Ada", draft_assignment(c.shelf, c.council, payment, format_operation_id(adopted)))
+    report = read(c, get_period_sums, "EUR", None)
+    assert (report.decided[0].amount, report.undecided, report.end) == (300, 70, -370)
+
+
+@pytest.mark.trio
+async def test_overspending_is_news_once_from_its_confirmation(tmp_path: Path) -> None:
+    c = commune_after(TEXT)
+    purchase = buy_for(c, "Ben", b"", 0)
+    assert not list(read(c, list_overspending, 0))
+    c.world.clock += 60_000
+    before = c.world.clock - 1
+    yes(c, "Ada", purchase, 0)
+    ((time, money),) = read(c, list_overspending, before)
+    c.world.clock += 60_000
+    for _ in range(5):
+        pay_as_decided(c, "Ada", b"", 0)
+    assert not list(read(c, list_overspending, time))
+    async with open_pages(tmp_path / "hall", c.world) as hall:
+        dov = c.people["Dov"].person
+        assert (await hall.page(dov)).count("€22.00 more was paid than allocated.") == 1
+        page = await hall.page(dov, f"/p/{money.id}")
+        assert "Allocated €5.00 · paid €27.00" in page
+        assert f"/till/decision/{money.id}" in page
+        assert (await hall.page(dov, f"/till/decision/{money.id}")).count("Paid: €") == 6
+        assert "€27.00 was paid under our decisions. Text 0: €27.00" in plain_page_text(await hall.page(dov, "/year"))
