@@ -102,7 +102,7 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
         left = get_money_left(question, result)
         budget, spent = question.settings["budget"], question.settings["budget"] - left
         return language.gettext(
-            "%(spent)s of %(budget)s is spent, and %(left)s is left.",
+            "%(spent)s of %(budget)s is allocated, and %(left)s is left.",
             spent=language.number(spent),
             budget=language.number(budget),
             left=language.number(left),

@@ -147,7 +147,7 @@ def _draw_total(
             drawing.text(x + segment / 2, y + 22, str(index + 1), size=15, colour="#ffffff", anchor="middle", bold=True)
         x += segment
     share = f" ({float(spent / budget):.0%})" if budget else ""
-    drawing.text(left, y + height + 22, f"{format_money(spent)} of {format_money(budget)} is spent{share}", size=15)
+    drawing.text(left, y + height + 22, f"{format_money(spent)} of {format_money(budget)} is allocated{share}", size=15)
     drawing.text(
         left + width,
         y + height + 22,
