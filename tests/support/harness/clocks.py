@@ -127,13 +127,24 @@ def _is_any_thread_busy() -> bool:
     for process in processes:
         with contextlib.suppress(OSError):  # the process may end meanwhile
             for thread in os.listdir(f"/proc/{process}/task"):
-                folder = Path(f"/proc/{process}/task/{thread}")
+                folder = f"/proc/{process}/task/{thread}"
                 with contextlib.suppress(OSError):
-                    state = (folder / "stat").read_text().rpartition(") ")[2][0]
+                    state = _read_quickly(f"{folder}/stat").rpartition(") ")[2][0]
                     if state in "RD" and int(thread) != threading.get_native_id():
                         return True
-                    processes += (folder / "children").read_text().split()
+                    processes += _read_quickly(f"{folder}/children").split()
     return False
+
+
+def _read_quickly(path: str) -> str:
+    """Read a small file without a file object, since a waiting test reads thousands of them in a second."""
+    file, data = os.open(path, os.O_RDONLY), b""
+    try:
+        while chunk := os.read(file, 4096):
+            data += chunk
+    finally:
+        os.close(file)
+    return data.decode("latin-1")
 
 
 def _map_shared_file(file: Path) -> mmap.mmap:
