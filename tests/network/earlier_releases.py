@@ -72,35 +72,30 @@ def preload_release(commit: str, folder: Path, beside: PreloadedMoot) -> Abstrac
 
 
 class Installation:
-    """One person at her own computer, on which a certain version of the program is installed. program: its folder."""
+    """One person at her own computer, on which a certain version of the program is installed.
 
-    def __init__(self, path: Path, name: str, program: Path | str) -> None:
-        self.home, self.name, self.program = Home(path), name, program
+    program: its folder.
+    warm: a preloaded `moot`, which she uses while her program is the current one.
+    """
+
+    def __init__(self, path: Path, name: str, program: Path | str, warm: PreloadedMoot | None = None) -> None:
+        self.home, self.name, self.program, self.warm = Home(path), name, program, warm
         settings = path / "settings.toml"
         settings.write_text(settings.read_text().replace("hall_port = 0\n", ""))  # the first program has no hall
         self.home.person(name)
 
     def moot(self, *words: str, sign: bool = False) -> CommandResult:
         """Run `moot words` on this person's computer. sign: whether the command signs something."""
-        fd_option, reader = [], None
-        if sign:
-            reader, writer = os.pipe()
-            os.write(writer, f"{PASSPHRASE}\n".encode())
-            os.close(writer)
-            fd_option = ["--passphrase-fd", str(reader)]
-        try:
-            done = subprocess.run(
-                [sys.executable, "-m", "cli", *words, *fd_option],
-                env={**os.environ, "MOOT_HOME": str(self.home.path), "PYTHONPATH": str(self.program)},
-                cwd=self.home.path,
-                pass_fds=[] if reader is None else [reader],
-                capture_output=True,
-                text=True,
-                check=False,
-            )
-        finally:
-            if reader is not None:
-                os.close(reader)
+        moot = [self.warm.moot] if self.warm and self.program == ROOT else [sys.executable, "-m", "cli"]
+        done = subprocess.run(
+            [*moot, *words, *(["--passphrase-fd", "0"] if sign else [])],
+            env={**os.environ, "MOOT_HOME": str(self.home.path), "PYTHONPATH": str(self.program)},
+            cwd=self.home.path,
+            input=f"{PASSPHRASE}\n" if sign else "",
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         return CommandResult(done.returncode, done.stdout, done.stderr)
 
     def do(self, *words: str) -> CommandResult:

@@ -16,9 +16,11 @@ from protocol.council.charter import parse_charter
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_node_key, format_operation_id
 from tests.support.councils.small_councils import World, small_charter
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.homes import PATIENCE
 from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.vectors.council_histories import charter_change
+from tests.warm_moot import PreloadedMoot
 
 from .councils import GUARD, HALL, all_envelopes, keys_of, make_people
 from .earlier_releases import (
@@ -144,15 +146,25 @@ def test_earlier_node_shares_a_council_until_it_moves_to_the_door(
 # --- people who use the command -------------------------------------------------------------------
 
 
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
+    """The folders of the first two programs by commit. Tests share them, so that each is compiled once."""
+    return {commit: extract_release(commit, tmp_path_factory.mktemp("program")) for commit in LAST}
+
+
 @pytest.fixture
-def both(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Installation, Installation]]:
+def both(
+    request: pytest.FixtureRequest, tmp_path: Path, programs: dict[str, Path], real_time_moot: PreloadedMoot
+) -> Iterator[tuple[Installation, Installation]]:
     """Ana, who founds the council, and Ben, one of whom has an earlier program.
 
     The parameter of the fixture says who, and which commit.
     """
     older, commit = request.param
-    program = extract_release(commit, tmp_path / "program")
-    ana, ben = (Installation(tmp_path / name, name, program if name == older else ROOT) for name in ("ana", "ben"))
+    ana, ben = (
+        Installation(tmp_path / name, name, programs[commit] if name == older else ROOT, real_time_moot)
+        for name in ("ana", "ben")
+    )
     try:
         for one in (ana, ben):
             one.do("node", "start")
@@ -186,7 +198,7 @@ def test_earlier_and_current_programs_share_a_council_for_all_commands(
     ana.do("show", "Heat the hall", "--wait", "adopted", "--seconds", PATIENCE)
 
     began = time.monotonic()
-    ben.sign("comment", "Heat the hall", "--text", "In larch.")
+    older.sign("comment", "Heat the hall", "--text", "In larch.")
     # Before the deadline there must be time for a wait, a command and two votes, at this computer's current speed.
     span = 10 + math.ceil(10 * (time.monotonic() - began))
     ana.sign("ballot", "open", "Larch?", "--in", f"{span}s", *WAIT)
@@ -240,7 +252,7 @@ def test_first_program_casts_and_counts_pledges(both: tuple[Installation, Instal
     ana.sign("admit", "ben", *WAIT)
     ben.do("council", "list", *WAIT)
     began = time.monotonic()
-    ana.sign("propose", "Wood", "--text", "Dry.")
+    ben.sign("propose", "Wood", "--text", "Dry.")
     span = 10 + math.ceil(10 * (time.monotonic() - began))
     ana.sign("ballot", "open", "Wood for the winter", "--need", "125", "--openly", "--in", f"{span}s", *WAIT)
     ben.do("show", "Wood for the winter", "--wait", "here", "--seconds", PATIENCE)
@@ -311,7 +323,7 @@ def test_seat_is_refused_to_a_commune_whose_program_is_too_old(both: tuple[Insta
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize("both", [("ana", FIRST), pytest.param(("ana", SECOND), marks=pytest.mark.long)], indirect=True)
+@pytest.mark.parametrize("both", repetitions([("ana", FIRST), ("ana", SECOND)], quick=0, long=1), indirect=True)
 def test_older_program_forwards_accounts_and_reads_them_after_its_update(
     both: tuple[Installation, Installation],
 ) -> None:
