@@ -26,7 +26,7 @@ from tests.support.federations.towers import build_tower
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_words import read_presses
 
-pytestmark = pytest.mark.trio
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 
 async def read(region, who, path="", **where):
