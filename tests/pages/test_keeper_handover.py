@@ -11,13 +11,19 @@ from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_restored_backup import ask_to_join, create_invitation, leave_council
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")
 
 
-def test_another_member_becomes_the_administrator(browser: Browser, tmp_path: Path) -> None:
-    with run_empty_node(tmp_path / "hall") as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
+def test_another_member_becomes_the_administrator(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
+    with (
+        run_empty_node(tmp_path / "hall", warm=real_time_moot) as (_, here),
+        Phones(browser, f"http://localhost:{here.port}") as phones,
+    ):
         assert here.begins(ANA, people=3).status == 200
         ana = phones.of(ANA, council="Mill Street")
         digits = create_invitation(ana, phones.url, 2)

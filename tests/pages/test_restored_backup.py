@@ -17,6 +17,7 @@ from tests.pages.tabs import open_settings, open_tab
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 from tests.support.pages.local_browser import run_empty_node
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")
@@ -123,11 +124,13 @@ def expect_signed_out(phone: Page) -> None:
     expect(phone.get_by_role("heading", name="Do you have an invitation?")).to_be_visible()
 
 
-def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_path: Path) -> None:
+def test_restored_council_counts_again_after_one_press(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
     with Phones(browser, url, copies=None) as phones:
-        with run_empty_node(tmp_path / "burnt", port) as (_, here):
+        with run_empty_node(tmp_path / "burnt", port, warm=real_time_moot) as (_, here):
             assert here.begins(ANA, people=6).status == 200
             ana = phones.of(ANA, council="Mill Street")
             digits = create_invitation(ana, url, 3)
@@ -154,7 +157,7 @@ def test_restored_council_counts_again_after_one_press(browser: Browser, tmp_pat
             writer = EncryptingWriter(out, "Lärche".encode())
             writer.write(copy.read_bytes())
             writer.finish()
-        with run_empty_node(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             new = restore_backup(phones, tmp_path / "encrypted.backup", "La\u0308rche")
             expect(new.get_by_role("heading", name="What you decided together has been restored.")).to_be_visible()
             expect(new.get_by_role("heading", name="Mill Street has been restored.")).to_be_visible()
@@ -188,15 +191,20 @@ def connect_nodes(home: Path, other: Path) -> None:
     Client(load_config(home)).post("/v1/peers", AddPeer(address=address), Accepted)
 
 
-def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Path) -> None:
+def test_newer_copy_that_appears_later_is_adopted(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     """Ben's own computer has a newer copy of the council.
 
     He joined after the backup, so the backup does not list him.
     """
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
-    with Phones(browser, url, copies=None) as phones, run_empty_node(tmp_path / "mill") as (mill, bens):
-        with run_empty_node(tmp_path / "burnt", port) as (_, here):
+    with (
+        Phones(browser, url, copies=None) as phones,
+        run_empty_node(tmp_path / "mill", warm=real_time_moot) as (mill, bens),
+    ):
+        with run_empty_node(tmp_path / "burnt", port, warm=real_time_moot) as (_, here):
             assert here.begins(ANA, people=3).status == 200
             ana = phones.of(ANA, council="Mill Street")
             cleo, _ = ask_to_join(phones, create_invitation(ana, url, 1), "Cleo")
@@ -219,7 +227,7 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             expect(ben.get_by_role("navigation", name="Mill Street")).to_be_visible()
         mill.end(signal.SIGTERM)  # switched off for the night
 
-        with run_empty_node(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             restored = restore_backup(phones, copy)
             restored.get_by_role("button", name="No: start counting").click()
             wait_until_done(restored, "No: start counting")
@@ -251,12 +259,14 @@ def test_newer_copy_that_appears_later_is_adopted(browser: Browser, tmp_path: Pa
             expect(ana.get_by_role("heading", name="You are away.")).to_be_visible()
 
 
-def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_path: Path) -> None:
+def test_phones_resubmit_operations_made_after_the_backup(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     """Since the backup, the computer that counts the votes had signed a change of the council, which no phone has."""
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
     with Phones(browser, url, copies=None) as phones:
-        with run_empty_node(tmp_path / "burnt", port) as (_, here):
+        with run_empty_node(tmp_path / "burnt", port, warm=real_time_moot) as (_, here):
             assert here.begins(ANA, people=3).status == 200
             ana = phones.of(ANA, council="Mill Street")
             digits = create_invitation(ana, url, 2)
@@ -281,7 +291,7 @@ def test_phones_resubmit_operations_made_after_the_backup(browser: Browser, tmp_
             ana.get_by_role("button", name="Yes: Ben paid €30.00. Your share is €10.00.").click()
             expect(ana.get_by_text("You owe Ben €10.00.")).to_be_visible()
 
-        with run_empty_node(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             new = restore_backup(phones, copy)
             new.get_by_role("button", name="No: start counting").click()
             wait_until_done(new, "No: start counting")

@@ -9,14 +9,17 @@ from node.demo.village import free_ports
 from tests.pages.halls import Phones, find_barriers
 from tests.pages.test_restored_backup import ANA, ask_to_join, create_invitation, leave_council, lets_in
 from tests.support.pages.local_browser import run_empty_node
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 
 
-def test_former_member_returns_with_the_recovery_words(browser: Browser, tmp_path: Path) -> None:
+def test_former_member_returns_with_the_recovery_words(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     (port,) = free_ports(1)
     url = f"http://localhost:{port}"
-    with run_empty_node(tmp_path / "home", port) as (_, here), Phones(browser, url) as phones:
+    with run_empty_node(tmp_path / "home", port, warm=real_time_moot) as (_, here), Phones(browser, url) as phones:
         assert here.begins(ANA, people=3).status == 200
         ana = phones.of(ANA, council="Mill Street")
         ben, words = ask_to_join(phones, create_invitation(ana, url, 1), "Ben")

@@ -23,6 +23,7 @@ from protocol.keys import SESSION_DOMAIN, sign
 from protocol.log.operation import MAX_ENVELOPE, Draft
 from tests.support.councils.small_councils import Person, attachment, wire
 from tests.support.nodes.node_processes import NodeProcess
+from tests.warm_moot import PreloadedMoot
 
 STRANGER = 54_321
 """The id of a Unix user that no other test uses."""
@@ -120,12 +121,15 @@ def _parse_body(text: str) -> Any:
 
 
 @contextmanager
-def run_empty_node(home: Path, port: int | None = None) -> Iterator[tuple[NodeProcess, Browser]]:
+def run_empty_node(
+    home: Path, port: int | None = None, warm: PreloadedMoot | None = None
+) -> Iterator[tuple[NodeProcess, Browser]]:
     """Run a node without any council as a process until the block ends; yield it with a browser on its computer.
 
     port: that of its pages, if the node replaces another one.
+    warm: a preloaded `moot`, which starts at once.
     """
-    node = NodeProcess(home, NodeKeys(token_bytes(32), token_bytes(32)))
+    node = NodeProcess(home, NodeKeys(token_bytes(32), token_bytes(32)), warm=warm)
     (home / "settings.toml").write_text(
         'listen = ["/ip4/127.0.0.1/tcp/0"]\nmdns = false\napi_port = 0\nhall_help = "Ana"\n'
     )
