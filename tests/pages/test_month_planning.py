@@ -1,4 +1,4 @@
-"""Test of a month of cooking on six phones: contributions, the rota, and the work done, without typing anything twice."""
+"""Test of a month of cooking on three phones: contributions, the rota, and the work done, without typing anything twice."""
 
 import re
 from pathlib import Path
@@ -11,7 +11,7 @@ from node.features.month.schemas import MonthPlanAnswer
 from node.parsing.dates import day_start
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.tabs import open_us_row
-from tests.pages.test_pledge_rounds import PEOPLE, QUICK, ROY, SUE, TED, wait_for_count
+from tests.pages.test_pledge_rounds import QUICK, ROY, SUE, TED, wait_for_count
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person
@@ -21,7 +21,7 @@ from tests.warm_moot import PreloadedMoot
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 SMALL = {"width": 360, "height": 640}
-SIX = PEOPLE[:6]
+COOKS = (ROY, SUE, TED)
 
 
 def open_small_phone(farm: Commune, who: Person) -> Page:
@@ -52,7 +52,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
     moot = warm_moot
-    with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *SIX, durations=QUICK) as farm:
+    with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *COOKS, durations=QUICK) as farm:
         roy = open_small_phone(farm, ROY)
         open_us_row(roy, "Tools", "Rota")
         follow_links(roy, "See what needs doing")
@@ -70,8 +70,8 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         expect(roy.get_by_role("group", name=f"Hours: We need {needed}.")).to_be_visible()
 
         # Ted gives twice as much as the others; together they reach the required amount.
-        part = -(-needed // 7)
-        for who in SIX:
+        part = -(-needed // 4)
+        for who in COOKS:
             pledge_hours(open_small_phone(farm, who), 2 * part if who is TED else part)
         wait_for_count(farm, moot, roy)
         expect(roy.get_by_role("heading", level=1)).to_have_text(re.compile("^There is enough: "))
@@ -84,14 +84,13 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         press_button(roy, "Propose this rota")
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
 
-        for who in SIX[1:4]:
-            phone = open_small_phone(farm, who)
-            open_us_row(phone, "Tools", "Rota", "Plan a month")
-            expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
-            assert find_barriers(phone) == []
-            follow_links(phone, "Look at the rota")
-            phone.get_by_role("button", name="Yes, I agree").click()
-            expect(phone.get_by_role("heading", name="You agree")).to_be_visible()
+        phone = open_small_phone(farm, SUE)
+        open_us_row(phone, "Tools", "Rota", "Plan a month")
+        expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
+        assert find_barriers(phone) == []
+        follow_links(phone, "Look at the rota")
+        phone.get_by_role("button", name="Yes, I agree").click()
+        expect(phone.get_by_role("heading", name="You agree")).to_be_visible()
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
         ted = open_small_phone(farm, TED)

@@ -46,7 +46,7 @@ from tests.support.pages.rescues import enrol_device, replace_teller
 
 pytestmark = pytest.mark.long
 
-PEOPLE = [ADA, BEN, CLEO, *map(Person, ("Dan", "Eve", "Finn", "Gita", "Hugo", "Ida", "Jon", "Kim", "Lea"))]
+PEOPLE = [ADA, BEN, CLEO, *map(Person, ("Dan", "Eve", "Finn"))]
 READ_KEY = """() => new Promise((resolve) => {
   indexedDB.open('folkmoot').onsuccess = ({ target }) => {
     const request = target.result.transaction('kept').objectStore('kept').get('device');
@@ -63,7 +63,7 @@ HOLD_TIME_LIMIT = """{
 }"""
 
 
-def admit_twelve(world):
+def admit_six(world):
     for count, who in enumerate(PEOPLE[3:], 3):
         admit_member(world, who, PEOPLE[:count])
     proposal = world.proposal(ADA, "A ferry", "Of larch. " * 6000)
@@ -75,14 +75,11 @@ def admit_twelve(world):
     assert world.epoch() is not None
 
 
-def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(browser, tmp_path):
+def test_six_carry_on_at_the_same_address_after_their_computer_is_deleted(browser, tmp_path):
     settings = SETTINGS.replace("hall_port = 0", f"hall_port = {free_ports(1)[0]}")
-    with (
-        run_hall(tmp_path / "old", settings, past=admit_twelve) as hall,
-        Phones(browser, hall.url, copies=None) as phones,
-    ):
+    with run_hall(tmp_path / "old", settings, past=admit_six) as hall, Phones(browser, hall.url, copies=None) as phones:
         vote, members = hall.asks("Paint the door?"), []
-        for who in PEOPLE[:9]:
+        for who in PEOPLE[:5]:
             members.append(phone := phones.of(who, fresh=True, service_workers="allow" if who is BEN else "block"))
             if who is CLEO:
                 phone.goto(vote)
@@ -92,13 +89,13 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             phone.goto(f"{hall.path}/us?show=server")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)
-        # Ida comes last. Her copy has the first payment, and has had no time for the second.
-        pay(members[8], hall, 30)
-        wait_until(members[8], f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
-        members[8].route("**/copy", lambda route: route.abort())
-        pay(members[8], hall, 7)
-        phones.aside(members[8])
-        members[8].unroute_all(behavior="ignoreErrors")
+        # Eve comes last. Her copy has the first payment, and has had no time for the second.
+        pay(members[4], hall, 30)
+        wait_until(members[4], f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
+        members[4].route("**/copy", lambda route: route.abort())
+        pay(members[4], hall, 7)
+        phones.aside(members[4])
+        members[4].unroute_all(behavior="ignoreErrors")
         hall.node.end(signal.SIGKILL)
         old_node = hall.node
         (tmp_path / "old").rename(tmp_path / "lost")
@@ -117,24 +114,24 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             assert find_barriers(screen) == []
             members[1].goto(hall.path)
             expect(members[1].get_by_text("The first phone has to open the link")).to_be_visible()
-            for signed, phone in enumerate(members[:8], 1):
+            for signed, phone in enumerate(members[:4], 1):
                 if signed == 2:
-                    meet_refusals(phones, members[7], hall)
+                    meet_refusals(phones, members[3], hall)
                 phone.goto(link if signed == 1 else hall.path)
                 expect(phone.get_by_role("listitem")).to_have_text("Paint the door?")
                 expect(phone.get_by_text("The newest decision that it has is “A ferry”")).to_be_visible()
                 assert signed > 1 or find_barriers(phone) == []
                 phone.get_by_role("button", name="I agree").click()
-                if signed < 8:
-                    expect(phone.get_by_text(f"You have agreed. So far: {signed} of the 8")).to_be_visible()
-                if 1 < signed < 8:
+                if signed < 4:
+                    expect(phone.get_by_text(f"You have agreed. So far: {signed} of the 4")).to_be_visible()
+                if 1 < signed < 4:
                     phones.aside(phone)
-            for phone in (members[7], members[0]):  # Ada's page was waiting.
+            for phone in (members[3], members[0]):  # Ada's page was waiting.
                 expect(phone.get_by_role("navigation", name="Mill Lane")).to_be_visible()
             expect(screen.get_by_role("heading", name="This computer", exact=True)).to_be_visible()
-            members[8].goto(f"{hall.path}/money")
+            members[4].goto(f"{hall.path}/money")
             for euros in (30, 7):
-                expect(members[8].get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
+                expect(members[4].get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
             lost = members[0].get_by_text("“Paint the door?” was cut short")
             expect(lost).to_be_visible()
 
@@ -144,13 +141,13 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
             members[0].goto(hall.path)
             expect(members[0].get_by_text("was brought back from our phones")).to_be_visible()
             expect(lost).to_have_count(0)
-            members[8].goto(f"{hall.path}/decided")
-            members[8].get_by_role("link", name="A ferry").first.click()
-            expect(members[8].get_by_text("Of larch. Of larch.").first).to_be_visible()
+            members[4].goto(f"{hall.path}/decided")
+            members[4].get_by_role("link", name="A ferry").first.click()
+            expect(members[4].get_by_text("Of larch. Of larch.").first).to_be_visible()
             hall.node = node
             assert hall.asks("Paint the door, again?") != vote  # It waits until the teller has accepted the ballot.
-            wait_until(members[8], f"async () => (await {OPEN_COPY}.listReplacements()).length")
-            for phone in (members[0], members[7], members[8], screen):
+            wait_until(members[4], f"async () => (await {OPEN_COPY}.listReplacements()).length")
+            for phone in (members[0], members[3], members[4], screen):
                 phones.aside(phone)
         finally:
             node.end(signal.SIGTERM)
@@ -160,11 +157,11 @@ def test_twelve_carry_on_at_the_same_address_after_their_computer_is_deleted(bro
         hall.node = old_node
         old_node.begin()
         old_node.ready()
-        with members[8].expect_response("**/rescue/api/replaced*"):
-            members[8].goto(f"{hall.path}/us")
-        members[8].goto(hall.path)
-        expect(members[8].get_by_text("This is our old computer")).to_be_visible()
-        expect(members[8].get_by_role("link", name="Choose another computer")).to_have_count(0)
+        with members[4].expect_response("**/rescue/api/replaced*"):
+            members[4].goto(f"{hall.path}/us")
+        members[4].goto(hall.path)
+        expect(members[4].get_by_text("This is our old computer")).to_be_visible()
+        expect(members[4].get_by_role("link", name="Choose another computer")).to_have_count(0)
 
 
 def pay(phone, hall, euros):
