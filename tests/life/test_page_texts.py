@@ -80,7 +80,7 @@ async def test_special_characters_at_the_start_of_a_text_are_shown(tmp_path: Pat
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", repetitions(range(12), quick=1, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(12), quick=1, long=0))
 async def test_every_link_leads_to_a_page_after_a_random_simulation(seed: int, tmp_path: Path) -> None:
     c, languages = simulate_unchecked(seed, 50), list_languages()
     async with serve_pages(tmp_path, c) as hall:

@@ -23,6 +23,7 @@ from protocol.log.operation import Content
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, found_parent
 from tests.support.harness.clocks import HASTE, Clock
+from tests.support.harness.repetitions import repetitions
 
 from .councils import GUARD, council_at, write_operation
 from .federations import OPEN_FOR, run_federation_nodes
@@ -94,7 +95,7 @@ def compute_in_javascript(log: Path) -> list[dict[str, Any]]:
     return results
 
 
-@pytest.mark.parametrize("people", [(5, 6, 4), pytest.param((5,) * 11 + (4,), id="twelve", marks=pytest.mark.long)])
+@pytest.mark.parametrize("people", repetitions([(5, 6, 4), (5,) * 11 + (4,)], quick=1, long=0), ids=["three", "twelve"])
 async def test_all_nodes_compute_the_same_survey_result(tmp_path: Path, clock: Clock, people: tuple[int, ...]) -> None:
     above = build_valley(*people)
     with trio.fail_after(HASTE * GUARD * 2):
