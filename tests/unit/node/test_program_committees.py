@@ -1,0 +1,35 @@
+"""Programs form, ask, change and end a committee."""
+
+import pytest
+from folkmoot.testing import people
+
+from tests.unit.node.test_program_motions import QUICK, get_rule
+
+
+@pytest.mark.slow
+def test_a_committee_is_formed_asked_changed_and_ended():
+    with people("ana", "ben") as (ana, ben):
+        mill = ana.found("Mill", ben, template="working-group", **QUICK)
+        first, second = ana.at(mill), ben.at(mill)
+        ids = {one["name"]: one["membership"] for one in first.get("")["members"]}
+
+        def decide(method, *args, **options):
+            (motion,) = {getattr(one, method)(*args, **options) for one in (first, second)}
+            first.wait_for(motion)
+            return first.get("/committees")[0]
+
+        assert get_rule(first.form_committee, "Roads", " ", [ids["ana"]]) == "committee-remit"
+        assert get_rule(first.form_committee, "Roads", "Repairs", ids["ana"]) == "committee-member"
+        assert get_rule(first.end_committee, "Roads") == "committee-name"
+        assert get_rule(first.open_ballot, "Gravel?", lasts="1h", committee="Roads") == "ballot-committee"
+        assert decide("form_committee", "Roads", "Repairs", [ids["ana"]])["remit"] == "Repairs"
+        assert get_rule(first.form_committee, "roads", "Signs", [ids["ben"]]) == "committee-name"
+        assert get_rule(first.change_committee, "Roads", remit="Repairs") == "committee-same"
+        assert get_rule(second.open_ballot, "Gravel?", lasts="1h", committee="Roads") == "ballot-committee"
+
+        ballot = first.open_ballot("Gravel?", lasts="1h", committee="Roads")
+        assert first.get(f"/ballots/{ballot}")["people"] == 1
+        assert get_rule(second.overturn, ballot) == "overrule"
+        first.wait_for(first.vote(ballot, "yes"))
+        assert len(decide("change_committee", "Roads", members=list(ids.values()))["members"]) == 2
+        assert decide("end_committee", "Roads")["dissolved"]
