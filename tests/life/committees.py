@@ -38,6 +38,14 @@ def ask_some(c: Commune, who: str, _: bytes, __: int) -> bytes:
     return open_vote(c, who, {"rule": "majority-simple/1"}, "Roses?", committee=_GARDEN)
 
 
+def elect_some(c: Commune, who: str, _: bytes, __: int) -> bytes:
+    """lets the garden committee elect its member of the board"""
+    if c.member(who) not in _list_gardeners(c):
+        raise ImpossibleAction("she is none of them")
+    question = {"rule": "schulze-winning/1", "options": ["Ada", "Ben", "No one"], "settings": {"status_quo": 2}}
+    return open_vote(c, who, question, "Election: Board", committee=_GARDEN)
+
+
 def set_aside(c: Commune, who: str, on: bytes, _: int) -> bytes:
     """asks to overrule a decision of the committee"""
     return c.say(who, "motion.move", {"effect": {"kind": "overrule", "ballot": on}}, on)
@@ -87,6 +95,7 @@ class CommitteesFeature(Feature):
             yield OfferedAction(all_decide)
         if me in committee:
             yield OfferedAction(ask_some, often=5)
+            yield OfferedAction(elect_some, often=5)
         for ballot in c.council.box.ballots.values():
             if ballot.body.committee is not None and is_decision_in_force(c.council, ballot):
                 yield OfferedAction(set_aside, ballot.id, 5)

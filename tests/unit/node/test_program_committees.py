@@ -8,10 +8,10 @@ from tests.unit.node.test_program_motions import QUICK, get_rule
 
 @pytest.mark.slow
 def test_a_committee_is_formed_asked_changed_and_ended():
-    with people("ana", "ben") as (ana, ben):
-        mill = ana.found("Mill", ben, template="working-group", **QUICK)
+    with people("ana", "ben", "cleo") as (ana, ben, cleo):
+        mill = ana.found("Mill", ben, cleo, template="working-group", **QUICK)
         first, second = ana.at(mill), ben.at(mill)
-        ids = {one["name"]: one["membership"] for one in first.get("")["members"]}
+        ids = {one["name"]: one["membership"] for one in first.get("/roll")}
 
         def decide(method, *args, **options):
             (motion,) = {getattr(one, method)(*args, **options) for one in (first, second)}
@@ -31,5 +31,5 @@ def test_a_committee_is_formed_asked_changed_and_ended():
         assert first.get(f"/ballots/{ballot}")["people"] == 1
         assert get_rule(second.overturn, ballot) == "overrule"
         first.wait_for(first.vote(ballot, "yes"))
-        assert len(decide("change_committee", "Roads", members=list(ids.values()))["members"]) == 2
+        assert len(decide("change_committee", "Roads", members=list(ids.values()))["members"]) == 3
         assert decide("end_committee", "Roads")["dissolved"]

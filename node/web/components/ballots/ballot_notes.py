@@ -10,6 +10,7 @@ from node.api.messages.motions.motion_details import list_motion_consequences
 from node.api.messages.phrases import format_task
 from node.api.queries.ballots.ballot_warnings import list_ballot_warnings
 from node.api.queries.ballots.proxies import find_present_member
+from node.parsing.opened_ballots import has_chosen_weights, opens_election
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
@@ -29,6 +30,12 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     effect, language = read_effect(ballot.body.effect), visit.names.language
     if isinstance(effect, CharterChange):
         notes += list_motion_consequences(visit.council, visit.names, effect, language)
+    if ballot.body.committee is not None and opens_election(ballot.body) and not has_chosen_weights(ballot.body):
+        notes.append(
+            language.gettext(
+                "The result replaces any earlier election for this role in this committee, even if no candidate wins."
+            )
+        )
     if not isinstance(effect, Elect):
         return notes
     if not isinstance(ballot, ItemBallot) and not (ballot.drawn and needs):
