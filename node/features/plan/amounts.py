@@ -63,13 +63,14 @@ def parse_amount(typed: str, item: str, language: Language) -> int:
 
 
 def _is_unit_of(unit: str, item: str) -> bool:
-    """Return whether an item is counted in this unit: the first word in its brackets, or else its first or last."""
+    """Return whether an item is counted in this unit, as in "Care (hours)", "Care hours" or "Care in hours"."""
     name, unit = item.casefold(), unit.casefold().rstrip(".").removesuffix("s")
     brackets = re.findall(r"\(([^()]+)\)", name)
-    words = [word.removesuffix("s") for word in re.findall(r"[\w']+|[€$£₺]", brackets[-1] if brackets else name)]
+    words = [word.removesuffix("s") for word in re.findall(r"[\w']+|[/€$£₺]", brackets[-1] if brackets else name)]
     # In "Flour, 25 kg" and "Meals per day", the last word is not what is counted.
-    is_last = not brackets and (len(words) == 2 or words[-2:-1] in (["in"], ["en"]))
-    return _UNITS.get(unit, unit) in {_UNITS.get(word, word) for word in words[:1] + (words[-1:] if is_last else [])}
+    units = words[:1] if brackets or name[:1].isdigit() else words[:2]
+    units += words[-1:] if words[-2:-1] in (["in"], ["en"]) else []
+    return _UNITS.get(unit, unit) in {_UNITS.get(word, word) for word in units}
 
 
 def read_written_amounts(text: str) -> list[int]:

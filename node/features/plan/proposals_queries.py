@@ -11,7 +11,6 @@ from node.api.messages.discussion.current_text import find_base_version
 from node.api.messages.effects import find_unendorsed_subject
 from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cache_value
-from node.api.queries.discussion.drafts import is_draft
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.motions.decision_status import find_end_reason
 from node.councils.visitor_view import CouncilSource
@@ -40,10 +39,10 @@ _get_proposals = cache_value(_map_proposals, lambda council: (council.talk.chang
 def list_plan_texts(
     service: CouncilSource, council: Council, thread: PlanThread, words: PlanWords, totals: PlanTotals
 ) -> Iterator[PlanText]:
-    """Yield the proposals made from a plan, except drafts and withdrawn ones."""
+    """Yield the proposals made from a plan, except withdrawn ones."""
     for id in _get_proposals(council).get(thread.id, ()):
         proposal = council.talk.proposals[id]
-        if council.withdrawn(id) or is_draft(council, id):
+        if council.withdrawn(id):
             continue
         versions = proposal.versions[id], find_base_version(council, proposal)
         first, text = (attachment_text(service, council, one.id, one.body.text) or "" for one in versions)

@@ -77,7 +77,7 @@ class Planners:
      ("12 h", 1200), ("12Std.", 1200), ("١٢٫٥", 1250), ("١٬٠٠٠", 100_000), ("۳ ساعات", 300), ("1,000,000,000", 10**11)],
 )  # fmt: skip
 def test_amounts_are_read_as_typed(typed, amount):
-    assert parse_amount(typed, CARE, ENGLISH) == parse_amount(typed, "Hours of care in March", ENGLISH) == amount
+    assert parse_amount(typed, CARE, ENGLISH) == parse_amount(typed, "Care hours in March", ENGLISH) == amount
 
 
 def test_unclear_amounts_are_refused():
