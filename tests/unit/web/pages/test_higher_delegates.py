@@ -87,6 +87,20 @@ def get_end(child, parent):
     return child.world.council.head.mandates[parent.id].until
 
 
+async def test_one_press_through_several_tiers_asks_for_the_destinations_subject(tmp_path):
+    home, middle, top = tiers = build_tower(3)
+    she = home.people[0]
+    for child, parent, matter in ((home, middle, "lanes"), (middle, top, "railways")):
+        child.enact({"kind": "hand-up", "parent": parent.id, "matter": matter, "handed": True})
+        parent.bring(0)
+        set_clocks(tiers)
+    text = home.world.proposal(she)
+    home.world.say(she, "talk.about", {"council": top.id, "on": text}, (text,))
+    async with open_hall(tmp_path, tiers) as pages:
+        page = await pages.page(she, f"/p/{format_operation_id(text)}")
+    assert ('<option value="railways">' in page, '"lanes"' in page) == (True, False)
+
+
 async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_path):
     home, district, *_, top = tiers = build_tower(5)
     she, other = home.people[:2]
