@@ -89,8 +89,8 @@ def overspend_budget(co_op: CoOp) -> None:
     expect(lea.get_by_role("link", name="The budget")).to_be_visible()
 
     uma = co_op.open(UMA)
-    news = uma.get_by_role("link", name="€850.00 more was paid than allocated.")
-    news.click()
+    news = uma.locator("#news li", has_text="€850.00 more was paid than allocated.")
+    news.get_by_role("link").click()
     expect(uma.get_by_text("Allocated €900.00 · paid €1,750.00")).to_be_visible()
     assert find_barriers(uma) == []
     co_op.open(UMA)
