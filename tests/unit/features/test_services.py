@@ -275,8 +275,11 @@ def test_program_takes_each_step():
         ana.wait_for(ana.assent(id))
         with pytest.raises(Refused, match="drawn by lot first"):
             ana.assess_service(id, lasts="1d")
-        ana.wait_for(ana.draw_assessors(id, lasts="8s"))
-        ana.wait_for(ana.appoint_assessors(id))
+        assert ana.draw_assessors(id, lasts="1d") == ana.get(f"/services/{id}")["running"]
+        with pytest.raises(Refused, match="waiting to be appointed"):
+            ana.appoint_assessors(id)
+        ana.wait_for(ana.form_committee("Users", "Care", members=[ana.me.membership]))
+        ana.wait_for(ana.assent(ana.change_service(id, committee="Users")))
         ballot = ana.assess_service(id, lasts="1d")
         assert ana.assess_service(id, lasts="2d") == ballot
         ana.wait_for(ana.vote(ballot, {"On time": 1, "Fair pay": 4}))
