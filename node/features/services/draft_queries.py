@@ -130,7 +130,8 @@ def draft_vote(
     if it.step != "draw":
         fields = {"question": msgspec.to_builtins(build_question(terms)), "committee": terms.committee}
         return f"{gettext('Assessment')}: {title}", fields
-    pool = enumerate(map(names.person, sorted(council.head.members)), 1)
-    options = [to_line(f"{one.name[:150]} ({number})") for number, one in pool]
+    options = [to_line(names.person(who).name[:150]) for who in sorted(council.head.members)]
+    if len(set(filter(None, options))) < len(options):
+        options = [f"{number}. {name}" for number, name in enumerate(options, 1)]
     question = BallotQuestion(LOT_RULE, options, min(terms.lot, len(options)))
     return f"{gettext('Assessors')}: {title}", {"question": msgspec.to_builtins(question)}

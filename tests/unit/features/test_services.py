@@ -251,7 +251,9 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
                 ballot == false,
                 ballot == true,
             )
-        assert "Grade the promises" in await pages.page(ada, f"/p/{id}")
+        page = await pages.page(ada, f"/p/{id}")
+        assert "Grade the promises" in page
+        assert "Allocated €900.00" in page
         assert "cannot be read" in await pages.page(ada, f"/p/{id}?text={broken}")
         assert 'value="900.00 EUR"' in await pages.page(ada, f"/services/{id}")
         assert "1800.00 EUR" in await pages.page(ada, f"/services/{id}?action=renew")
@@ -278,7 +280,8 @@ def test_program_takes_each_step():
         assert ana.draw_assessors(id, lasts="1d") == ana.get(f"/services/{id}")["running"]
         with pytest.raises(Refused, match="waiting to be appointed"):
             ana.appoint_assessors(id)
-        ana.wait_for(ana.form_committee("Users", "Care", members=[ana.me.membership]))
+        effect = {"kind": "form", "committee": "Users", "remit": "Care", "members": [ana.me.membership]}
+        ana.wait_for(ana.sign("motion.move", effect=effect))
         ana.wait_for(ana.assent(ana.change_service(id, committee="Users")))
         ballot = ana.assess_service(id, lasts="1d")
         assert ana.assess_service(id, lasts="2d") == ballot
