@@ -85,7 +85,7 @@ def let_the_affected_decide(co_op: CoOp) -> None:
     eva.get_by_role("link", name=question).click()
     eva.get_by_role("link", name="Vote or elect").click()
     expect(eva.get_by_label("What do you want to know?")).to_have_value(question)
-    press_button(eva, f"Ask {question}")
+    press_button(eva, "Ask the committee")
     eva.wait_for_url("**/b/*")
     for who in (EVA, IDA):
         phone = co_op.open(who, eva.url)

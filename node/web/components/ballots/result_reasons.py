@@ -127,7 +127,8 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
         steps.append(NextStep(f"{sentence}."))
     elif summary.persons and summary.is_decision and ballot.body.effect is None:
         steps += [] if ballot.body.pins else _list_drawn_steps(visit, answer, summary.elected)
-        steps.append(_build_task_step(visit, ballot, summary.elected))
+        if not (answer.drawn and answer.text):  # The lot for a committee has the remit as its text.
+            steps.append(_build_task_step(visit, ballot, summary.elected))
     if summary.dropped and isinstance(election := read_effect(ballot.body.effect), Elect):
         address = _format_office_form(visit, election.office, council.head.offices.get(election.office, ()))
         steps.append(NextStep("", language.gettext("Propose someone for the role"), address))
