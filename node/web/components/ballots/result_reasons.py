@@ -158,7 +158,8 @@ def _list_committee_steps(visit: Visit, name: str, ballot: Ballot, answer: Ballo
 def _list_drawn_steps(visit: Visit, answer: BallotAnswer, drawn: list[str]) -> list[NextStep]:
     """Return a list with the link that proposes the winners of a lot as a committee, until that exists."""
     name = read_subject(answer.title)[:80]
-    if not answer.drawn or name in visit.council.head.committees:
+    # If a lot pins a text, that text says what becomes of the winners.
+    if not answer.drawn or answer.pins or name in visit.council.head.committees:
         return []
     who = [one.membership for one in match_members(visit.council, visit.names, drawn)]
     query = urlencode({"called": name, "remit": (answer.text or "")[:1000], "who": who}, doseq=True)
