@@ -252,3 +252,27 @@ async def test_members_are_told_if_their_answers_were_not_passed_on(region, is_s
     for days in (3, 5):
         await region.wait(days * DAY)
         assert ("not passed on" in await read(region, member, vote)) is is_silent
+
+
+async def test_a_delegate_at_two_tiers_is_asked_in_turn_and_told_what_binds(region):
+    vote, who = open_vote(region.top, 7), region.north.term.who
+    cards = " ".join((await region.read(who)).read())
+    assert ("For Mill, in North" in cards, "For North, in Riverland" in cards) == (True, False)
+    await answer_as_delegate(region, who, vote, "no")
+    assert "For North, in Riverland" in " ".join((await region.read(who)).read())
+    ballot = await read(region, who, vote, region.top, "b")
+    assert ("it is their vote in Riverland" in ballot, "Advice from" in ballot) == (True, False)
+    assert "In the delegates’ vote (" in await read(region, region.barn.people[1], vote)
+
+
+async def test_an_ideas_page_says_when_it_is_in_force(region):
+    north, (delegate, member, _) = region.north, region.barn.people
+    idea, copy = propose(region.barn, member, north), propose(north, delegate, is_draft=False)
+    sign_motion(north, north.list_acting(), {"kind": "adopt", "proposal": copy, "version": copy}, copy)
+    await region.wait()
+    assert "In force." not in await read(region, member, idea, page="p")
+    (asking,) = north.council.box.running
+    for commune in north.below:
+        sign_motion(commune, commune.people, build_instruction(north, asking, "yes"))
+    await region.wait(2 * DAY)
+    assert "In force." in await read(region, member, idea, page="p")

@@ -6,6 +6,7 @@ from node.api.messages.federation.answer_totals import MEASURE_LABELS
 from node.api.messages.federation.seat_status import translate_choice
 from node.api.queries.federation.answer_totals import build_answer_totals
 from node.api.queries.federation.seat_votes import is_against_instruction
+from node.api.queries.federation.tier_ballots import find_tier_question
 from node.api.schemas.answer_totals import AnswerTotals
 from node.web.visits import Visit
 from protocol.council.council import Council
@@ -13,11 +14,16 @@ from protocol.council.voting.ballot import Ballot
 
 
 class TotalsView(NamedTuple):
-    """The values for answer_totals.html. rows: each option's name, total, and the length of its bar in percent."""
+    """The values for answer_totals.html. rows: each option's name, total, and the length of its bar in percent.
+
+    is_voted_on: whether a middle tier has ballots on its answer, which can bind its delegate in `origin`.
+    """
 
     totals: AnswerTotals
     caption: str
     rows: list[tuple[str, int, int]]
+    is_voted_on: bool
+    origin: str
 
 
 def build_totals_view(visit: Visit, council: Council, ballot: Ballot) -> TotalsView | None:
@@ -28,7 +34,9 @@ def build_totals_view(visit: Visit, council: Council, ballot: Ballot) -> TotalsV
     is_people = totals.measure in ("answers", "first places")
     whole = totals.answered if is_people else max(1, *(one.total for one in totals.options))
     rows = [(translate_choice(one.name, language), one.total, 100 * one.total // whole) for one in totals.options]
-    return TotalsView(totals, language.gettext(MEASURE_LABELS[totals.measure]), rows)
+    tier = find_tier_question(visit.service, council, ballot.id)
+    caption = language.gettext(MEASURE_LABELS[totals.measure])
+    return TotalsView(totals, caption, rows, bool(tier and tier.ballots), visit.names.council(ballot.council))
 
 
 def build_delegate_totals(visit: Visit, ballot: Ballot) -> TotalsView | None:
