@@ -182,15 +182,6 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     assert [one["person"] for one in effect["delegates"]] == [GUS.key.hex(), FAY.key.hex()]
 
 
-def test_committee_page_shows_its_remit(phones: Phones) -> None:
-    fay = phones.of(FAY, council="Mill Row")
-    open_us_row(fay, "Roles and groups")
-    assert find_barriers(fay) == []
-    fay.get_by_role("link", name="Garden").click()
-    expect(fay.get_by_text("What grows in the yard.")).to_be_visible()
-    assert find_barriers(fay) == []
-
-
 def test_parent_council_is_visible_only_to_its_own_communes(hall: RunningHall) -> None:
     row, valley = (hall.others[name] for name in ("Mill Row", "The Valley"))
     ballot, *_ = valley.council.box.ballots

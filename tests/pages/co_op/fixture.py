@@ -99,7 +99,7 @@ class CoOp:
             phone = self.open(who, self.get_commune(who).phones.url + address[address.index("/c/") :])
             press_button(phone, label)
             wait_until_done(phone, label)
-        self.clock.wait_for(lambda: commune.hall.ask("GET", council)["epoch"] > epoch or None)
+        commune.until(lambda: commune.hall.ask("GET", council)["epoch"] > epoch)
         return phone
 
     def count(self, phone: Page) -> BallotAnswer:

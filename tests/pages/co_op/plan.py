@@ -17,6 +17,12 @@ def _open_card(co_op: CoOp, who: Person, words: str) -> Page:
     return phone
 
 
+def _follow_card(co_op: CoOp, who: Person, target: str) -> Page:
+    """Open the card whose link contains `target`. The plan and its text have cards with the same title."""
+    link = co_op.open(who).locator("#turns .turn", has_text=TITLE).locator(f'a[href*="{target}"]').last
+    return co_op.open(who, link.evaluate("(link) => link.href"))
+
+
 def _answer(phone: Page, needed: str, offered: str, result: str) -> None:
     wait_until_idle(phone)
     phone.get_by_label("I need").first.fill(needed)
@@ -76,8 +82,7 @@ def _adopt(co_op: CoOp, lea: Page) -> None:
     press_button(lea, "Propose and agree")
     lea.wait_for_url("**/p/*")
     text = lea.url.rpartition("/")[2]
-    otto = co_op.open(OTTO)
-    otto.locator(f'#turns a[href*="/p/{text}"]').last.click()
+    otto = _follow_card(co_op, OTTO, f"/p/{text}")
     expect(otto.locator("main")).to_contain_text("Care (hours): 30 needed · 30 offered")
     press_button(otto, "Put it to the communes")
     wait_until_done(otto, "Put it to the communes")
@@ -88,8 +93,7 @@ def _adopt(co_op: CoOp, lea: Page) -> None:
 
     co_op.clock.wait_for(lambda: sum(map(bool, list_ballots())) == 2 or None)
     for who in (*DOCKERS, *MAJORITY):
-        open_pending_item(phone := co_op.open(who), TITLE)
-        phone.wait_for_url("**/question/*")
+        phone = _follow_card(co_op, who, "/question/")
         press_button(phone, "Yes")
         wait_until_done(phone, "Yes")
     expect(co_op.open(LEA, phone.url).get_by_text("2 communes say yes.")).to_be_visible()
