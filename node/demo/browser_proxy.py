@@ -58,7 +58,7 @@ class _Handler(BaseHTTPRequestHandler):
         """Pass a request on to the server for hosted councils, and return its answer."""
         name, _, port = self.headers["host"].partition(":")
         tls_context = create_unverified_context()
-        upstream = http.client.HTTPSConnection(name, int(port or 80))
+        upstream = http.client.HTTPSConnection(name, int(port or 80), context=tls_context)
         body = self.rfile.read(int(self.headers["content-length"] or 0))
         try:
             upstream.sock = tls_context.wrap_socket(

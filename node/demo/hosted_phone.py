@@ -68,7 +68,7 @@ class HostedPhone:
     def _request(self, method: str, path: str, body: bytes | None, content_type: str, origin: str = "") -> bytes:
         name, port = urlsplit(self.address).hostname or "", urlsplit(self.address).port or 443
         tls_context = create_unverified_context()  # The demonstration's certificate is self-signed.
-        connection = http.client.HTTPSConnection(name, port)
+        connection = http.client.HTTPSConnection(name, port, context=tls_context)
         connection.sock = tls_context.wrap_socket(socket.create_connection((self.ip, port)), server_hostname=name)
         headers = {
             "cookie": "; ".join(f"{cookie_name}={value}" for cookie_name, value in self._cookies.items()),

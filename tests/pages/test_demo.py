@@ -76,8 +76,7 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(tmp_path: P
 def test_demo_visitor_starts_a_group_and_sees_another_come_back(tmp_path: Path, browser: Browser) -> None:
     with run_child(
         [sys.executable, "-m", "cli", "demo", "--host", "--json"],
-        # The demo needs no certificate authority, and loading them all for each request takes half of the time.
-        env={**os.environ, "SSL_CERT_FILE": os.devnull, "MOOT_HOME": str(tmp_path / "own"), "PYTHONPATH": str(ROOT)},
+        env={**os.environ, "MOOT_HOME": str(tmp_path / "own"), "PYTHONPATH": str(ROOT)},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
