@@ -89,10 +89,9 @@ def read_cached_values(council: Council, reference: Council) -> dict[str, Any]:
     reference: a council whose cached sums of the accounts select which sums are returned.
     """
     feature_modules("queries")
-    values = {
-        function.__qualname__: function(council)
-        for function in (*cache._CACHED_FUNCTIONS, *of_book._SUMS.get(reference, ()))
-    }
+    values = {function.__qualname__: function(council) for function in cache._CACHED_FUNCTIONS}
+    # Those functions may have added sums.
+    values |= {function.__qualname__: function(council) for function in list(of_book._SUMS.get(reference, ()))}
     entries = {
         function.__qualname__: of_book._get_entry_values(council, function).get_values(council, function)
         for function in of_book._CACHED_FUNCTIONS
