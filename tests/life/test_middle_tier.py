@@ -2,12 +2,15 @@
 
 import pytest
 
-from node.api.messages.federation.answer_title import TIER_RULE, TIER_TITLE
+from node.api.messages.federation.answer_title import ANSWER_TITLE, TIER_RULE, TIER_TITLE
 from node.api.pending.inbox import list_inbox_items
+from node.api.queries.ballots.ballot_drafts import build_ballot_draft
+from node.api.queries.federation.applicant_codes import find_own_code
 from node.api.queries.federation.destinations import HIGHEST, find_next_council, map_destinations
 from node.api.queries.federation.endorsements import build_endorsements
 from node.api.queries.federation.instructions import own_instruction
 from node.api.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
+from node.api.schemas.ballot_drafts import BallotAsked
 from node.cli.actions.federation.endorsement_output import show_endorsements
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import list_forms, open_planned_ballot, sign, sign_motion
@@ -263,6 +266,60 @@ async def test_a_delegate_at_two_tiers_is_asked_in_turn_and_told_what_binds(regi
     ballot = await read(region, who, vote, region.top, "b")
     assert ("it is their vote in Riverland" in ballot, "Advice from" in ballot) == (True, False)
     assert "In the delegates’ vote (" in await read(region, region.barn.people[1], vote)
+
+
+async def test_a_regions_text_is_one_row_of_news_and_comes_into_force(region):
+    north, top, barn, (delegate, member, _) = region.north, region.top, region.barn, region.barn.people
+
+    async def list_news():
+        rows = (one for one in (await region.read(member)).select("li") if one.attributes.get("class") == "event")
+        return [title for one in rows if IDEA[0] in (title := one.read()[0])]
+
+    idea = propose(barn, member, top)
+    propose(north, delegate, top)
+    copy = propose(top, north.term.who, is_draft=False)
+    sign_motion(top, top.list_acting(), {"kind": "adopt", "proposal": copy, "version": copy}, copy)
+    await region.wait()
+    effect = build_instruction(north, *north.council.box.running, "yes")
+    body = {"title": 0, "question": {"rule": "majority-simple/1"}, "deadline": region.now + 4 * DAY, "effect": effect}
+    vote = open_planned_ballot(barn, member, body, {"needs": [], "texts": [ANSWER_TITLE]})
+    for who in barn.people:
+        sign(barn, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote)
+    sign_motion(barn, barn.people, effect)
+    await region.wait()
+    assert await list_news() == ["Answer “Yes” to “One night tariff” in North"]
+    for one in (one for one in region.communes if one is not barn):
+        sign_motion(one, one.people, build_instruction(one.above, *one.above.council.box.running, "yes"))
+    await region.wait(6 * DAY)
+    assert barn.council.box.ballots[vote].certified
+    assert await list_news() == [IDEA[0]]
+    assert "In force." in await read(region, member, idea, page="p")
+
+
+async def test_a_region_warns_of_a_short_vote(region):
+    local = region.hall.hall.local
+    for tier, days, warns in ((region.north, 4, True), (region.north, 7, False), (region.mill, 4, False)):
+        asked = BallotAsked(format_operation_id(tier.seat), FERRY, lasts=days * 86_400)
+        draft = build_ballot_draft(local, local.get_council(tier.above.id), asked)
+        assert any("at least a week" in one for one in draft.warnings) is warns
+
+
+async def test_districts_are_not_called_communes_nor_votes_discussions(region):
+    top, overview = region.top, f"/federation/{region.top.id}"
+    open_vote(top, 7)
+    for path in ("", "/us", overview):
+        page = " ".join((await region.read(region.north.term.who, path, top)).read())
+        assert ("member councils" in page, "Commune" in page) == (True, False)
+    assert "To be decided in Riverland" in (await region.read(region.barn.people[1], overview)).read()
+
+
+async def test_a_joining_district_finds_its_check_code(region):
+    north, parent = region.north, bytes(range(32))
+    await region.enact(north, {"kind": "join", "parent": parent})
+    who, path = region.barn.people[0], f"/together/{format_operation_id(parent)}"
+    overview = await region.read(who, f"/federation/{format_operation_id(parent)}", north)
+    assert any(one.attributes["href"].endswith(path) for one in overview.select("a"))
+    assert find_own_code(north.council, parent) in await read(region, who, parent, north, "together")
 
 
 async def test_an_ideas_page_says_when_it_is_in_force(region):

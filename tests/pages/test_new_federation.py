@@ -54,7 +54,7 @@ def start_valley(communes: Sequence[Commune]) -> None:
         lea.evaluate("self.READS_SHEETS = true")
         press_button(lea, "Start with these communes")
         expect(lea.get_by_role("dialog")).to_contain_text(re.compile(r"Counting computersHill, \w+, \w+, \w+"))
-        expect(lea.get_by_role("dialog")).not_to_contain_text("Check code")
+        expect(lea.get_by_role("dialog")).not_to_contain_text(re.compile("Check code|not ours"))
         press_button(lea, "I agree")  # A phone asks before it signs any change of tellers.
         expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
     copying, owners = 1, len(communes)  # The test reads the invitation without the clipboard.

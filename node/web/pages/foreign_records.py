@@ -17,6 +17,7 @@ from node.federation.parent_councils import find_announcement
 from node.web.visits import Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import digest, parse_operation_id
 
@@ -99,10 +100,14 @@ def _list_names(council: Council, id: bytes) -> Iterator[_Readable]:
 
 
 def _list_values(visit: Visit) -> Iterator[object]:
-    """Yield the reviewers' questions, to which answers refer by a digest."""
+    """Yield what answers refer to by a digest: reviewers' questions, and instructions that we are asked to confirm."""
     for link in visit.council.head.seats.values():
         for (_, subject), review in link.scrutiny.items():
             yield from ([subject, question] for question in review.questions)
+    for parent, ballot in list_questions(visit.service, visit.council):
+        waiting = parent.head.pending.get(ballot.body.endorses or b"")
+        if waiting is not None and isinstance(waiting.effect, Instruct):
+            yield waiting.effect.data()
 
 
 ROUTES = [send_foreign_record]

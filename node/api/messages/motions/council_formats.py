@@ -10,7 +10,7 @@ from node.api.messages.discussion.attachments import list_operation_files, load_
 from node.api.messages.federation.applicant_codes import compute_applicant_code
 from node.api.messages.federation.majorities import count_applicant_people
 from node.api.messages.federation.referrals import find_referral
-from node.api.messages.federation.waiting_effects import describe_ballot_title
+from node.api.messages.federation.waiting_effects import describe_ballot_title, find_asked_effect
 from node.api.messages.motions.charter_notes import get_name
 from node.api.messages.motions.earlier_state import EarlierState, find_signed_effect
 from node.api.messages.motions.effect_formats import EffectFormats, Items, read_charter
@@ -18,6 +18,7 @@ from node.api.messages.motions.effect_sentences import TABLE, word_sentence
 from node.api.messages.people import PeopleNames, normalize_appearance
 from node.api.messages.phrases import format_epoch_code
 from node.councils.foreign_subjects import find_asking_council
+from node.councils.relayed_words import is_relay, read_relayed_words
 from node.councils.visitor_view import CouncilSource
 from protocol.codec import encode
 from protocol.council.charter import Charter
@@ -161,7 +162,9 @@ class CouncilFormats(EffectFormats):
         if (ballot := council.box.ballots.get(id)) is not None:
             if (text := ballot.body.endorses) is not None and text in council.talk.proposal_of:
                 return self._find_title(council, text)  # Members know the text's title, not the ballot's.
-            return describe_ballot_title(self._service, council, ballot)
+            is_relayed_text = is_relay(ballot) and find_asked_effect(self._service, council, ballot) is None
+            title = read_relayed_words(self._service, ballot).title if is_relayed_text else None
+            return title or describe_ballot_title(self._service, council, ballot)
         if (talk := council.talks.said.get(id)) is not None:
             return load_title(self._service, council, id, talk.body.title)
         referral = find_referral(council, id)

@@ -14,6 +14,7 @@ from node.api.queries.ballots.secret_ballots import build_secrecy_answer
 from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.queries.discussion.proposal_status import find_proposed_matter
 from node.api.queries.federation.endorsement_drafts import build_endorsement_draft
+from node.api.queries.federation.tier_count import TIER_VOTE_MS, has_middle_tier
 from node.api.queries.motions.motions import list_motions
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.errors import Refused
@@ -25,12 +26,15 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import MAX_SUPPORTERS, OpenBallot
 from protocol.council.operations.committees import check_committee_opener
 from protocol.council.operations.kinds import Adopt
+from protocol.council.operations.seats import Instruct
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.council.voting.ballot_terms import filter_voters, get_notice_period, get_petition_threshold
 from protocol.errors import Malformed
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.tellers.question_fields import BallotQuestion
 
+_SLACK_MS: Final = 3_600_000
+"""Clients compute their deadlines, so a week is a little shorter when it gets here."""
 _MIN_SECRET_VOTERS: Final = 3
 """The fewest people whom a secret ballot can ask. Of two, each would know how the other voted."""
 
@@ -67,6 +71,9 @@ def build_ballot_draft(local: NodeContext, council: Council, asked: BallotAsked)
     check_ballot(local, council, opener, body, needs)
     is_settled = is_roll_settled(council, body.committee)
     warnings = list_notice_warnings(local, council, notice, deadline)
+    asks_below = not (body.committee or body.hidden or body.secret or isinstance(read_effect(body.effect), Instruct))
+    if asks_below and deadline - now < TIER_VOTE_MS - _SLACK_MS and has_middle_tier(local.service, council):
+        warnings.append("This vote may end too soon for the councils below to be asked. Allow at least a week.")
     return BallotDraft(encode(body.data()), texts, list(map(format_operation_id, needs)), is_settled, warnings=warnings)
 
 

@@ -1,7 +1,12 @@
 """Count the tiers of a federation."""
 
+from typing import Final
+
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+
+TIER_VOTE_MS: Final = 7 * 86_400_000
+"""The time that a vote needs above the second tier: a middle tier's own vote takes four and a half days of it."""
 
 
 def count_tiers(service: CouncilSource, council: Council) -> int:
@@ -14,3 +19,8 @@ def count_tiers(service: CouncilSource, council: Council) -> int:
         below = {link.council for one in councils for link in one.head.seats.values()} & service.councils.keys()
         tiers, councils = tiers + 1, [service.councils[id] for id in below if service.councils[id].head.refers]
     return tiers
+
+
+def has_middle_tier(service: CouncilSource, council: Council) -> bool:
+    """Return whether the logs here show that one of a council's members is itself a federation."""
+    return count_tiers(service, council) > 2

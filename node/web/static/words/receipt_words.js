@@ -43,7 +43,23 @@ async function describeCast(records, { author, body }) {
   return { ...entry, key: hex(ballot) + hex(body.for ?? author) };
 }
 
-const describeAgreement = (records, operation) => describeMotion(gettext("You agreed:"), records, operation);
+// Return the instruction that a parent's ballot asks us to confirm.
+// Null for other ballots, and if the vote that it answers cannot be looked up.
+async function findProposedAnswer(records, { parent, ballot }) {
+  const opening = await records.findForeign(ballot);
+  if (!opening?.body.endorses || opening.body.effect || opening.council !== hex(parent)) return null;
+  const effect = await records.findValue(opening.body.endorses);
+  return effect?.kind === "instruct" && (await records.findForeign(effect.ballot)) ? effect : null;
+}
+
+// The button "Send “No”" signs a yes to that answer, so its receipt names the answer.
+async function describeAgreement(records, operation) {
+  const entry = await describeMotion(gettext("You agreed:"), records, operation), { effect } = entry;
+  const choice = effect.kind === "instruct" && ["yes", "no"].find((one) => isSame(effect.split ?? [], [[1, 1, one]]));
+  const wording = choice && (await findProposedAnswer(records, effect).then((answer) => answer && records.describeEffect(answer)).catch(() => null));  // the entry is true as it is
+  return wording ? { ...entry, verb: choice === "yes" ? entry.verb : gettext("You rejected:"), title: wording.title } : entry;
+}
+
 const describeOpening = (records, { id }) => describeBallot(gettext("You started a vote:"), records, unhex(id));
 const describeSeatRecords = async (records, { id, body }) => ({ verb: gettext("You passed on a commune’s records:"), title: await nameMember(body.seat ?? unhex(id), records) });
 const saying = (verb) => () => ({ verb });

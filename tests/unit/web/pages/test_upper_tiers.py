@@ -16,6 +16,7 @@ from protocol.ids import format_operation_id
 from tests.life.busy.phones import list_links, sign, sign_motion, vote
 from tests.life.page_elements import parse_page
 from tests.life.tiers.councils import Tier
+from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.events import BUDGET, open_ballot
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, build_adoption
@@ -164,6 +165,20 @@ async def test_receipts_name_the_regions_questions_and_answers(tmp_path):
         "Join Riverland",
         "Answer “Battery and Van” to “Budget” in Riverland",
     ]
+
+
+@pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed")
+async def test_receipts_name_the_answer_that_a_district_proposes(tmp_path):
+    async with open_region(tmp_path) as region:
+        mill, top, north = region.communes[0], region.top, region.top.below[0]
+        sign_motion(north, north.list_acting(), build_instruction(top, open_vote(top, 10), "no"))
+        await region.wait()
+        (asking,), member = north.council.box.running, mill.people[1]
+        answers = [[sign_motion(mill, [member], build_instruction(north, asking, one))] for one in ("yes", "no")]
+        await region.sync()
+        assert [one.receipt for one in await read_presses(region.hall, member, answers)] == [
+            [f"You {verb}: Answer “No” to “A ferry?” in Riverland"] for verb in ("agreed", "rejected")
+        ]
 
 
 async def test_a_regions_forms_allow_for_the_tiers_below(tmp_path):
