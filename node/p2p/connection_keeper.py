@@ -119,6 +119,8 @@ class ConnectionKeeper:
 
     def contact(self, peer: bytes) -> bool:
         """Dial a wanted peer now, even if it rests. Return False if an attempt has failed since the first call."""
+        if peer in self._host.list_connected_peers():
+            return True
         route = self._routes.get_or_add(peer)
         if peer not in self._contacted:
             self._contacted.add(peer)
@@ -145,6 +147,8 @@ class ConnectionKeeper:
 
     def handle_connected(self, peer: bytes) -> None:
         """Handle a new connection to a peer that had none."""
+        # A connection's end may be reported after the next call of `contact`, so it must not cancel that call.
+        self._contacted.discard(peer)
         if self._host.list_connected_peers() == {peer}:
             self.dial_all_now()  # This is the only connection, so the network may just have returned.
         self._routes.get_or_add(peer).dial_now()
@@ -155,7 +159,6 @@ class ConnectionKeeper:
     def handle_disconnected(self, peer: bytes) -> None:
         """Handle the end of the last connection to a peer."""
         self._relay.forget_peer(peer)
-        self._contacted.discard(peer)
         route = self._routes.get_or_add(peer)
         if not (route.has_failed and peer in self.plan.optional):  # The end of a relayed visit changes nothing.
             route.dial_now()
