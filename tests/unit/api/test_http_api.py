@@ -191,6 +191,7 @@ def test_schema_describes_refusals_cbor_bodies_and_events(here: RunningNode) -> 
         "application/cbor",
         "application/cbor-seq",
         "application/octet-stream",
+        "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
         "application/zip",
         "*/*",
     }
