@@ -42,7 +42,7 @@ def write_plan_text(plan: CommonPlanAnswer, language: Language) -> str:
         for item, pair in zip(plan.items, plan.totals.figures, strict=True)
     ]
     people = language.gettext("People included: %(number)s", number=language.number(plan.totals.people))
-    return "\n\n".join([language.gettext("We adopt this plan:"), "\n".join(lines), people])
+    return "\n\n".join([language.gettext("We agree on this plan:"), "\n".join(lines), people])
 
 
 def export_plan(plan: CommonPlanAnswer, language: Language) -> bytes:

@@ -65,7 +65,7 @@ def _warn_of_classes(old: Charter, new: Charter, language: Language) -> list[str
         return [lost] if new.secret and not old.secret else []
     if classes.by == "shares":
         gap = language.gettext(
-            "The classes’ parts only count in votes. By agreeing to a proposal, enough members of any class can still adopt texts, fill roles and change these rules."
+            "The classes’ parts only count in votes. By agreeing to a proposal, enough members of any class can still decide on texts, fill roles and change these rules."
         )
     elif new.behaviour.one_door:
         gap = language.gettext(
