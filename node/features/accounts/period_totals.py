@@ -53,8 +53,7 @@ def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, Named
         if item.unit != unit:
             continue
         change = -sum(line.amount for line in item.lines if line.account.sort == "place")
-        corrected = entries_by_id.get(item.corrected_id or "")
-        root = corrected if corrected is not None and is_correction(item, corrected) else item
+        root = find_root_entry(item, entries_by_id)
         changes[root.id] += change
         headings[root.id] = (
             root.heading or _find_purpose(root) or _find_purpose(entries_by_id.get(root.corrected_id or ""))
@@ -64,6 +63,12 @@ def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, Named
         if change:
             (incoming if change > 0 else outgoing)[headings[entry_id]] += abs(change)
     return CashFlow(dict(sorted(incoming.items())), dict(sorted(outgoing.items())))
+
+
+def find_root_entry(item: NamedEntry, entries_by_id: Mapping[str, NamedEntry]) -> NamedEntry:
+    """Return the entry that `item` corrects, or `item` itself if it is no correction."""
+    corrected = entries_by_id.get(item.corrected_id or "")
+    return corrected if corrected is not None and is_correction(item, corrected) else item
 
 
 def _find_purpose(item: NamedEntry | None) -> str:

@@ -202,6 +202,8 @@ class YearAnswer(Answer, frozen=True, omit_defaults=True):
 
     Unlike `went`, it includes purchases for which members have not been paid back.
     """
+    went_decided: list[SumAnswer] = msgspec.field(default_factory=list)
+    """The part of `went` that has no heading and belongs to a decision, by its title. Left out if there is none."""
     undecided: int = 0
     """What was paid without naming a decision. Left out if there is none."""
 

@@ -45,7 +45,7 @@ def show_surplus(
     """
     reader, council = get_reader(visit), visit.council
     effort, day = views.build_effort(visit.service, council, visit.names), today(reader.now, reader.language.zone)
-    days = since or min(day, date.fromisoformat(effort.since)), until or day
+    days = since or views.suggest_first_day(visit.service, council, effort, day), until or day
     deadlines, default_deadline = suggest_ballot_deadlines(visit)
     treasurers = council.book.keepers()
     is_treasurer = visit.me in treasurers

@@ -78,9 +78,6 @@ class EffortAnswer(Answer, frozen=True):
     votes: list[HeavyAnswer]
     """Votes that have ended and rate a task that was done, the latest first."""
     since: str
-    """The first day whose hours were not shared out yet. Before the first time, it is the first day of this year.
-
-    It is that of last year if that has hours, until the end of March or while this year has none.
-    """
+    """The first day whose hours were not shared out yet. Before the first time, it is the first day of this year."""
     agreed: list[AgreedAnswer]
     """The adopted texts, the latest first."""

@@ -1,5 +1,6 @@
 """Tests of a decision's money, and of payments that settle contributions."""
 
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -10,11 +11,14 @@ from node.client.fields import read_body
 from node.errors import Refused
 from node.features.till.decision_queries import build_spending, list_overspending
 from node.features.till.schemas import DecisionSums
+from node.features.till.spending_queries import Part
 from node.features.year.bank_queries import compare_statement
 from node.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
 from node.features.year.duplicates_queries import list_duplicates
+from node.features.year.messages import format_report
 from node.features.year.queries import get_last_contributions, get_period_sums
 from node.file_formats.accounts.bank_statement import Payment, Statement
+from node.i18n.languages import load_language
 from protocol.ids import format_operation_id
 from tests.life.account_entries import _entry, yes
 from tests.life.bank_payments import put_right
@@ -154,3 +158,35 @@ async def test_overspending_is_news_once_from_its_confirmation(tmp_path: Path) -
         assert f"/till/decision/{money.id}" in page
         assert (await hall.page(dov, f"/till/decision/{money.id}")).count("Paid: €") == 6
         assert "€27.00 was paid under our decisions. Text 0: €27.00" in plain_page_text(await hall.page(dov, "/year"))
+
+
+def test_the_report_files_payments_and_refunds_under_their_decision() -> None:
+    c = commune_after(f"{TEXT}; Ada pay_as_decided")
+    (text,), ben = c.council.talk.proposals, ["member", c.member("Ben")]
+    yes(c, "Ada", purchase := _entry(c, "Ben", "EUR", ben, OURS, 90, text), 0)
+    yes(c, "Ben", _entry(c, "Ada", "EUR", _TILL, ben, 90, purchase), 0)
+    put_right(c, "Ada", pay_as_decided(c, "Ada", b"", 0), 0)
+    english = load_language("en")
+    assert "€4.90 went out.\n- Text 0: €4.90\nThere" in format_report(read(c, get_period_sums, "EUR", None), english)
+    _entry(c, "Ada", "EUR", _TILL, OURS, 70, purchase)
+    report = read(c, get_period_sums, "EUR", None)
+    assert "€5.60 went out.\n- Text 0: €4.90\n- everything else: €0.70\n" in format_report(report, english)
+    assert to_builtins(report.went) == [{"name": "", "amount": 560}]
+
+
+@pytest.mark.parametrize(
+    ("name", "mutant", "complaint"),
+    [
+        ("contributions_queries._Household._settle", lambda *_: None, "is shown as due"),
+        ("spending_queries._is_payment", lambda _: False, "with and without decisions"),
+        ("decision_queries._sum_by_unit", lambda _: Counter(), "differ from its entries"),
+        ("decision_queries.Part", lambda entry, amount: Part(entry, 2 * amount), "more than an entry has"),
+    ],
+)
+def test_each_law_of_money_finds_a_planted_bug(monkeypatch, name, mutant, complaint) -> None:
+    c = commune_after(f"{ROUND}; Ada contribute; Ada buy_directly")
+    assert list(find_unequal_sums(c)) == []
+    monkeypatch.setattr(f"node.features.till.{name}", mutant)
+    _entry(c, "Ada", "EUR", OURS, _TILL, 1)  # The sums are cached until there is a new entry.
+    (found,) = find_unequal_sums(c)
+    assert complaint in found

@@ -61,3 +61,14 @@ def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
         assert ana.sign("till", "put", "10").out == "You paid €10.00 into the common fund.\n"
         assert ana.sign("till", "apart", "20", "seeds").out == "Set aside for seeds: €20.00.\n"
         assert "There is €75.00 in the common fund." in run_till(ana, "list")
+
+        (dues := tmp_path / "dues.csv").write_text("ana,30\n")
+        ana.sign("year", "due", str(dues), "--unit", "EUR", "--write")
+        for other_income in (["31"], ["5", "cake sale"]):
+            assert "your contribution is still due" in ana.sign("till", "put", *other_income).err
+        assert "contribution" not in ana.sign("till", "put", "30", "--gift").err
+        for payment in (["10"], ["20", "the rest"]):
+            paid = ana.sign("till", "put", *payment)
+            assert "Recorded as a contribution from ana. To record general income, use --gift." in paid.err
+            assert paid.out == f"€{payment[0]}.00 from ana to common fund.\n"
+        assert ana.moot("year", "settle").out == "No contribution is due.\n"

@@ -10,7 +10,10 @@ from urllib.parse import urlencode
 import pytest
 
 from node.api.messages.people import PeopleNames
-from node.features.till.surplus_queries import build_effort, find_first_day
+from node.cli.terminal.reader_language import terminal_reader
+from node.errors import Refused
+from node.features.till.surplus_queries import build_effort, draft_share, find_first_day
+from node.parsing.dates import today
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
@@ -198,3 +201,17 @@ async def test_a_text_about_something_else_pays_no_one(tmp_path: Path) -> None:
 )
 async def test_a_first_surplus_can_be_that_of_last_year(month: int, years: set[int], year: int) -> None:
     assert find_first_day(date(2027, month, 9), years) == date(year, 1, 1)
+
+
+async def test_only_the_page_begins_with_last_year(tmp_path: Path) -> None:
+    world = found_council()
+    day = today(world.clock)
+    record_work(world, ADA, 60, "cooking", BEN, day=f"{day.year - 1}-11-01")
+    ballot, first = format_operation_id(rate_tasks(world)), date(day.year, 1, 1)
+    async with open_pages(tmp_path, world) as hall:
+        assert f'name="since" value="{day.year - 1}-01-01"' in await hall.page(ADA, "/effort")
+        service, council = hall.node.service, hall.node.service.councils[world.council.id]
+        source = service, council, PeopleNames(service, council)
+        assert build_effort(*source).since == first.isoformat()
+        with pytest.raises(Refused, match=f"No hours .* from {first} .* --since"):
+            draft_share(*source, terminal_reader(None), ballot, 100, "EUR", (first, day))
