@@ -118,6 +118,17 @@ def test_member_councils_are_asked_in_one_ballot(three: list[Person], notice: in
     ballot = asking.ask_councils(ferry, lasts="2h", once="ferry")
     assert cleo.at(valley).ask_councils(ferry) == ballot
     assert (wait_for_tellers(asking, ballot)["state"], count_openings(asking)) == ("open", 1)
+    if notice:
+        check_planning(ben.at(farms[0]), asking)
+
+
+def check_planning(member: Program, delegate: Program) -> None:
+    """Pass a plan down and its totals up, in the federation that is at hand."""
+    plan = delegate.start_plan("March", ["Meals"])
+    member.pass_plan_down(plan)
+    member.answer_plan(plan, {"Meals": (3, 4)})
+    delegate.send_plan_totals(plan)
+    assert delegate.get(f"/plans/{plan}")["totals"] == {"figures": [[300, 400]], "people": 1}
 
 
 @pytest.mark.trio

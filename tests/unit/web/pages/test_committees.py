@@ -1,13 +1,15 @@
 """The pages of committees: their forms, their elections, and what replaces or overturns an election."""
 
+import re
 from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from node.api.messages.people import PeopleNames
 from node.api.queries.motions.committees import list_committees
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.api.queries.test_ballots import ADA, BEN, CLEO, HOUR, CouncilOnNode
@@ -95,6 +97,23 @@ async def test_only_a_valid_election_for_the_same_role_recalls(hall: CouncilOnNo
     assert map_winners(hall)["Board"] == ["Nia"]
     await elect(hall, NO_ONE, NO_ONE)
     assert map_winners(hall)["Board"] == []
+
+
+async def test_a_recall_offers_to_change_the_existing_board(hall: CouncilOnNode, pages: PageClient) -> None:
+    ada, ben = membership(hall, ADA), membership(hall, BEN)
+    names = [PeopleNames(hall.service, hall.council).person(who).name for who in (ada, ben)]
+    question = {"rule": "schulze-winning/1", "options": [*names, "No one"], "settings": {"status_quo": 2}}
+    for_ada, for_ben, notice = NIA, MAX, "keeps its present members"
+    await elect(hall, for_ada, for_ada, question=question)
+    await pass_motion(hall, {"kind": "form", "committee": "Board", "remit": "Business.", "members": [ada]}, ADA, BEN)
+    assert notice not in await read(pages, CLEO, "/us?show=roles")
+    await elect(hall, for_ben, for_ben, question=question)
+    page = await read(pages, CLEO, "/us?show=roles")
+    form = page.partition('data-step="change" data-name="Board"')[2].partition("</form>")[0]
+    members = [parse_operation_id(id) for id in re.findall(r'name="who" value="(\w+)"', form)]
+    assert (notice in page, members) == (True, [ben])
+    await pass_motion(hall, {"kind": "reform", "committee": "Board", "members": members}, ADA, BEN)
+    assert notice not in await read(pages, CLEO, "/us?show=roles")
 
 
 async def test_an_election_outlasts_a_new_remit_but_not_the_committee(hall: CouncilOnNode) -> None:
