@@ -21,10 +21,13 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if not any(allowed.values()):
             continue
         is_asking = plan.is_open and not snapshot.has_passed(until)
+        title = plan.highest.words.title
+        if plan.highest.progress.state == "proposed":  # Its text has the same title, and a card of its own.
+            title = snapshot.names.language.gettext("Figures for “%(title)s”", title=title)
         yield PendingItem(
             plan.id,
             tuple(request for request in _list_requests(snapshot, plan, is_asking) if request.members),
-            plan.highest.words.title,
+            title,
             until if is_asking else None,
             can={
                 "plan.say": allowed.get("answer", NO_MEMBERS) | allowed.get("send", NO_MEMBERS),

@@ -18,7 +18,7 @@ def _open_card(co_op: CoOp, who: Person, words: str) -> Page:
 
 
 def _follow_card(co_op: CoOp, who: Person, target: str) -> Page:
-    """Open the card whose link contains `target`. The plan and its text have cards with the same title."""
+    """Open the card whose link contains `target`. The plan and its text both have cards that contain the title."""
     link = co_op.open(who).locator("#turns .turn", has_text=TITLE).locator(f'a[href*="{target}"]').last
     return co_op.open(who, link.evaluate("(link) => link.href"))
 

@@ -206,6 +206,8 @@ def test_plan_says_that_its_text_is_outdated_or_was_not_endorsed():
     assert [(parse_operation_id(one.proposal), one.state, one.matches) for one in p.read(1).texts] == [
         (text, "proposed", True)
     ]
+    cards = list_inbox_items(*p.locate(0), p.find_member(p.ada, 0))
+    assert [one.title for one in cards if one.kind == "plan"] == ["Figures for 'March'"]
     p.answer(p.ben, 120050, 0)
     p.take("send")
     assert not p.read(1).texts[0].matches
@@ -236,5 +238,7 @@ def test_programs_take_each_step():
         text = program.propose_plan(plan)
         (shown,) = program.get("/plans")
         assert (shown["totals"]["figures"], shown["texts"][0]["proposal"]) == ([[1200, 150], [300, 400]], text)
+        file = b"".join(program.client.read(f"/v1/councils/{program.council}/plans/{plan}/spreadsheet"))
+        assert b"<v>10.5</v>" in ZipFile(BytesIO(file)).read("xl/worksheets/sheet1.xml")
         program.withdraw_plan(plan)
         assert program.get(f"/plans/{plan}")["state"] == "withdrawn"

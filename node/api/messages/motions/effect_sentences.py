@@ -50,6 +50,10 @@ def summarize_effect(title: str, rows: Sequence[EffectRow], language: Language) 
     first = next((row.after for row in rows if row.sort == "rule" and row.after), "").removesuffix(".")
     if not first or len(rows) == 1:
         return first or title
+    delegates = language.gettext("Our delegates")
+    if [(row.label, bool(row.before)) for row in rows] == [(delegates, True), *3 * [(delegates, False)]]:
+        # A charter cannot limit terms without these three rules.
+        return language.gettext("%(rule)s, with rules on taking turns and on recalls", rule=first)
     more = len(rows) - 1
     return language.ngettext(
         "%(rule)s, and %(number)s more change", "%(rule)s, and %(number)s more changes", more, rule=first, number=more

@@ -129,11 +129,13 @@ class ChildRound(NamedTuple):
     path: the path of the member council's pages.
     own: the id of the ballot in which its members pledged.
     ours: the sums of their pledges. `own` and `ours` are None if there was no such ballot.
+    has_classes: whether it has classes of members, which rule out pledge rounds.
     """
 
     path: str
     own: str | None
     ours: list[int] | None
+    has_classes: bool
 
 
 def find_child_round(visit: Visit, ballot: Ballot, child: bytes) -> ChildRound | None:
@@ -150,6 +152,7 @@ def find_child_round(visit: Visit, ballot: Ballot, child: bytes) -> ChildRound |
         f"/c/{format_operation_id(council.id)}",
         None if own_ballot is None else format_operation_id(own_ballot.id),
         sums,
+        council.charter.ballots.classes is not None,
     )
 
 

@@ -19,7 +19,7 @@ from node.texts.text_diff import diff_texts
 from node.web.components.motions.rule_controls import NO_SECOND_VOTE, SECOND_VOTE
 from node.web.effect_views import EffectView, lay_out
 from node.web.visits import Visit
-from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, NEWEST_RULES, SHARES_RULES, Charter
+from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, NEWEST_RULES, SECRET_RULES, SHARES_RULES, Charter
 from protocol.council.council import Council
 
 _MARKED: Final = re.compile("\x02([^\x03]*)\x03")
@@ -76,7 +76,10 @@ def build_sections(visit: Visit, council: Council, *, is_first: bool = False) ->
     for rule, value in list_rules(council, charter).items():
         needed = None if is_first else count_needed(council, charter, rule[0])
         row = RuleRow(
-            rule[0], _emphasize(names, rule, value), needed, find_change_page(visit, rule) if can_change else ""
+            rule[0],
+            _emphasize(names, charter, rule, value),
+            needed,
+            find_change_page(visit, rule) if can_change else "",
         )
         sections.setdefault(sentences.get_section(rule[0]), []).append(row)
     return sections
@@ -88,11 +91,13 @@ def view_changes(changes: Sequence[sentences.RuleChange], language: Language) ->
     return lay_out(EffectWording("", rows), language, {one.after: one.note for one in changes if one.after})
 
 
-def _emphasize(names: PeopleNames, rule: sentences.Rule, value: Any) -> Markup:
+def _emphasize(names: PeopleNames, charter: Charter, rule: sentences.Rule, value: Any) -> Markup:
     """Return a rule's sentence with its value in bold. For a rule that is on or off, those are the words that differ."""
     language, mark = names.language, "\x02{}\x03".format
     if rule == SECOND_VOTE and value is None:
         return escape(language.gettext(NO_SECOND_VOTE))
+    if rule[0] == f"rules.{SECRET_RULES}" and value and charter.ballots.classes:
+        return escape(language.gettext("Because we have classes, only votes in committees can be secret."))
     text = sentences.word_rule(rule, value, language, partial(get_name, names), mark)
     if sentences.list_named_values(rule[0]) == [True, None]:
         parts = diff_texts(sentences.word_rule(rule, None if value else True, language), text)

@@ -12,7 +12,7 @@ from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
 from tests.support.pages.page_client import open_pages
-from tests.unit.web.pages.test_pledge_rounds import plain_page_text
+from tests.unit.web.pages.test_pledge_rounds import build_classes, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.trio
@@ -47,6 +47,15 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
         as_delegate = {"path": f"//c/{format_operation_id(farm.id)}/b/{format_operation_id(asked)}", "device": 5}
         for words in ("How much can we easily give together?", "Ask our members first"):
             assert words in await hall.page(people[0], **as_delegate)
+
+        plain = mill.world.council.charter.data()
+        decide(mill.world, people, build_classes(mill.world, people[0]))
+        await hall.hears()
+        for shown in (await hall.page(people[1], page), await hall.page(people[0], **as_delegate)):
+            assert ("Our answer here is" in shown, "Ask our members first" in shown) == (True, False)
+        decide(
+            mill.world, people, {"kind": "charter", "charter": plain, "replaces": mill.world.council.charter.digest()}
+        )
 
         own = to_builtins(build_pledge_question([("Euros", 100), ("Hours", 8)], 3, secret=False))
         ours = open_ballot(mill.world, mill.tellers, own, title="the season")

@@ -13,6 +13,7 @@ from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.pages.secret_councils import UMA, VIC, WIM, found_birch_close
 from tests.support.councils.small_councils import Person, World, small_charter
+from tests.support.federations.federations import decide
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 
@@ -51,6 +52,14 @@ def hold_pledge_round(
     assert world.council.box.ballots[ballot].certified
     world.epoch()
     return f"/b/{format_operation_id(ballot)}"
+
+
+def build_classes(world: World, worker: Person) -> dict[str, Any]:
+    """Return the effect that divides a council into one worker and the users."""
+    charter = world.council.charter.data()
+    classes = [{"name": "users"}, {"name": "workers", "members": [format_operation_id(membership(world, worker))]}]
+    charter["ballots"] = charter["ballots"] | {"classes": {"by": "each", "of": classes}}
+    return {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()}
 
 
 async def test_a_round_without_answers_can_be_repeated(tmp_path: Path) -> None:
@@ -149,6 +158,9 @@ async def test_a_rounds_result_shows_totals_and_hides_unused_amounts(tmp_path: P
         text = plain_page_text(await hall.page(BEN, f"/new?what=proposal&after={short[3:]}"))
         assert "Anyone who can gives more: we are 200 short." in text
         assert "Without the largest amount, we would be 215 short." in plain_page_text(await hall.page(BEN, one_large))
+        decide(world, [ADA, BEN, CYD], build_classes(world, ADA))
+        await hall.hears()
+        assert "Ask once more" not in await hall.page(BEN, short)
 
 
 async def test_departed_members_contribute_nothing(tmp_path: Path) -> None:

@@ -109,6 +109,9 @@ async def test_terms_of_delegates_are_added_and_dropped(tmp_path):
         page = await hall.page(us.people[1], "/rules")
         assert "A term lasts up to <b>30 days</b>." in page
         assert "if a fifth ask for it. Today 2 of 6" in read(page)
+        assert "30 days, with rules on taking turns and on recalls" in read(
+            await hall.page(us.people[1], "/search?q=term")
+        )
         us.agree(read_proposed(await hall.page(us.people[0], f"{form}&off=on")))
     assert us.council.charter == build_setup_charter()
 
@@ -116,11 +119,16 @@ async def test_terms_of_delegates_are_added_and_dropped(tmp_path):
 async def test_classes_have_sentences_but_no_form_and_members_words_stay_text(tmp_path):
     us = Street(build_setup_charter(), 6)
     classes = [{"name": "<i>\x02users"}, {"name": "workers", "members": [format_operation_id(us.id(us.people[0]))]}]
-    us.agree(build_change(us.council.charter, {"ballots.classes": {"by": "each", "of": classes}}))
+    us.agree(
+        build_change(
+            us.council.charter, {"ballots.classes": {"by": "each", "of": classes}, f"rules.{SECRET_RULES}": True}
+        )
+    )
     async with open_pages(tmp_path, us.world) as hall:
         page = await hall.page(us.people[1], "/rules")
         assert "“<i>⟨U+0002⟩users”: everyone else. In the class “workers”: “Ada”." in read(page)
         assert "rule=ballots.classes" not in page
+        assert "only votes in committees can be secret" in page
         assert "cannot be combined with classes" in await hall.page(us.people[1], "/assembly/rules")
 
 
