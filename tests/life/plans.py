@@ -70,7 +70,8 @@ class PlansFeature(Feature):
 
     def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for plan in list_plans(c.shelf, c.council):
-            yield from (PlannedMember(who, "a plan includes them") for who in (*plan.missing, *plan.own.answers))
+            if plan.is_open:
+                yield from (PlannedMember(who, "a plan includes them") for who in (*plan.missing, *plan.own.answers))
 
     def shows(self, c: Commune) -> Iterator[str]:
         yield from (f"a plan with {plan.own.totals}" for plan in list_plans(c.shelf, c.council) if plan.is_open)
