@@ -36,6 +36,14 @@ def _map_proposals(council: Council) -> dict[bytes, list[bytes]]:
 _get_proposals = cache_value(_map_proposals, lambda council: (council.talk.changes,))
 
 
+def list_source_plans(council: Council, proposal: bytes) -> list[bytes]:
+    """List the plans on which a proposal builds."""
+    if proposal not in council.talk.proposals:
+        return []
+    dag, plans = council.dag, index_plans(council).by_id
+    return [id for row in dag.deps(dag.rows[proposal]) if (id := dag.ids[row]) in plans]
+
+
 def list_plan_texts(
     service: CouncilSource, council: Council, thread: PlanThread, words: PlanWords, totals: PlanTotals
 ) -> Iterator[PlanText]:
@@ -49,15 +57,20 @@ def list_plan_texts(
         title = proposal_title(service, council, proposal)
         # No one sees what a proposal builds on, so an unrelated text must not close the plan.
         if title == words.title or any(f"{item}:" in first for item in words.items):
-            written = [_list_written_figures(text, item) for item in words.items]
-            matches = written == [[pair] for pair in totals.figures]
+            matches = has_totals(text, words, totals)
             state = _find_state(service, council, proposal)
             yield PlanText(proposal=format_operation_id(id), title=title, state=state, matches=matches)
 
 
+def has_totals(text: str, words: PlanWords, totals: PlanTotals) -> bool:
+    """Return whether a text has one line for each item, with just its totals and any shortfall."""
+    expected = [[(need, offer, need - offer) if need > offer else (need, offer)] for need, offer in totals.figures]
+    return [_list_written_figures(text, item) for item in words.items] == expected
+
+
 def _list_written_figures(text: str, item: str) -> list[tuple[int, ...]]:
     start = f"- {item}: "
-    return [tuple(read_written_amounts(line[len(start) :])[:2]) for line in text.split("\n") if line.startswith(start)]
+    return [tuple(read_written_amounts(line[len(start) :])) for line in text.split("\n") if line.startswith(start)]
 
 
 def _find_state(service: CouncilSource, council: Council, proposal: Proposal) -> PlanState:
