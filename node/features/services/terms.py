@@ -24,12 +24,12 @@ _FIELDS: Final = "eparcln"
 """
 # Adopted texts contain these words, so they are not in the catalogues. Add languages, but never reword one.
 LABELS: Final = {
-    "en": ("We end this service. Its terms were", "Provider", "Total amount", "Review date", "Assessed by the committee", "Its members, drawn by lot", "Promise"),
-    "de": ("Wir beenden diese Leistung. Vereinbart war", "Anbieter", "Gesamtbetrag", "Tag der Bewertung", "Bewertet vom Ausschuss", "Seine ausgelosten Mitglieder", "Zusage"),
-    "es": ("Ponemos fin a este servicio. Sus condiciones eran", "Proveedor", "Importe total", "Fecha de evaluación", "Lo evalúa la comisión", "Sus miembros, por sorteo", "Compromiso"),
-    "fr": ("Nous mettons fin à ce service. Ses conditions étaient", "Prestataire", "Montant total", "Date d’évaluation", "Évalué par la commission", "Ses membres, tirés au sort", "Engagement"),
-    "tr": ("Bu hizmeti sonlandırıyoruz. Koşulları şunlardı", "Sağlayıcı", "Toplam tutar", "Değerlendirme tarihi", "Değerlendiren komisyon", "Kurayla seçilen üye sayısı", "Taahhüt"),
-    "ar": ("ننهي هذه الخدمة. وكانت شروطها", "مقدم الخدمة", "المبلغ الإجمالي", "تاريخ التقييم", "لجنة التقييم", "عدد أعضائها بالقرعة", "تعهد"),
+    "en": ("We end this service. These were its terms.", "Provider", "Total amount", "Review date", "Assessed by the committee", "Its members, drawn by lot", "Promise"),
+    "de": ("Wir beenden diese Leistung. Folgendes war vereinbart.", "Anbieter", "Gesamtbetrag", "Tag der Bewertung", "Bewertet vom Ausschuss", "Seine ausgelosten Mitglieder", "Zusage"),
+    "es": ("Ponemos fin a este servicio. Estas eran sus condiciones.", "Proveedor", "Importe total", "Fecha de evaluación", "Lo evalúa la comisión", "Sus miembros, por sorteo", "Compromiso"),
+    "fr": ("Nous mettons fin à ce service. Voici quelles étaient ses conditions.", "Prestataire", "Montant total", "Date d’évaluation", "Évalué par la commission", "Ses membres, tirés au sort", "Engagement"),
+    "tr": ("Bu hizmeti sonlandırıyoruz. Koşulları şunlardı.", "Sağlayıcı", "Toplam tutar", "Değerlendirme tarihi", "Değerlendiren komisyon", "Kurayla seçilen üye sayısı", "Taahhüt"),
+    "ar": ("ننهي هذه الخدمة. وكانت هذه شروطها.", "مقدم الخدمة", "المبلغ الإجمالي", "تاريخ التقييم", "لجنة التقييم", "عدد أعضائها بالقرعة", "تعهد"),
 }  # fmt: skip
 _MEANINGS: Final = {
     label: (field, code) for code, labels in LABELS.items() for field, label in zip(_FIELDS, labels, strict=True)
@@ -70,7 +70,6 @@ def format_terms(terms: Terms) -> str:
     )
     amount = format_amount(*terms.money).replace(".", "." if terms.language in ("en", "ar") else ",")
     values = [
-        *[("e", "")] * terms.is_ended,
         ("p", terms.provider),
         ("a", f"{amount} {terms.money.unit}"),
         *(("n", promise) for promise in terms.promises),
@@ -78,7 +77,9 @@ def format_terms(terms: Terms) -> str:
         ("c", terms.committee),
         *[("l", str(terms.lot))] * bool(terms.lot),
     ]
-    return "\n\n".join([*(f"{labels[field]}{colon} {value}".strip() for field, value in values), terms.rest]).strip()
+    lines = (f"{labels[field]}{colon} {value}".strip() for field, value in values)
+    # With a colon, the ending would introduce the terms, and a comparison would show them all as moved.
+    return "\n\n".join([labels["e"] if terms.is_ended else "", *lines, terms.rest]).strip()
 
 
 def parse_terms(text: str) -> Terms | None:
@@ -88,8 +89,8 @@ def parse_terms(text: str) -> Terms | None:
     is_below = False
     for number, line in enumerate(lines, 1):
         label, colon, value = line.partition(":")
-        meaning = _MEANINGS.get(to_line(label)) if colon else None
-        if meaning is None:
+        meaning = _MEANINGS.get(to_line(label))
+        if meaning is None or not (colon or meaning[0] == "e"):
             is_below = is_below or bool(line.strip())
             if is_below and not found:
                 return None

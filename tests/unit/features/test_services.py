@@ -14,7 +14,9 @@ from node.features.services.queries import find_allocation
 from node.features.services.schemas import ServiceAsked
 from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
 from node.testing import people
+from node.texts.changes import compare_texts
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.life.account_entries import _entry
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.services import read_service, write_terms
@@ -113,6 +115,13 @@ def test_terms_are_read_back_in_every_language():
         text = format_terms(terms)
         assert parse_terms(text) == parse_terms(text.replace("\n\n", "\r\n")) == terms
         assert parse_terms(text + "\n" + rng.choice(text.split("\n\n")[:-1])) is None
+
+
+def test_ending_is_shown_as_one_added_line():
+    for code, labels in LABELS.items():
+        terms = parse_terms(TEXT)._replace(language=code)
+        changes = compare_texts(format_terms(terms), format_terms(terms._replace(is_ended=True))).changes
+        assert [one.parts for one in changes] == [[("new", labels[0])]]
 
 
 def test_unclear_terms_are_not_read():
@@ -258,6 +267,14 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
         assert 'value="900.00 EUR"' in await pages.page(ada, f"/services/{id}")
         assert "1800.00 EUR" in await pages.page(ada, f"/services/{id}?action=renew")
         assert "Home care" in await pages.page(ada, "/services")
+
+
+@pytest.mark.trio
+async def test_treasurer_sees_which_service_a_purchase_is_charged_to(tmp_path):
+    care = Care()
+    _entry(care.c, "Dov", "EUR", ["member", care.c.member("Dov")], ["ours", b""], 700, care.id)
+    async with open_pages(tmp_path, care.c.world) as pages:
+        assert "Recorded under: Home care" in await pages.page(care.c.people["Ada"].person, "/till")
 
 
 @pytest.mark.long
