@@ -29,12 +29,12 @@ _STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bun
 """Routes that are left out because they stream events, ask other computers, or send data piece by piece."""
 _UNUSED_ROUTES: Final = re.compile(
     r"\{parent\}|\{child\}|\{subject\}|/asked/|/foreign/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
-    r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/undo/|^/along$|^/hello$|^/keeper"  # need an action that no member took
+    r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/(ask|assign|undo)/|^/along$|^/hello$|^/keeper"  # need an action that no member took
     r"|/a/\{proposal\}/page$"  # the file itself, which a frame requests
-    r"|\{(archive|assembly|offer|plan|survey)\}|/ideas/\{ask\}"  # features that the commune does not use
+    r"|\{(archive|assembly|offer|plan|survey)\}|/ideas/\{ask\}|/services/\{proposal\}"  # features that the commune does not use
     r"|^/(bring|host)$|/(choose|guests|move|restored)$"  # only in groups, and in public, hosted or restored councils
     r"|^/rescue/arrival$"  # only on a server that has got a council from phones
-    r"|\}/start$|/question/|/upward-proposals/"  # only in a federation
+    r"|\}/start$|/question/|/upward-proposals/|/mandate-end$|/totals/"  # only in a federation
     r"|^/mail/"  # the node sends no email
     r"|/plugins/"  # the node has no plug-ins
 )
@@ -159,7 +159,8 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
     }
     values: dict[str, object] = {name: format_operation_id(id) for name, id in ids.items()}
     values |= dict.fromkeys(("member", "membership", "voter", "of"), values["me"])
-    values |= {"operation": values["proposal"], "word": format_operation_id(list(council.talk.remarks)[-1])}
+    values |= dict.fromkeys(("operation", "id"), values["proposal"])
+    values["word"] = format_operation_id(list(council.talk.remarks)[-1])
     secret = hall.hall.calendar_links.create_link(council.id, me, "en")
     digits = hall.hall.invitation_codes.add_key_renewal(council.id, me, me)
     days = {"today": time.strftime("%Y-%m-%d"), "year": time.strftime("%Y"), "week": int(now - 7 * 86_400) * 1000}
