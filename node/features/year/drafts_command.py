@@ -13,7 +13,7 @@ from node.errors import Refused
 from node.features.till.decision_command import DECISION_KINDS, household_option, list_contributions, round_option
 from node.features.till.decision_messages import describe_contribution
 from node.features.till.schemas import ContributionAnswer, TillAnswer
-from node.features.year.schemas import EntryDraft, LoosePayment
+from node.features.year.schemas import EntryDraft, LoosePayment, NewEntriesAnswer, UnsettledAnswer
 
 
 def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[str]:
@@ -48,13 +48,12 @@ def ask(caller: CommandContext, title: str, months: str | None, unit: str | None
     Arguments:
         TITLE: The round's title.
 
-    JSON:
-        entry: The id of the new entry.
+    JSON: the NewEntriesAnswer.
     """
     signer = unlock_signer(caller, members_only=True)
     ballot = pick_operation(signer.client, title, signer.council.council, ("ballot.open",)).id
-    (entry,) = _sign_drafts(signer, f"ask/{ballot}", months=months, unit=unit and unit.upper(), need=need)
-    caller.print_answer({"entry": entry}, "Recorded. To see what has been received: moot till decisions")
+    entries = _sign_drafts(signer, f"ask/{ballot}", months=months, unit=unit and unit.upper(), need=need)
+    caller.print_answer(NewEntriesAnswer(entries), "Recorded. To see what has been received: moot till decisions")
 
 
 @click.command("settle", short_help="Assign a payment to a contribution or a decision.")
@@ -75,10 +74,7 @@ def settle(
         ENTRY: The first characters of the payment's id.
 
     JSON:
-        entries: The ids of the new entries.
-    Without ENTRY, the fields are:
-        contributions: The contributions that are due.
-        payments: The payments that may settle them.
+    One NewEntriesAnswer object. Without ENTRY, one UnsettledAnswer object.
     """
     if (entry and bool(household) == bool(decision)) or (decision and (ballot or not entry)):
         raise click.UsageError("Name an ENTRY, and either --household or --decision.")
@@ -89,12 +85,12 @@ def settle(
     id = pick_operation(signer.client, entry, signer.council.council, ("book.entry",)).id
     on = pick_operation(signer.client, decision, signer.council.council, DECISION_KINDS).id if decision else due[0].on
     entries = _sign_drafts(signer, f"assign/{id}", on=on, household=None if decision else due[0].household)
-    return caller.print_answer({"entries": entries}, "Recorded. To see the totals: moot till decisions")
+    return caller.print_answer(NewEntriesAnswer(entries), "Recorded. To see the totals: moot till decisions")
 
 
 def _print_open(caller: CommandContext, due: list[ContributionAnswer], payments: list[LoosePayment]) -> None:
     if caller.as_json:
-        return print_json({"contributions": due, "payments": payments})
+        return print_json(UnsettledAnswer(due, payments))
     language = terminal_language()
     for line in [describe_contribution(one, language) for one in due] or ["No contribution is due."]:
         print_lines(clean_text(line))

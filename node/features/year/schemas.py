@@ -45,3 +45,17 @@ class LoosePayment(Answer, frozen=True):
     text: str | None
     contributions: list[ContributionAnswer]
     """What it may settle, the most likely first."""
+
+
+class NewEntriesAnswer(Answer, frozen=True):
+    """What a command has added to the accounts."""
+
+    entries: list[str]
+    """The ids of the new entries."""
+
+
+class UnsettledAnswer(Answer, frozen=True):
+    """The contributions that are due, and the payments that may settle them."""
+
+    contributions: list[ContributionAnswer]
+    payments: list[LoosePayment]
