@@ -28,10 +28,10 @@ export const startPlan = async (context, _, formData) => {
 };
 
 /** @type {(context: any, input: object) => Promise<object>} */
-export const publishPlan = async (context, input) => {
+export async function publishPlan(context, input) {
   const draft = await context.recall("draft", () => fetchDraft(context, { step: "start", ...input }));
   return { go: `${context.path}/plans/${await signDraft(context, "plan.open", draft)}` };
-};
+}
 
 /** @type {Action} */
 export const answerPlan = async (context, { plan, round, title, items }, formData) => {
@@ -44,10 +44,10 @@ export const answerPlan = async (context, { plan, round, title, items }, formDat
 
 // An answer that waited in the outbox must not replace a later one. The phone's clock only measures the wait.
 /** @type {(context: any, input: {pressedAt: number}) => Promise<string>} */
-export const publishPlanAnswer = async (context, { pressedAt, ...input }) => {
+export async function publishPlanAnswer(context, { pressedAt, ...input }) {
   const draft = await context.recall("draft", () => fetchDraft(context, { step: "answer", ...input, age: Math.max(0, Date.now() - pressedAt) }));
   return signDraft(context, "plan.say", draft);
-};
+}
 
 /** @type {(context: any, kind: string, asked: object, signer?: object) => Promise<object>} */
 const takeStep = async (context, kind, asked, signer = context) => {

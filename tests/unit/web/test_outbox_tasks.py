@@ -9,6 +9,8 @@ TASKS = {
     "publishIdeaQuestion": "ideas",
     "publishList": "rota",
     "publishMerge": "agreement",
+    "publishPlan": "plan",
+    "publishPlanAnswer": "plan",
     "publishProposal": "proposal_changes",
     "publishTalk": "proposal_changes",
     "publishTillEntry": "till",
