@@ -43,7 +43,7 @@ async def test_other_members_see_the_same_pages_as_before(tmp_path):
         before = {path: await read(path) for path in paths}
         service.own_passes.add(sign_pass(tiers, 2, service.node, service.clock()))
         await deliver(pages, tiers)
-        assert f"/b/{ids[1]}" in await pages.page(she)
+        assert ids[1] in await pages.page(she)
         assert "40,000" in await pages.page(she, f"{get_path(top)}/p/{text}")
         for path in paths:
             assert await read(path) == before[path], path
@@ -53,7 +53,7 @@ async def test_other_members_see_the_same_pages_as_before(tmp_path):
         assert (await pages.asks(other, own_calendar))[0] == 200
         service.own_passes.add(sign_pass(tiers, 2, service.node, service.clock(), 0))
         assert [(await pages.asks(she, path))[0] for path in (get_path(top), own_calendar)] == [403, 403]
-        assert f"/b/{ids[1]}" not in await pages.page(she)
+        assert ids[1] not in await pages.page(she)
 
 
 async def test_delegate_keys_on_a_lost_phone_open_no_borrowed_log(tmp_path):

@@ -104,7 +104,8 @@ async def test_one_press_through_several_tiers_asks_for_the_destinations_subject
 async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_path):
     home, district, *_, top = tiers = build_tower(5)
     she, other = home.people[:2]
-    vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=top.world.clock + 9 * DAY)
+    # With more time, her first card would be the one for Province's own answer.
+    vote = open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=top.world.clock + DAY)
     async with open_hall(tmp_path, tiers) as pages:
         for tier in tiers[1:]:
             for who, status in ((she, 200), (other, 403)):
