@@ -508,6 +508,14 @@ def list_ballot_notes(visit: Visit, ballot: bytes, /) -> Iterable[str]:
 
 
 @list_hook("pages")
+def list_text_warnings(visit: Visit, version: bytes, /) -> Iterable[str]:
+    """List sentences that members read before they agree to a version of a proposal, or vote on it.
+
+    If there are any, its card on "Now" has no buttons.
+    """
+
+
+@list_hook("pages")
 def list_shared_items(visit: Visit, /) -> Iterable[SharedItem]:
     """List rows for the page "Us" and its screen "Tools"."""
 

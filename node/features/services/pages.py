@@ -23,6 +23,7 @@ from node.features.services.draft_queries import draft_text, draft_vote, get_bas
 from node.features.services.queries import build_service, list_service_ids, list_warnings, read_terms
 from node.features.services.schemas import ServiceAsked, ServiceDraft
 from node.features.services.terms import MAX_PROMISES, to_line
+from node.parsing.dates import today
 from node.web.components.discussion.previews import PreviewRequest, build_first_preview
 from node.web.components.discussion.proposal_editing import get_proposal, get_version
 from node.web.pages.new_ballot_or_proposal import suggest_ballot_deadlines
@@ -117,7 +118,7 @@ async def _render_preview(visit: Visit, proposal: str | None, title: str, draft:
 
 @hooks.list_decision_sections.implement
 def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.AnswerForm]:
-    """Yield the grades and next steps for the text in force, warnings for another version, or notes on a result."""
+    """Yield the grades and next steps for the text in force, or notes on a result."""
     service, council = visit.service, visit.council
     if (record := council.talk.proposals.get(proposal)) is None:
         if proposal in council.box.ballots and (notes := list(list_ballot_notes(visit, proposal))):
@@ -126,11 +127,9 @@ def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.Answ
         return
     shown = get_version(record, visit.browser.query_params.get("text")) or find_current_text(council, record).version
     version, terms = shown.id, read_terms(service, council, shown.id)
-    is_service = any(read_terms(service, council, id) for id in map_versions(council).get(proposal, ()))
-    if terms is None and not is_service:
+    if terms is None and not _is_service(visit, proposal):
         return
-    warnings = list_warnings(council, visit.names, version, terms) if terms else []
-    values: dict[str, Any] = {"warnings": warnings, "is_unreadable": terms is None, "service": None, "vote": None}
+    values: dict[str, Any] = {"service": None, "vote": None}
     text = council.head.in_force(proposal)
     if text is not None and text.version == version:
         it = values["service"] = build_service(service, council, visit.names, proposal)
@@ -143,6 +142,30 @@ def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.Answ
             values["vote"] = draft_vote(service, council, visit.names, it)
             values |= {"ends": [end for end in ends if end <= latest], "usual": ends[0] if can_draw else usual}
     yield hooks.AnswerForm("service_section.html", {"what": values})
+
+
+def _is_service(visit: Visit, proposal: bytes) -> bool:
+    return any(read_terms(visit.service, visit.council, id) for id in map_versions(visit.council).get(proposal, ()))
+
+
+@hooks.list_text_warnings.implement
+def list_text_warnings(visit: Visit, version: bytes) -> Iterator[str]:
+    """Warn of terms that the form would not have accepted, since anyone can write them by hand."""
+    council, language = visit.council, visit.names.language
+    proposal, terms = council.talk.proposal_of[version], read_terms(visit.service, council, version)
+    if terms is None:
+        if _is_service(visit, proposal):
+            yield language.gettext(
+                "The terms of the service cannot be read from this text, so it cannot be assessed. They have to come first, in their original form."
+            )
+        return
+    yield from list_warnings(council, visit.names, version, terms)
+    if terms.is_ended or version in map_versions(council).get(proposal, ()):
+        return
+    if not terms.lot and terms.committee not in council.head.committees:
+        yield language.gettext("We have no committee called “%(name)s” to assess this service.", name=terms.committee)
+    if terms.review < today(visit.service.clock(), language.zone):
+        yield language.gettext("The review date has passed, so this service could be graded at once.")
 
 
 @hooks.list_ballot_notes.implement

@@ -253,7 +253,10 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
     care = Care()
     true, false, ada = care.open(), care.open(committee=None), care.c.people["Ada"].person
     broken, id = format_operation_id(care.amend("Provider: Ada")), care.it.proposal
+    unusable = format_operation_id(care.amend(TEXT.replace("2027", "1970").replace("Users", "Friends")))
     async with open_pages(tmp_path, care.c.world) as pages:
+        page = await pages.page(ada, f"/p/{id}?text={unusable}")
+        assert page.index("no committee called") < page.index("review date has passed") < page.index('id="text"')
         for ballot in (true, false):
             page = await pages.page(ada, f"/b/{format_operation_id(ballot)}")
             assert ("does not count as the assessment" in page, "fully kept" in page) == (

@@ -29,7 +29,7 @@ from node.web.components.discussion.own_answer import (
 )
 from node.web.components.discussion.proposal_editing import get_version
 from node.web.components.discussion.voices import list_voices
-from node.web.components.pending_items import describe_silent_members, list_status_notes
+from node.web.components.pending_items import describe_silent_members, list_version_warnings
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
@@ -141,7 +141,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
         return None
     has_new_files = changed.differences.added if changed.differences and not changed.needs_whole else changed.text.files
     # Only the proposal's own page says to which communes a matter applies, warns for features, and opens apps.
-    has_more = own.matter or has_new_files or list_status_notes(visit, id)
+    has_more = own.matter or has_new_files or list_version_warnings(visit, version.id)
     is_short = changed.fits_now and (carried is None or (carried.settled.is_short and not carried.overlaps))
     context = {
         "proposal": id,

@@ -28,6 +28,8 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
         *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
     ]
     effect, language = read_effect(ballot.body.effect), visit.names.language
+    if ballot.adopts and ballot.adopts in visit.council.talk.proposal_of:
+        notes += hooks.list_text_warnings.collect(visit.service.faults, visit, ballot.adopts)
     if isinstance(effect, CharterChange):
         notes += list_motion_consequences(visit.council, visit.names, effect, language)
     if ballot.body.committee is not None and opens_election(ballot.body) and not has_chosen_weights(ballot.body):
