@@ -18,6 +18,7 @@ from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Move
 from protocol.ids import parse_operation_id
 
 _MAX_EXCERPT: Final = 160
@@ -79,7 +80,8 @@ def merge_relay_steps(visit: Visit, decisions: Sequence[DecidedAnswer]) -> list[
 def _find_answered_relay(visit: Visit, decision: DecidedAnswer) -> bytes | None:
     id = parse_operation_id(decision.id)
     motion, ballot = visit.council.motions.get(id), visit.council.box.ballots.get(id)
-    effect = motion.body.effect if motion else read_effect(ballot.body.effect) if ballot else None
+    moved = motion.body.effect if motion and isinstance(motion.body, Move) else None
+    effect = read_effect(ballot.body.effect) if ballot else moved
     above = find_instructed_ballot(visit.service.councils, effect)
     return above.id if above is not None and is_relay(above) else None
 
