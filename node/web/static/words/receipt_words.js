@@ -55,7 +55,7 @@ async function findProposedAnswer(records, { parent, ballot }) {
 // The button "Send “No”" signs a yes to that answer, so its receipt names the answer.
 async function describeAgreement(records, operation) {
   const entry = await describeMotion(gettext("You agreed:"), records, operation), { effect } = entry;
-  const choice = effect.kind === "instruct" && ["yes", "no"].find((one) => isSame(effect.split ?? [], [[1, 1, one]]));
+  const choice = effect?.kind === "instruct" && ["yes", "no"].find((one) => isSame(effect.split ?? [], [[1, 1, one]]));
   const wording = choice && (await findProposedAnswer(records, effect).then((answer) => answer && records.describeEffect(answer)).catch(() => null));  // the entry is true as it is
   return wording ? { ...entry, verb: choice === "yes" ? entry.verb : gettext("You rejected:"), title: wording.title } : entry;
 }
