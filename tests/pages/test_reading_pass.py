@@ -20,6 +20,7 @@ from tests.vectors.council_histories import open_ballot
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
+@pytest.mark.usefixtures("village_clock")  # Earlier tests may have moved the nodes' clock.
 def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_moot, monkeypatch):
     home, _, region, top = tiers = build_tower(4, start=read_clock() - DAY)
     she, until = home.people[0], region.world.council.head.mandates[top.id].until
@@ -29,7 +30,8 @@ def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_mo
         mandate = build_mandate(region.world, top.world, she, until=until)
     region.enact(mandate)
     top.bring(0)
-    open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=set_clocks(tiers) + 9 * DAY)
+    # With more time, her first card would be the one for Region's own answer.
+    open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=max(set_clocks(tiers), read_clock()) + DAY // 2)
     with ExitStack() as stack:
         halls = [stack.enter_context(run_hall(tmp_path, warm_moot, browser, tier.world)) for tier in tiers]
         for below, above in pairwise(halls):
