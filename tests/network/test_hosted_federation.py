@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from node.councils.council_service import CouncilService
+from node.p2p.peer_contacts import CHECK_SECONDS
 from node.serialization.key_offers import CouncilAddress
 from node.storage.store import Store
 from protocol.council.council import Council
@@ -135,7 +136,9 @@ async def test_sleeping_councils_exchange_their_decisions(
         # The teller is destroyed an hour after its last contact.
         let_pass(1)
         shutil.rmtree(host.path / "rooms" / LANE)
-        assert "Checking as seen from here" in read(margin)
+        village_clock.pass_by(CHECK_SECONDS)  # It may have been reached just before it went to rest.
+        page = read(margin)  # Signing in wakes the commune, whose first attempt may have failed by now.
+        assert re.search("Checking as seen from here|Not now", page), page
         page = village_clock.wait_for(lambda: None if "Checking" in (text := read(margin)) else text)
         assert re.search("Not now.*Counting computers: 0 of 1", page), page
         village_clock.pass_by(25 * 3600)

@@ -46,6 +46,8 @@ _NOT_RUN_HERE: Final = {
     "_run_survey": "asks unchosen peers for their rules: tests/network/test_large_councils.py",
     "_ask_for_rules": "asks one unchosen peer for its rules: tests/network/test_large_councils.py",
     "_ask": "looks for a relay to a missing peer: tests/network/test_relay.py",
+    "_check": "wakes a resting teller: tests/network/test_hosted_federation.py",
+    "_deliver": "shows a reading pass to one peer: tests/network/test_reading_passes.py",
     "_close_double": "comes where two nodes dial each other: tests/network/test_surplus_connections.py",
     "_close_when_silent": "hangs up on a peer that is not needed: tests/network/test_surplus_connections.py",
     "_run_test": "tests a teller's connections at a deadline: tests/network/test_cut_off_teller.py",

@@ -270,9 +270,11 @@ def test_a_server_hosts_councils_as_in_the_guide(
         # A council saves who is signed in when its process ends. For that it must keep access to its data folder.
         server.install(build_newer_package(package, tmp_path))
         assert "Ben" in server.visit(lambda: ana.open_page(f"{ana.path}/us"))
-        server.run(
-            "pkill", "--signal", "KILL", "--uid", server.run("stat", "--format=%u", f"{DATA_DIR}/rooms/{own}").strip()
-        )
+        user = server.run("stat", "--format=%u", f"{DATA_DIR}/rooms/{own}").strip()
+        processes = server.run("pgrep", "--uid", user).split()
+        server.run("pkill", "--signal", "KILL", "--uid", user)
+        for process in processes:  # One that is still ending would take the next connection with it.
+            server.run("tail", f"--pid={process}", "--follow", "/dev/null")
         server.visit(ana.sign_in)
     with server.running():  # after a power cut
         server.visit(ben.sign_in)
