@@ -11,6 +11,7 @@ from node.api.queries.councils import build_council_line, list_unsynced_councils
 from node.api.queries.node_key_proofs import build_key_proofs
 from node.api.queries.peers import build_peer_names, build_reach
 from node.api.queries.tellers.paused_teller import describe_resuming
+from node.api.queries.tellers.teller_silence import list_untried_nodes
 from node.api.queries.ways import survey_ways
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas import (
@@ -148,7 +149,7 @@ def _list_warnings(local: NodeContext) -> list[str]:
 def peers(local: NodeDependency) -> list[PeerAnswer]:
     """List all nodes that this one knows, connected ones first."""
     blocked = {block.peer: block for block in local.network.list_blocked_peers()}
-    names, untried = build_peer_names(local.service), local.network.list_untried_peers()
+    names, untried = build_peer_names(local.service), list_untried_nodes(local)
     return [
         PeerAnswer(
             peer=format_node_key(known.peer),
