@@ -38,11 +38,11 @@ def map_versions(council: Council) -> Mapping[bytes, Mapping[bytes, BranchEpoch]
 
 
 @cached_by_proposals_and_ballots
-def _map_pinning_ballots(council: Council) -> Mapping[bytes, list[Ballot]]:
-    ballots = defaultdict[bytes, list[Ballot]](list)
+def _map_pinning_ballots(council: Council) -> Mapping[bytes, set[bytes]]:
+    ballots = defaultdict[bytes, set[bytes]](set)
     for ballot in council.box.ballots.values():
         if len(ballot.body.pins) == 1 and ballot.body.effect is None and not ballot.endorsing:
-            ballots[ballot.body.pins[0]].append(ballot)
+            ballots[ballot.body.pins[0]].add(ballot.id)
     return ballots
 
 
@@ -60,9 +60,10 @@ def _list_plain_ballots(council: Council, version: bytes) -> list[Ballot]:
     Those from before it came into force are left out, or its author could try versions until a lot suited her.
     """
     start = map_versions(council).get(council.talk.proposal_of.get(version, b""), {}).get(version)
+    pinning = (council.box.ballots[id] for id in _map_pinning_ballots(council).get(version, ()))
     ballots = [
         ballot
-        for ballot in _map_pinning_ballots(council).get(version, ())
+        for ballot in pinning
         if start is not None
         and ballot.epoch >= start.number
         and ballot.body.text is None

@@ -9,7 +9,6 @@ from node import hooks
 from node.api.messages.discussion.attachments import attachment_text, proposal_title
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_states import awaits_count, takes_votes
-from node.api.queries.cache import cached_by_epochs
 from node.api.queries.motions.assignments import get_assignment
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
@@ -24,9 +23,11 @@ from node.features.services.assessment_queries import (
 from node.features.services.schemas import PromiseAnswer, ServiceAnswer, ServiceStep, ServiceTermsAnswer
 from node.features.services.terms import Terms, parse_terms
 from node.parsing.dates import today
+from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id
 
+_CANDIDATES: "WeakKeyDictionary[Council, CachedValue[list[bytes]]]" = WeakKeyDictionary()
 _TERMS: "WeakKeyDictionary[Council, dict[bytes, Terms | None]]" = WeakKeyDictionary()
 """The terms of each version that was read from the disk."""
 
@@ -44,10 +45,10 @@ def read_terms(service: CouncilSource, council: Council, version: bytes) -> Term
     return known.get(version)
 
 
-@cached_by_epochs
 def _list_candidates(council: Council) -> list[bytes]:
     """List the versions that may have terms. `list_service_ids` removes those that turn out to have none."""
-    return [version for versions in map_versions(council).values() for version in versions]
+    cached = _CANDIDATES.setdefault(council, CachedValue())
+    return cached.of((council.head,), lambda: [id for versions in map_versions(council).values() for id in versions])
 
 
 @hooks.preload_data.implement

@@ -54,7 +54,7 @@ class Credit(NamedTuple):
     amount: int
 
 
-@dataclass(eq=False, slots=True)
+@dataclass(slots=True)
 class Charge:
     """What one entry asked of one household. ballot: the pledge round from which it follows, if any."""
 
