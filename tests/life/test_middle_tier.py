@@ -304,12 +304,9 @@ async def test_a_region_warns_of_a_short_vote(region):
         assert any("at least a week" in one for one in draft.warnings) is warns
 
 
-async def test_districts_are_not_called_communes_nor_votes_discussions(region):
+async def test_votes_are_not_called_discussions(region):
     top, overview = region.top, f"/federation/{region.top.id}"
     open_vote(top, 7)
-    for path in ("", "/us", overview):
-        page = " ".join((await region.read(region.north.term.who, path, top)).read())
-        assert ("member councils" in page, "Commune" in page) == (True, False)
     assert "To be decided in Riverland" in (await region.read(region.barn.people[1], overview)).read()
 
 

@@ -16,7 +16,6 @@ from node.api.queries.federation.federation_margin import assess_federation
 from node.api.queries.federation.federation_questions import list_federation_questions
 from node.api.queries.federation.federation_warnings import describe_shortage, list_risks
 from node.api.queries.federation.seats import find_seat, is_common_council
-from node.api.queries.federation.tier_count import has_middle_tier
 from node.api.schemas.asked import AskedLine
 from node.web.components.federation.federation_overview import (
     TierRow,
@@ -81,7 +80,6 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         delegate=delegate,
         mine=delegate is not None and delegate.person == format_did_key(visit.person),
         seats=seats,
-        has_middle_tier=council is not None and has_middle_tier(visit.service, council),
         in_person=len(council.head.members) - len(council.head.seats) if council is not None and seats else 0,
         lacks_endorsement=council is not None and council.charter.endorsement is None,
         tiers=tiers,
