@@ -31,7 +31,9 @@ def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_mo
     region.enact(mandate)
     top.bring(0)
     # With more time, her first card would be the one for Region's own answer.
-    open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=max(set_clocks(tiers), read_clock()) + DAY // 2)
+    open_ballot(
+        top.world, top.tellers, {"rule": "majority-simple/1"}, deadline=max(set_clocks(tiers), read_clock()) + DAY // 2
+    )
     with ExitStack() as stack:
         halls = [stack.enter_context(run_hall(tmp_path, warm_moot, browser, tier.world)) for tier in tiers]
         for below, above in pairwise(halls):
