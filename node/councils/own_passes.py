@@ -81,16 +81,14 @@ class OwnPasses:
         A copy that does not know the delegate yet may not know the peer either.
         """
         copy = self._councils.get(council)
-        return (
-            any(
-                (peer in child.head.listed() and own.signer not in copy.head.devices_ever)
-                or any(teller.node == peer for teller in child.head.tellers)
-                or copy.entitled(peer)
-                for child, own in self.list_current()
-                if own.council == council
-            )
-            if copy is not None
-            else True
+        if copy is None:
+            return True
+        return any(
+            (peer in child.head.listed() and own.signer not in copy.head.devices_ever)
+            or any(teller.node == peer for teller in child.head.tellers)
+            or copy.entitled(peer)
+            for child, own in self.list_current()
+            if own.council == council
         )
 
     def list_borrowed(self) -> Set[bytes]:
