@@ -24,8 +24,7 @@ from node.p2p.sync import Syncer
 from node.startup.ports import Ports
 from node.startup.stored_state import StoredState
 from node.support.isolated_tasks import FaultCounter
-from node.support.system import read_run_clock
-from node.tellers.clock import read_wall_clock
+from node.support.system import read_run_clock, read_wall_clock
 from node.tellers.teller import Teller
 from node.transport import Host, HostSettings, open_host
 from node.transport.errors import ListenFailed

@@ -21,9 +21,9 @@ from node.startup.home_lock import lock_home
 from node.storage.snapshot_store import SnapshotStore
 from node.storage.store import Store
 from node.support.library_check import check_libsodium
-from node.support.system import read_steady_clock
+from node.support.system import read_steady_clock, read_wall_clock
 from node.tellers.ballot_key_file import BallotKeyFile
-from node.tellers.clock import Clock, read_wall_clock
+from node.tellers.clock import Clock
 from node.tellers.restored_teller import RecoveryTimeouts
 from node.tellers.teller import Teller
 from protocol.keys import derive_public_key

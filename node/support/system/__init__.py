@@ -66,6 +66,11 @@ def may_lose_local_network(process: int) -> bool:
     return False
 
 
+def read_wall_clock() -> int:
+    """Return this computer's time, in ms since 1970."""
+    return time.time_ns() // 1_000_000
+
+
 def read_steady_clock() -> int:
     """Return how long this computer has been running, in ms, including sleep.
 

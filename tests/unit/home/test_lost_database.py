@@ -21,7 +21,7 @@ from node.maintenance.repair import repair_database
 from node.run import lock_home
 from node.storage.store import Store
 from node.support.peer_addresses import parse_address
-from node.tellers.clock import read_wall_clock
+from node.support.system import read_wall_clock
 from node.testing import LOOPBACK, address, connected, node_at, settled
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World, wire

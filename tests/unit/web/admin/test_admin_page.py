@@ -14,7 +14,8 @@ from node.home.backup_reminder import record_copy
 from node.home.replace_home import has_incoming_home
 from node.i18n.languages import load_language
 from node.storage.store import Store
-from node.tellers.clock import Clock, read_wall_clock
+from node.support.system import read_wall_clock
+from node.tellers.clock import Clock
 from node.web.admin.doctor_messages import build_doctor_messages
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import PATIENCE, Home, RunningNode, run_in_thread
