@@ -1,17 +1,24 @@
 """Tests of the demo as a newcomer runs it, with real processes.
 
-Its hundreds of real commands run in a process that is already started.
+Its nodes and commands run in a process that is already started.
 """
 
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Sequence
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
+from node.demo.deadlines import keep_deadline
+from node.demo.federation_story import play_ferry_story
+from node.demo.village import DemoNetwork
+from node.errors import Refused
+from tests.support.harness.clocks import Clock
 from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -44,6 +51,30 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, w
     assert (facts["trace"]["steps"], facts["trace"]["mine"]) == (2, True)
     assert not (tmp_path / "own").exists(), "the demonstration leaves one's own home alone"
     assert not list((tmp_path / "homes").glob("*/run.json")), "every node has ended"
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_story_says_that_a_deadline_was_missed_and_starts_again(tmp_path: Path, village_clock: Clock) -> None:
+    lines: list[str] = []
+
+    def tell(line: str) -> None:
+        lines.append(line)
+        if opened := re.search(r"It lasts (\d+) seconds", line):
+            if lines.count("Three communes") > 1:
+                raise KeyboardInterrupt  # The test above plays the rest.
+            village_clock.pass_by(int(opened[1]))
+
+    with closing(DemoNetwork(tmp_path)) as village, pytest.raises(KeyboardInterrupt):
+        play_ferry_story(village, tell)
+    story = " ".join(" ".join(lines).split())
+    assert "The councils have missed the deadline" in story
+    assert "Mill decides to vote yes" not in story
+
+
+def test_refusal_before_the_deadline_is_not_blamed_on_a_busy_computer() -> None:
+    with pytest.raises(Refused, match="a fault"), keep_deadline(86_400):
+        raise Refused("demo-command", "a fault")
 
 
 @pytest.mark.slow
