@@ -20,6 +20,7 @@ from node.web.notifications.push_subscriptions import PushSubscriptions
 from node.web.open_rescue import OpenRescue
 from node.web.search_engines import SearchEngineConsents
 from node.web.search_index import SearchIndex
+from node.web.server.reload_turns import ReloadTurns
 from node.web.upload_limits import UploadSlots
 
 _MAX_SIGNATURE_CHECKS: Final = 4
@@ -46,6 +47,7 @@ class HallStorage:
         self.rescue: Final = OpenRescue(folder)
         self.pending_devices: Final = PendingDevices()
         self.upload_slots: Final = UploadSlots()
+        self.reload_turns: Final = ReloadTurns()
         self.search_index: Final = SearchIndex()
         self.calendar_links: Final = CalendarLinks(folder / "calendars.json")
         self.search_engines: Final = SearchEngineConsents(folder / "search_engines.json")

@@ -1,6 +1,6 @@
 """Turn changes in this node's councils into the API's stream of server-sent events."""
 
-from collections.abc import AsyncGenerator, Iterator
+from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
 
 import msgspec
 import trio
@@ -30,12 +30,16 @@ _KEEPALIVE_INTERVAL = 10.0
 
 
 async def stream_changes(
-    service: CouncilSource, subscription: Subscription
+    service: CouncilSource,
+    subscription: Subscription,
+    wait_for_turn: Callable[[], Awaitable[None]] = trio.lowlevel.checkpoint,
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
     """Yield a `changed` event without details whenever anything changes, at most about 20 times a second.
 
     This is for clients that reload the state after each event. The first event, `ready`, carries the id of the initial
     state, and each `changed` the id of the new one. A client that has already seen that state need not reload it.
+
+    wait_for_turn: delays each `changed`, which then also stands for the changes in the meantime.
     """
     with subscription:
         changed = service.changed
@@ -45,14 +49,15 @@ async def stream_changes(
                 event = await wait_for_event(subscription, changed)
             except StopAsyncIteration:
                 return
-            changed = service.changed
             if event is None:
                 yield _build_message("alive", MomentEvent())
                 continue
-            yield _build_message("changed", MomentEvent(moment=service.state_id))
+            await wait_for_turn()
+            changed = service.changed
             # Receiving a log causes thousands of events. Merge them, since one reload afterwards covers them all.
-            await trio.sleep(_BATCH_DELAY)
             subscription.drain()
+            yield _build_message("changed", MomentEvent(moment=service.state_id))
+            await trio.sleep(_BATCH_DELAY)
 
 
 class EventPosition:

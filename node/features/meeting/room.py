@@ -21,11 +21,6 @@ from protocol.ids import Membership
 Place = Literal["room", "home"]
 LEADER_TIMEOUT: Final = 30.0
 """The time in seconds after which the chair loses this role if none of their pages is open."""
-_ROUND_FACTOR: Final = 2
-"""The length of a round, as a multiple of the time that the computer needs for all pages.
-
-In one round, each phone loads its page once.
-"""
 _SPEAKING_STEP: Final = 30
 """The step, in seconds, in which speaking times are compared.
 
@@ -87,8 +82,6 @@ class MeetingRoom:
     speaking_since: float = 0.0
     places: dict[Membership, Place] = field(default_factory=dict)
     version: int = 0
-    cost: float = 0.02
-    """The average time that this computer needs for one page of this meeting, in seconds."""
     changed: trio.Event = field(default_factory=trio.Event)
     signed_gestures: list[ReceivedGesture] = field(default_factory=list)
     """The signed gestures of members, such as raising a hand, in the order in which they arrived."""
@@ -99,7 +92,6 @@ class MeetingRoom:
     _gesture_counts: Counter[Membership] = field(default_factory=Counter)
     _hands: dict[Membership, RaisedHand] = field(default_factory=dict)
     _speaking_times: Counter[Membership] = field(default_factory=Counter)
-    _open_pages: list[object] = field(default_factory=list)
     _page_counts: Counter[Membership] = field(default_factory=Counter)
     _last_leader: Membership | None = None
     """The member who took the chair of the meeting last."""
@@ -289,33 +281,15 @@ class MeetingRoom:
         return None if away else remaining
 
     @contextmanager
-    def open_page(self, member: Membership) -> Iterator[Callable[[], tuple[float, float]]]:
-        """Register a member's open page for the duration of the `with` block, and schedule its reloads.
-
-        Yields a function that returns two delays in seconds: one before the page reloads, and one after. Pages reload
-        in turn, once in each round, and a round lasts twice as long as rendering all of them takes. However many people
-        are watching, half of the server's time thus remains for the big screen and the chair, who never wait.
-        """
-        page = object()
-        self._open_pages.append(page)
+    def open_page(self, member: Membership) -> Iterator[None]:
+        """Register a member's open page for the duration of the `with` block. A chair needs one to keep that role."""
         self._page_counts[member] += 1
         try:
-            yield lambda: (
-                _ROUND_FACTOR * self.cost * (at := self._open_pages.index(page)),
-                _ROUND_FACTOR * self.cost * (len(self._open_pages) - at),
-            )
+            yield
         finally:
-            self._open_pages.remove(page)
             self._page_counts[member] -= 1
             if member == self._last_leader and not self._page_counts[member]:
                 self._leader_seen_at = self.now()
-
-    def record_cost(self, seconds: float) -> None:
-        """Update the moving average of the time that rendering a meeting's page takes, which paces the pages' reloads.
-
-        seconds: how long the latest rendering took.
-        """
-        self.cost += (min(seconds, 1.0) - self.cost) / 8
 
 
 def _get_order(received: ReceivedGesture) -> tuple[int, bytes]:

@@ -1,7 +1,6 @@
 """Tests of a meeting on everyone's phones: whose turn it is to speak, who leads, and who is looking at the page."""
 
 import random
-from contextlib import ExitStack
 
 from node.features.meeting.gestures import Gesture, GestureKind
 from node.features.meeting.room import LEADER_TIMEOUT, MeetingRoom, ReceivedGesture
@@ -198,12 +197,3 @@ def test_gestures_from_several_computers_merge_in_any_order() -> None:
     assert rooms[0][:3] == (BEN, "bench", [])
     assert rooms[0][-1] == 80, "seconds: she took her hand down, and so ended what she said"
     assert all(state == rooms[0] for state in rooms)
-
-
-def test_page_updates_are_staggered_by_the_cost_of_rendering() -> None:
-    room = MeetingRoom(Clock())
-    for _ in range(99):
-        room.record_cost(0.1)
-    with ExitStack() as pages:
-        turns = [pages.enter_context(room.open_page(who)) for who in (ADA, BEN, CYD)]
-        assert [[round(span, 3) for span in turn()] for turn in turns] == [[0, 0.6], [0.2, 0.4], [0.4, 0.2]]

@@ -1,0 +1,55 @@
+"""Tell open pages about a change one after the other, so that their reloads leave time for people's presses."""
+
+from time import perf_counter
+from typing import Any, Final
+
+import trio
+
+from node.api.token_auth import Send
+
+_TURN_FACTOR: Final = 2.5
+"""The length of a turn, as a multiple of the time that one page takes. The rest is left for presses and counting."""
+_FREE_TURNS: Final = 2
+"""How many pages may follow the first one at once after a quiet period."""
+_MAX_COST: Final = 0.25  # seconds; a rare page that takes longer, such as the very first, says little about the next
+
+
+class ReloadTurns:
+    """The queue of a node's open pages that show an older state.
+
+    The pace follows what pages have recently cost on this computer, and not when their requests arrive, which depends
+    on each phone's connection. A page that someone opens, or that fetches the result of a press, never waits here.
+    """
+
+    def __init__(self) -> None:
+        self._queue = trio.Lock()
+        self._cost = 0.02
+        """The moving average of the time that a page takes, in seconds."""
+        self._busy_until = float("-inf")
+        """When the turns that were given so far end, on Trio's clock."""
+
+    async def wait(self) -> None:
+        """Return when it is this page's turn to reload. Pages get their turns in the order in which they ask."""
+        async with self._queue:
+            length = _TURN_FACTOR * self._cost
+            await trio.sleep_until(self._busy_until - _FREE_TURNS * length)
+            self._busy_until = max(self._busy_until, trio.current_time()) + length
+
+    def record_cost(self, seconds: float) -> None:
+        """Take into account that a page took this long."""
+        self._cost += (min(seconds, _MAX_COST) - self._cost) / 8
+
+    def measure(self, send: Send) -> Send:
+        """Wrap the `send` of a GET request that begins now, so that its cost is recorded if it returns a page."""
+        started = perf_counter()
+
+        async def send_measured(message: Any) -> None:
+            if message["type"] == "http.response.start" and _is_page(message):
+                self.record_cost(perf_counter() - started)
+            await send(message)
+
+        return send_measured
+
+
+def _is_page(start: Any) -> bool:
+    return start["status"] == 200 and dict(start["headers"]).get(b"content-type", b"").startswith(b"text/html")

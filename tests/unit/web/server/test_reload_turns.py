@@ -1,0 +1,97 @@
+"""Tests that open pages learn of a change one after the other, at a pace that follows the cost of a page."""
+
+from contextlib import AsyncExitStack
+
+import pytest
+import trio
+from trio.testing import wait_all_tasks_blocked
+
+from node.features.meeting import room_pages
+from node.features.meeting.gestures import Gesture
+from node.features.meeting.room_registry import get_rooms
+from node.web import operations
+from node.web.server.reload_turns import ReloadTurns
+from node.web.visits import Visit
+from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
+from tests.support.pages.page_client import open_pages
+from tests.unit.web.pages.test_pledge_rounds import ADA, BEN, CYD, make_council
+
+pytestmark = pytest.mark.trio
+
+
+async def take_turns(turns, pages):
+    """Let pages ask at the same moment, and return after how many seconds each had its turn."""
+    start, delays = trio.current_time(), []
+
+    async def reload():
+        await turns.wait()
+        delays.append(round(trio.current_time() - start, 2))
+
+    async with trio.open_nursery() as nursery:
+        for _ in range(pages):
+            nursery.start_soon(reload)
+    return delays
+
+
+@pytest.mark.parametrize(("cost", "turn"), [(0.02, 0.05), (0.1, 0.25), (30, 0.625)])
+async def test_three_pages_reload_at_once_and_the_others_in_turns(autojump_clock, cost, turn):
+    turns = ReloadTurns()
+    for _ in range(99):
+        turns.record_cost(cost)
+    expected = pytest.approx([0, 0, 0, turn, 2 * turn, 3 * turn], abs=0.01)
+    assert await take_turns(turns, 6) == expected
+    await trio.sleep(3600)
+    assert await take_turns(turns, 6) == expected, "a long pause earns no further turns"
+
+
+async def test_only_pages_set_the_pace(tmp_path):
+    world, _ = make_council()
+    async with open_pages(tmp_path, world) as pages:
+        turns = pages.hall.storage.reload_turns
+        before = turns._cost
+        await pages.page(None, "//worker.js")
+        assert (await pages.asks(None))[0] == 403
+        assert turns._cost == before
+        await pages.page(BEN)
+        assert turns._cost != before
+
+
+async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_path):
+    world, _ = make_council()
+    meeting = world.say(ADA, "meet.call", {"at": world.clock})
+    async with open_pages(tmp_path, world) as pages, AsyncExitStack() as stack:
+        hall, id, told = pages.hall, format_operation_id(meeting), {}
+        council = hall.service.councils[world.council.id]
+        ada, ben, cyd = (Visit(hall, None, council, membership(world, who), who.device()) for who in (ADA, BEN, CYD))
+        for visit in ada, ben, cyd:
+            vars(visit)["service"] = hall.service
+        responses = {
+            "Now": operations.serve_events.fn(ada),
+            "wall": room_pages.events.fn(ada, id, wall=True),
+            "Ben": room_pages.events.fn(ben, id),
+            "Cyd": room_pages.events.fn(cyd, id),
+        }
+        for response in responses.values():
+            stack.push_async_callback(response.background)
+            await anext(response.iterator)
+
+        async def listen(name):
+            told[name] = await anext(responses[name].iterator)
+
+        async with trio.open_nursery() as nursery, hall.storage.reload_turns._queue:
+            for name in responses:
+                nursery.start_soon(listen, name)
+            world.proposal(BEN, "A bench")
+            await pages.hears()
+            await wait_all_tasks_blocked()
+            assert set(told) == {"wall"}
+            get_rooms(hall.local.service).get_room(council.id, meeting).perform_gesture(
+                ben.me, Gesture(meeting, "lead")
+            )
+            await wait_all_tasks_blocked()
+            assert set(told) == {"wall", "Ben"}
+            world.proposal(BEN, "A stove")
+            await pages.hears()
+        for name in "Now", "Cyd":
+            assert hall.service.state_id.encode() in told[name], "one reload covers what happened while it waited"
