@@ -6,10 +6,8 @@ phones do what browsers do, without drawing: each has a stream open, and fetches
 reference, in the same run, is a comment that appears on the page of a proposal.
 """
 
-import http.client
-import threading
 import time
-from contextlib import ExitStack, closing
+from contextlib import AbstractContextManager
 from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
@@ -17,51 +15,14 @@ from typing import Any
 
 from playwright.sync_api import Page, expect, sync_playwright
 
+from bench._followers import Follower, follow
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, PATIENCE, Phones, RunningHall, launch_chromium, run_hall
-from tests.pages.raw_requests import open_connection, post_json, sign_in_headers
+from tests.pages.raw_requests import post_json, sign_in_headers
 
 __all__ = ["run", "table"]
 
 PHONES = (0, 24, 150)
-
-
-class Follower(threading.Thread):
-    """A simulated phone that fetches its page each time that the server reports a change."""
-
-    def __init__(self, hall: RunningHall, cookie: str, page: str, events: str) -> None:
-        super().__init__(daemon=True)
-        self._hall, self._time_comments, self._events = hall, page, events
-        self._headers = {"host": hall.url.partition("://")[2], "cookie": cookie}
-        self.ready, self.over = threading.Event(), threading.Event()
-        self.looks: list[float] = []
-        """The seconds that each page took to load."""
-        self.fault: Exception | None = None
-
-    def run(self) -> None:
-        """Fetch the page that the phone shows after each change of the council, until `over` is set."""
-        try:
-            with closing(open_connection(self._hall)) as connection:
-                connection.request("GET", self._events, headers=self._headers)
-                with closing(connection.getresponse()) as stream:
-                    while not self.over.is_set():
-                        event = stream.readline()
-                        if event.startswith(b"event: ready"):
-                            self.ready.set()
-                        if event.startswith(b"event: changed"):
-                            self._fetch_page()
-        except (OSError, http.client.HTTPException, AssertionError) as fault:
-            self.fault = fault
-            self.ready.set()
-
-    def _fetch_page(self) -> None:
-        start = time.perf_counter()
-        with closing(open_connection(self._hall)) as connection:
-            connection.request("GET", self._time_comments, headers=self._headers)
-            response = connection.getresponse()
-            response.read()
-            assert response.status == 200, response.status
-        self.looks.append(time.perf_counter() - start)
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -88,15 +49,9 @@ def run(quick: bool) -> dict[str, Any]:
         return {"presses": presses, "rows": rows}
 
 
-def _start_followers(hall: RunningHall, stack: ExitStack, number: int, page: str, events: str) -> list[Follower]:
+def _open_pages(hall: RunningHall, number: int, page: str, events: str) -> AbstractContextManager[list[Follower]]:
     cookies = [sign_in_headers(hall, who)["cookie"] for who in (ADA, BEN, CLEO)]
-    followers = [Follower(hall, cookies[index % 3], page, events) for index in range(number)]
-    for follower in followers:
-        follower.start()
-        stack.callback(follower.over.set)
-    for follower in followers:
-        assert follower.ready.wait(60)
-    return followers
+    return follow(hall, [cookies[index % 3] for index in range(number)], page, events)
 
 
 def _time_raised_hands(hall: RunningHall, wall: Page, number: int, presses: int) -> dict[str, Any]:
@@ -106,15 +61,14 @@ def _time_raised_hands(hall: RunningHall, wall: Page, number: int, presses: int)
     path, ben = f"{hall.path.removeprefix(hall.url)}/meet/{meeting}", sign_in_headers(hall, BEN)
     wall.goto(f"{hall.url}{path}/wall")
     hands, seconds = wall.locator("#speakers li"), []
-    with ExitStack() as stack:
-        followers = _start_followers(hall, stack, number, path, f"{path}/events")
+    with _open_pages(hall, number, path, f"{path}/events") as followers:
         for press in range(presses * 2):
             start = time.perf_counter()
             assert post_json(hall, f"{path}/live", {"does": "down" if press % 2 else "hand"}, **ben).status == 200
             expect(hands).to_have_count(0 if press % 2 else 1, timeout=PATIENCE)
             seconds.append(time.perf_counter() - start)
             wall.wait_for_timeout(300)  # people do not press as fast as a program
-        looks = [look for follower in followers for look in follower.looks]
+        looks = [view.ended - view.started for follower in followers for view in follower.views]
         lost = sum(follower.fault is not None for follower in followers)
     return {"median": median(seconds), "slowest": max(seconds), "looks": median(looks) if looks else None, "lost": lost}
 
@@ -130,10 +84,8 @@ def _time_comments(hall: RunningHall, wall: Page, proposal: str, number: int, pr
     """
     id = proposal.rpartition("/")[2]
     wall.goto(proposal)
-    seconds = []
-    with ExitStack() as stack:
-        path = hall.path.removeprefix(hall.url)
-        _start_followers(hall, stack, number, proposal.removeprefix(hall.url), f"{path}/events")
+    seconds, path = [], hall.path.removeprefix(hall.url)
+    with _open_pages(hall, number, proposal.removeprefix(hall.url), f"{path}/events"):
         for press in range(presses):
             text = f"Word {number} {press} of the bench"
             start = time.perf_counter()

@@ -246,6 +246,13 @@ def _list_large_votes(results: _Results) -> Rows:
 
 def _list_waits(results: _Results) -> Rows:
     yield "what someone waits for", "elapsed time", "benchmark"
+    if room := results.get("phones", {}).get("room"):
+        yield (
+            f"a voter's page shows her vote, with {results['phones']['phones']} pages open",
+            _time(room["shown"]),
+            "`phones`",
+        )
+        yield "it says that the teller has confirmed the vote", _time(room["confirmed"]), "`phones`"
     if one := results.get("heard"):
         yield (
             "a comment appears on another node's page",
