@@ -1,7 +1,6 @@
 """Test of a federation with communes whose councils are hosted on servers, where they run only on demand."""
 
 import contextlib
-import time
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -14,7 +13,7 @@ from node.home.recovery_words import seed_to_words
 from node.storage.store import Store
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.gateways import start_warm_moot
-from tests.pages.halls import PhonePool, Phones, admit_member, open_pending_item, wait_until_done
+from tests.pages.halls import PhonePool, Phones, open_pending_item, wait_until_done
 from tests.pages.valleys import (
     EVA,
     JON,
@@ -27,18 +26,17 @@ from tests.pages.valleys import (
     UMA,
     Commune,
     follow_links,
+    found_commune,
     found_on_phone,
     press_button,
     propose_joining,
     run_commune,
     says_yes,
 )
-from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.support.harness.clocks import Clock, use_clock
 from tests.support.nodes.hosts import HostHome, host_council
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
-DAY = 86_400
 
 
 class HostedCommune(Commune):
@@ -67,14 +65,6 @@ def open_hosted_commune(
         yield result
 
 
-def install_council(host: HostHome, label: str, name: str, *people: Person) -> None:
-    clock = time.time_ns() // 1_000_000 - DAY * 1000
-    world = World(people[0], small_charter(name, rules=["folkmoot/3"]), (Teller(name),), clock, named=True)
-    for index, who in enumerate(people[1:], 1):
-        admit_member(world, who, list(people[:index]))
-    trio.run(host_council, host, label, world, 2)
-
-
 HILL, DOCK = "hjkhjkhjkh", "dcfdcfdcfd"
 FORGET_LEAVING = """async () => {
   const { forget } = await import(`${STATIC}/browser_storage.js`);
@@ -87,8 +77,8 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
         stack.enter_context(use_clock(moot.clock))
         one, other = HostHome(tmp_path / "one"), HostHome(tmp_path / "other", domain="lake.test")
-        install_council(one, HILL, "Hill", LEA, MAX, UMA)
-        install_council(other, DOCK, "Dock", OTTO, NIA, TOM)
+        trio.run(host_council, one, HILL, found_commune("Hill", LEA, MAX, UMA), 2)
+        trio.run(host_council, other, DOCK, found_commune("Dock", OTTO, NIA, TOM), 2)
         for host in (one, other):
             stack.enter_context(host.running(moot))
         hill = stack.enter_context(open_hosted_commune(one, browser, HILL, "Hill", moot.clock))

@@ -76,11 +76,7 @@ def found_commune(name: str, *people: Person, **charter: Any) -> World:
     """
     teller = Teller(name)
     world = World(
-        people[0],
-        small_charter(name, **{"rules": ["folkmoot/3"], **charter}),
-        (teller,),
-        time.time_ns() // 1_000_000 - DAY * 1000,
-        named=True,
+        people[0], small_charter(name, **charter), (teller,), time.time_ns() // 1_000_000 - DAY * 1000, named=True
     )
     for index, who in enumerate(people[1:], 1):
         admit_member(world, who, list(people[:index]))
