@@ -12,7 +12,7 @@ from node.federation.seat_applications import build_application, verify_applicat
 from node.serialization.key_offers import CouncilAddress
 from node.serialization.seat_application import pack_application
 from protocol.ids import format_operation_id
-from tests.support.councils.small_councils import Person, World, small_charter, wire
+from tests.support.councils.small_councils import Invitation, Person, World, small_charter, wire
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
 from tests.support.federations.federations import (
     VALLEY,
@@ -26,7 +26,7 @@ from tests.support.federations.federations import (
     seat_council,
     submit_application,
 )
-from tests.support.pages.page_client import open_pages
+from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
 
@@ -62,15 +62,23 @@ async def test_a_council_of_communes_invites_communes(tmp_path: Path) -> None:
         assert "is too old for our rules" in await hall.page(ADA, "/communes")
 
 
+async def read_invitation(hall: PageClient, world: World, letter: Invitation) -> str:
+    """Return the page that greets someone who has typed the code of an invitation."""
+    digits = hall.hall.invitation_codes.add_invitation(world.council.id, letter.id, letter.seed)
+    cookie = hall.hall.cookies.build_invitation_cookie(digits, 60)
+    return await hall.page(None, "//hello", **{cookie.key: digits})
+
+
 async def test_a_single_applicant_to_a_council_of_communes_is_warned(tmp_path: Path) -> None:
-    parent = found_parent()
-    letter = parent.invite(ADA)
+    parent, (commune, _) = found_parent(), found_test_commune("Hill", "Otto", "Nia", "Tom")
+    letter, communes_letter = parent.invite(ADA), commune.invite(commune.founder)
+    equal_vote = "your vote counts as much as anyone"
+    async with open_pages(tmp_path / "commune", commune) as hall:
+        assert equal_vote in await read_invitation(hall, commune, communes_letter)
     async with open_pages(tmp_path / "hall", parent) as hall:
-        digits = hall.hall.invitation_codes.add_invitation(parent.council.id, letter.id, letter.seed)
-        cookie = hall.hall.cookies.build_invitation_cookie(digits, 60)
-        hello = await hall.page(None, "//hello", **{cookie.key: digits})
+        hello = await read_invitation(hall, parent, letter)
         assert "In The valley, communes decide together" in hello
-        assert "your answer counts as much as anyone" not in hello
+        assert equal_vote not in hello
         request = parent.request(letter, Person("Tim"))
         await hall.hears()
         assert "counts as much as that of a whole commune" in await hall.page(ADA, f"/m/{format_operation_id(request)}")
