@@ -15,6 +15,7 @@ from node.councils.signature_pool import SignaturePool, get_default_pool_size
 from node.errors import NeedsWriting, Refused, StoreFailed
 from node.home.config import Config
 from node.home.keystore import NodeKeys
+from node.home.start_progress import StartProgress
 from node.home.start_record import ShutdownKind, ShutdownRecord, check_database_present, load_node_keys, record_start
 from node.p2p.retry_interval import RetryIntervals
 from node.startup.home_lock import lock_home
@@ -46,7 +47,13 @@ class StoredState:
 
 @contextmanager
 def open_stored_state(
-    config: Config, clock: Callable[[], int], intervals: RetryIntervals, *, rests: bool, passive: bool
+    config: Config,
+    clock: Callable[[], int],
+    intervals: RetryIntervals,
+    report: Callable[[StartProgress], None],
+    *,
+    rests: bool,
+    passive: bool,
 ) -> Iterator[StoredState]:
     """Lock a data folder and load its councils. When the context ends, close the database and record the shutdown.
 
@@ -56,6 +63,7 @@ def open_stored_state(
     check_libsodium()
     config.prepare()
     with lock_home(config) as killed_pid:
+        report(StartProgress(0, 0))
         with contextlib.suppress(OSError):  # If the disk is full, the database reports that more clearly.
             config.lock_path.write_bytes(b"%d" % os.getpid())
         if killed_pid is not None:
@@ -86,7 +94,7 @@ def open_stored_state(
                 pool_size if isinstance(pool_size, int) else get_default_pool_size(), faults=faults
             )
             service = CouncilService(store, clock, node_key, teller_key, examining=signature_pool, faults=faults)
-            _load_councils(service)
+            _load_councils(service, report)
             shutdown_kind = shutdown_record.classify(config, store)
             teller = Teller(
                 service,
@@ -110,7 +118,9 @@ def open_stored_state(
 
 
 @contextmanager
-def open_snapshot_state(config: Config, clock: Callable[[], int]) -> Iterator[StoredState]:
+def open_snapshot_state(
+    config: Config, clock: Callable[[], int], report: Callable[[StartProgress], None]
+) -> Iterator[StoredState]:
     """Load the councils of a data folder without locking or changing it.
 
     Raise `NeedsWriting` if only a copy can be loaded, and `Refused` if the database or libsodium is unusable.
@@ -125,17 +135,17 @@ def open_snapshot_state(config: Config, clock: Callable[[], int]) -> Iterator[St
         pool = SignaturePool(0, faults=counts.faults)
         service = CouncilService(store, clock, node_key, teller_key, examining=pool, faults=counts.faults)
         try:
-            _load_councils(service)
+            _load_councils(service, report)
         finally:
             store.check_unchanged()  # A change can look like a damaged log.
         teller = Teller(service, store, keys.teller_seed, clock=node_clock, faults=counts.faults)
         yield StoredState(keys, store, node_clock, counts, pool, service, teller)
 
 
-def _load_councils(service: CouncilService) -> None:
+def _load_councils(service: CouncilService, report: Callable[[StartProgress], None]) -> None:
     load_start = time.monotonic()
     try:
-        count = service.load()
+        count = service.load(lambda checked, total: report(StartProgress(checked, total)))
         # The loaded logs are never freed. Scanning them would pause the node for about 30 ms per collection.
         gc.freeze()
     except StoreFailed as error:

@@ -6,7 +6,7 @@ other program can find it.
 
 import secrets
 from collections.abc import AsyncIterator, Callable, Iterator
-from contextlib import ExitStack, asynccontextmanager, closing, contextmanager
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing, contextmanager
 from dataclasses import replace
 from pathlib import Path
 from queue import SimpleQueue
@@ -17,6 +17,7 @@ import trio
 
 from node.api.app import build_application
 from node.api.server import open_listener, serve
+from node.cli.actions.node_start import show_log_check
 from node.client import Client
 from node.councils import state_cache
 from node.errors import NeedsWriting, Refused
@@ -100,7 +101,12 @@ def _run_in_thread(config: Config, opened: Config, *, snapshot: bool) -> Iterato
 @asynccontextmanager
 async def _serve_api(config: Config, opened: Config, *, snapshot: bool) -> AsyncIterator[OfflineClient]:
     token = secrets.token_urlsafe(32)
-    async with open_node(opened, passive=True, snapshot=snapshot) as node, trio.open_nursery() as nursery:
+    async with AsyncExitStack() as stack:
+        with show_log_check() as show:
+            node = await stack.enter_async_context(
+                open_node(opened, passive=True, snapshot=snapshot, report_progress=show)
+            )
+        nursery = await stack.enter_async_context(trio.open_nursery())
         with closing(open_listener(0)) as listener:
             port: int = listener.getsockname()[1]
             context = replace(node.build_context(port), config=config)  # Answers name the original files.

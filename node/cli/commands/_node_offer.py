@@ -3,11 +3,12 @@
 import click
 
 from node.cli.actions.first_sync import wait_for_first_sync
+from node.cli.actions.node_start import start_node
 from node.cli.actions.stored_log import MAY_OFFER_NODE
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.prompts import ask_yes_no
-from node.client import Client, start
+from node.client import Client
 
 
 def offer_node(root: click.Context) -> bool:
@@ -25,7 +26,7 @@ def offer_node(root: click.Context) -> bool:
         return False  # A node that is started here would lock the service out of its data folder.
     if not ask_yes_no("This needs Folkmoot to run here. Start it?"):
         return False
-    start(config)
+    start_node(config)
     print_notes(["Folkmoot is running. To stop it: moot node stop"])
     wait_for_first_sync(Client(config), caller.council)
     return True

@@ -89,6 +89,27 @@ def use_private_screen() -> Iterator[None]:
         click.echo(f"{wipe}\x1b[?1049l", err=True, nl=False)
 
 
+@contextmanager
+def use_status_line() -> Iterator[Callable[[str], None]]:
+    """Yield a function that shows a short status in place of the last one, if stderr is a terminal.
+
+    The status is erased when the block ends.
+    """
+    shown = ""
+
+    def show(status: str) -> None:
+        nonlocal shown
+        # A carriage return works on every terminal, but only within one row.
+        if sys.stderr.isatty() and (line := status[: terminal_width(sys.stderr) - 1]) != shown:
+            click.echo(f"\r{line.ljust(len(shown))}\r", err=True, nl=False)
+            shown = line
+
+    try:
+        yield show
+    finally:
+        show("")
+
+
 def format_time(milliseconds: int) -> str:
     """Format a time in the local time zone, to the minute."""
 
