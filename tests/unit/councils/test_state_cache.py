@@ -1,6 +1,7 @@
 """Tests of the cache from which a node restores councils at startup, and of when it reads their logs instead."""
 
 import pickle
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
@@ -57,6 +58,27 @@ async def test_each_council_has_its_own_cache(home: Home) -> None:
     assert 0 < home.heard <= 20
     assert has_same_state(again, one)
     assert has_same_state(again, other)
+
+
+async def test_progress_counts_only_the_operations_that_no_cache_covers(home: Home) -> None:
+    world = await store_council(home)
+    service, cached = home.start(), len(world.said)
+    write_comments(world, world.said[-1].operation.id, 15)
+    await service.submit([wire(envelope) for envelope in world.said[cached:]])
+    reports = []
+    CouncilService(Store(home.path), lambda: 0, bytes(32)).load(lambda *numbers: reports.append(numbers))
+    assert reports == [(10, 15), (15, 15)]
+
+
+async def test_the_cache_depends_on_pythons_version_but_not_on_its_build(monkeypatch: pytest.MonkeyPatch) -> None:
+    hash_rules = state_cache._hash_rules.__wrapped__
+    before, (major, minor, micro, *_) = hash_rules(), sys.version_info
+    with monkeypatch.context() as patch:
+        patch.setattr(sys, "version", f"{major}.{minor}.{micro + 1} (main, Jan  1 2027, 00:00:00) [GCC 12.2.0]")
+        patch.setattr(sys, "version_info", (major, minor, micro + 1, "final", 0))
+        assert hash_rules() == before
+        patch.setattr(sys, "version_info", (major, minor + 1, 0, "final", 0))
+        assert hash_rules() != before
 
 
 async def test_the_cache_of_another_version_is_not_used(
