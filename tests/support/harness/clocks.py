@@ -4,7 +4,6 @@ for that.
 
 import contextlib
 import mmap
-import os
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -13,6 +12,8 @@ from typing import TypeVar
 from unittest import mock
 
 import trio
+
+from tests.support.harness.busy_threads import is_any_thread_busy
 
 __all__ = ["BLINK", "HASTE", "Clock", "use_clock"]
 
@@ -86,7 +87,7 @@ class Clock(trio.abc.Clock):
         A test that waits for something calls this once every `blink` seconds. The clock stands still during work, which
         would otherwise miss its deadlines on a slow computer.
         """
-        if _is_any_thread_busy():
+        if is_any_thread_busy():
             return False
         self.pass_by(moments * _STEP_SECONDS)
         return True
@@ -123,32 +124,6 @@ class Clock(trio.abc.Clock):
         finally:
             stop.set()
             thread.join()
-
-
-def _is_any_thread_busy() -> bool:
-    """Whether another thread of this process or its children is computing, or waiting for a processor or the disk."""
-    processes = [str(os.getpid())]
-    for process in processes:
-        with contextlib.suppress(OSError):  # the process may end meanwhile
-            for thread in os.listdir(f"/proc/{process}/task"):
-                folder = f"/proc/{process}/task/{thread}"
-                with contextlib.suppress(OSError):
-                    state = _read_quickly(f"{folder}/stat").rpartition(") ")[2][0]
-                    if state in "RD" and int(thread) != threading.get_native_id():
-                        return True
-                    processes += _read_quickly(f"{folder}/children").split()
-    return False
-
-
-def _read_quickly(path: str) -> str:
-    """Read a small file without a file object, since a waiting test reads thousands of them in a second."""
-    file, data = os.open(path, os.O_RDONLY), b""
-    try:
-        while chunk := os.read(file, 4096):
-            data += chunk
-    finally:
-        os.close(file)
-    return data.decode("latin-1")
 
 
 def _map_shared_file(file: Path) -> mmap.mmap:
