@@ -13,7 +13,7 @@ __all__ = ["pytest_terminal_summary"]
 _ADVICE = {
     r"published elections": "To get the published elections, see tests/oracles/README.md.",
     r"(only|needs) root (?!can read)|needs root,|namespace": "Run the tests that need root in a container or a virtual machine, as root.",
-    r"\bNode\b|`(node|npm)`": "To get Node.js, type: scripts/lint/setup .venv",
+    r"\bNode\b|`(node|npm)`": "To get Node.js, type: scripts/setup-nodejs .venv",
     r"micromamba": "To get micromamba, see https://mamba.readthedocs.io.",
     r"history of this checkout": "To get the history of a shallow clone, type: git fetch --unshallow",
     r"compares with Python": "To test with Python 3.11, type: make clean && make test PYTHON=python3.11",
