@@ -248,6 +248,17 @@ def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
     assert get_verdict(sitting) == ("silent", ["yes"])
 
 
+def test_a_vote_in_place_of_a_discarded_one_changes_the_verdict() -> None:
+    """The ballot has as many votes as when the verdict was last read."""
+    sitting = FederationBallot()
+    sitting.instruct(split=YES)
+    vote = sitting.says("no")
+    assert get_verdict(sitting) == ("differs", ["no"])
+    sitting.parent.council.box.discard(vote, sitting.ballot)
+    sitting.says("yes")
+    assert get_verdict(sitting) == ("as told", [])
+
+
 @pytest.mark.slow
 @pytest.mark.usefixtures("each_version")
 def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
@@ -261,6 +272,7 @@ def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
                     sitting.parent.council, sitting.parent.teller.seed, LateReceiver(PunctualWitness(), received)
                 )
             ]
+        assert get_verdict(sitting) == ("silent", [])
         sitting.answers()
         verdicts = [one.verdict for one in sitting.parent.council.box.ballots[sitting.ballot].obedience().values()]
         assert verdicts == ([] if late else ["silent"])
