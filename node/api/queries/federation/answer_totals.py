@@ -16,7 +16,7 @@ from node.api.queries.federation.councils_above import find_item_above
 from node.api.queries.federation.delegate_votes import list_delegate_votes
 from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.federation.member_answers import map_member_answers
-from node.api.queries.federation.seat_votes import find_binding_instruction
+from node.api.queries.federation.seat_votes import SeatVotes
 from node.api.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.api.schemas.answer_totals import AnswerTotals, OptionTotal
 from node.councils.visitor_view import CouncilSource
@@ -100,7 +100,7 @@ def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tupl
     seat = next((id for id, one in ballot.roll.items() if one.seat and one.person == council.id), None)
     if seat is None:
         return False, top, None
-    instruction = find_binding_instruction(service, top, ballot, seat, ballot.obedience().get(seat))
+    instruction = SeatVotes(service, top, ballot, PeopleNames(service, top)).find_instructions(seat).binding
     if instruction is not None and instruction.split:
         return True, top, None
     return False, top, next(one.counted for one in list_delegate_votes(top, ballot) if one.seat == seat)

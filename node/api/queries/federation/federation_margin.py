@@ -3,8 +3,10 @@
 "Can" means: if all who still answer agree. Only the federation's log is read, so every node gives the same answer.
 """
 
+from bisect import bisect_left
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import Literal
 
 from node.api.messages.motions.motion_details import preview_assent_count
@@ -52,12 +54,17 @@ class FederationMargin:
         """The seats from which a yes can be expected, and would count."""
         return self.voting - self.quiet - self.unheard
 
+    @cached_property
+    def in_person(self) -> frozenset[bytes]:
+        """The members with a vote who are people, not councils."""
+        return frozenset(self.state.list_voters().keys() - self.state.seats.keys())
+
     @property
     def needed(self) -> int:
         """How many seats an ordinary decision takes, if they have enough people."""
         rule, total = self.state.charter.endorsement, len(self.voting)
         if rule is None:
-            return max(0, self._count_needed_delegates("adoption") - self._count_persons())
+            return max(0, self._count_needed_delegates("adoption") - len(self.in_person))
         return max(rule.threshold.needed(total), total // 2 + 1)
 
     @property
@@ -74,7 +81,12 @@ class FederationMargin:
         if not self.decides:
             return min(-1, len(self.answering) - self.needed)
         largest = sorted(self.answering, key=lambda seat: -(self.state.seats[seat].people or 1))
-        return sum(replace(self, quiet=self.quiet.union(largest[: n + 1])).decides for n in range(len(largest)))
+
+        def fails_without(count: int) -> bool:
+            return not replace(self, quiet=self.quiet.union(largest[:count])).decides
+
+        # Losing a further seat never helps, so the first failure can be found by bisection.
+        return bisect_left(range(1, len(largest) + 1), True, key=fails_without)
 
     @property
     def repairs(self) -> list[bytes]:
@@ -100,7 +112,7 @@ class FederationMargin:
     def has_delegates(self, matter: str) -> bool:
         """Return whether a ballot of the delegates can pass. An unheard seat keeps its delegate, but gets no new one."""
         seats = self.answering | (self.unheard & self.speaking)
-        return len(seats) + self._count_persons() >= self._count_needed_delegates(matter)
+        return len(seats) + len(self.in_person) >= self._count_needed_delegates(matter)
 
     def can_decide_on(self, seat: bytes, *, believes: bool) -> bool:
         """Return whether a decision about this seat can pass, as `endorsement_consent.is_endorsed` counts."""
@@ -115,11 +127,8 @@ class FederationMargin:
         is_met = yes == others or charter.endorsement.threshold.met(yes, others)
         return is_met and 2 * len(self.answering) > len(self.voting)
 
-    def _count_persons(self) -> int:
-        return len(self.state.list_voters().keys() - self.state.seats.keys())
-
     def _count_needed_delegates(self, matter: str) -> int:
-        charter, voters = self.state.charter, len(self.voting) + self._count_persons()
+        charter, voters = self.state.charter, len(self.voting) + len(self.in_person)
         by_motion, by_ballot = charter.thresholds[matter].needed(voters), charter.ballots.quorum.needed(voters)
         return min(by_motion, max(by_ballot, 1 if matter == "adoption" else voters // 2 + 1))
 
@@ -168,5 +177,5 @@ def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) ->
     # Below its minimum size, a council decides almost nothing.
     if not can_pass or head.forming or (isinstance(effect, Remove) and len(head.members) <= parent.charter.size.min):
         return None
-    signers = (margin.speaking - margin.quiet - {seat}) | (head.list_voters().keys() - head.seats.keys())
+    signers = (margin.speaking - margin.quiet - {seat}) | margin.in_person
     return "motion" if len(signers) >= preview_assent_count(parent, effect).needed else "ballot"

@@ -1,6 +1,6 @@
 """The links of a council to others, as the API shows them: member councils, applicants and parent councils."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from node.api.context import Network
 from node.api.messages.discussion.attachments import attachment_text
@@ -29,6 +29,7 @@ from node.api.schemas.seats import (
 )
 from node.councils.visitor_view import CouncilSource
 from node.federation.parent_councils import list_parent_addresses
+from node.p2p.peer_connections import KnownPeer
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
 from protocol.council.federation.epochs_to_carry import count_missing_epochs
@@ -83,8 +84,8 @@ def _build_seat(
         epoch=link.number,
         since=member.since,
         suspended=member.seat.suspended,
-        reviews=_is_reviewer(council, link.council),
-        delegates=_list_delegate_names(service, council, link),
+        reviews=is_reviewer(council, link.council),
+        delegates=_list_delegate_names(service, council, names, seat),
         until=member.seat.until,
         speaks=bool(member.devices) and member.seat.speaks(service.clock()),
         sole=link.sole,
@@ -135,18 +136,19 @@ def _list_rejected_epoch_copies(
     return sorted(rejections, key=lambda row: (-row.time, row.operation))
 
 
-def _list_delegate_names(service: CouncilSource, parent: Council, link: EpochLink) -> list[str]:
+def _list_delegate_names(service: CouncilSource, parent: Council, names: PeopleNames, seat: bytes) -> list[str]:
     """Return the names of a member council's delegates in `parent`. Empty if they can no longer vote.
 
     The names are those used in the member council itself, if its log is on this node.
 
-    link: the member council's latest signed state that the parent has.
+    names: those of `parent`.
+    seat: the member council's membership there.
     """
+    link = parent.head.seats[seat]
     mandate = link.mandates.get(parent.id)
-    seat = find_seat(parent, link.council)
-    has_no_key = seat is None or not parent.head.members[Membership(seat)].devices
+    has_no_key = not parent.head.members[Membership(seat)].devices
     delegates = () if mandate is None or has_no_key or service.clock() > mandate.until else mandate.delegates
-    return [get_delegate_name(service, parent, link.council, person) for person, _ in delegates]
+    return [get_delegate_name(service, parent, link.council, person, names) for person, _ in delegates]
 
 
 def is_common_council(council: Council) -> bool:
@@ -154,26 +156,34 @@ def is_common_council(council: Council) -> bool:
     return bool(council.head.seats) or council.charter.template == "federation"
 
 
-def list_missing_rules(
-    service: CouncilSource, council: Council, link: EpochLink, network: Network, rules: Sequence[str] = ()
-) -> list[str] | None:
+def list_missing_rules(service: CouncilSource, council: Council, link: EpochLink, network: Network) -> list[str] | None:
     """Return the rule versions in this council's charter that another council's nodes do not support.
 
     If these nodes run different versions, the most capable one counts. None if this node has never been connected to
     any of them.
 
     link: an epoch of the other council, which lists its nodes.
-    rules: the versions to check instead of those in the charter.
     """
+    return _find_missing_rules(service, link, network.list_known_peers(), council.charter.rules)
+
+
+def list_outdated_seats(
+    service: CouncilSource, council: Council, network: Network, rules: Sequence[str]
+) -> list[bytes]:
+    """List the ids of the member councils that are not known to have a node which supports these rule versions."""
+    peers = network.list_known_peers()
+    links = council.head.seats.values()
+    return [link.council for link in links if _find_missing_rules(service, link, peers, rules) != []]
+
+
+def _find_missing_rules(
+    service: CouncilSource, link: EpochLink, peers: Iterable[KnownPeer], rules: Sequence[str]
+) -> list[str] | None:
     nodes = {*link.nodes, *(node for _, node in link.tellers)}
     if service.node in nodes:
         return []
-    peer_rules = [
-        set(peer.rules) for peer in network.list_known_peers() if peer.peer in nodes and peer.rules is not None
-    ]
-    return min(
-        (sorted(set(rules or council.charter.rules) - supported) for supported in peer_rules), key=len, default=None
-    )
+    peer_rules = [set(peer.rules) for peer in peers if peer.peer in nodes and peer.rules is not None]
+    return min((sorted(set(rules) - supported) for supported in peer_rules), key=len, default=None)
 
 
 def list_applications(
@@ -260,7 +270,7 @@ def list_parents(service: CouncilSource, council: Council, names: PeopleNames) -
                 unreported=id in unbelieving and not is_reported(service, council, id),
                 code=find_own_code(council, id) if seat is None else None,
                 suspended=member is not None and member.seat is not None and member.seat.suspended,
-                reviews=_is_reviewer(parent, council.id),
+                reviews=is_reviewer(parent, council.id),
             )
         )
     return answers
@@ -289,11 +299,11 @@ def _get_sort_key(council: Council) -> tuple[str, bytes]:
 
 
 def _build_branch(
-    service: CouncilSource, council: Council, parent: Council | None, link: EpochLink | None, shown: set[bytes]
+    service: CouncilSource, council: Council, parent: Council | None, seat: bytes | None, shown: set[bytes]
 ) -> BranchLine:
     """Build the tree of a council and its member councils. The council's log has to be on this node.
 
-    link: the council's latest signed state that its parent has.
+    seat: the council's membership in `parent`.
     shown: the ids of the councils already in the tree, whose member councils are not listed again.
     """
     is_new = council.id not in shown
@@ -305,9 +315,11 @@ def _build_branch(
         people=min(MAX_PEOPLE, sum(1 if member.seat is None else _count_people(member.seat) for member in members)),
         epoch=council.head.number,
         here=service.may_read(council, service.node),
-        suspended=_is_suspended(parent, council.id),
-        reviews=_is_reviewer(parent, council.id),
-        delegates=[] if parent is None or link is None else _list_delegate_names(service, parent, link),
+        suspended=parent is not None and seat is not None and is_suspended(parent, seat),
+        reviews=is_reviewer(parent, council.id),
+        delegates=[]
+        if parent is None or seat is None
+        else _list_delegate_names(service, parent, PeopleNames(service, parent), seat),
         members=sum(1 for member in members if member.seat is None),
         seats=list(_list_child_branches(service, council, shown)) if is_new else [],
     )
@@ -320,12 +332,12 @@ def _count_people(seat: SeatStatus) -> int:
 
 def _list_child_branches(service: CouncilSource, council: Council, shown: set[bytes]) -> Iterator[BranchLine]:
     names = PeopleNames(service, council)
-    for _, link in sorted(
+    for seat, link in sorted(
         council.head.seats.items(), key=lambda pair: (names.council(pair[1].council).casefold(), pair[0])
     ):
         child = service.councils.get(link.council)
         if child is not None:
-            yield _build_branch(service, child, council, link, shown)
+            yield _build_branch(service, child, council, seat, shown)
             continue
         yield BranchLine(
             council=format_operation_id(link.council),
@@ -333,22 +345,20 @@ def _list_child_branches(service: CouncilSource, council: Council, shown: set[by
             people=link.people,
             epoch=link.number,
             here=False,
-            suspended=_is_suspended(council, link.council),
-            reviews=_is_reviewer(council, link.council),
-            delegates=_list_delegate_names(service, council, link),
+            suspended=is_suspended(council, seat),
+            reviews=is_reviewer(council, link.council),
+            delegates=_list_delegate_names(service, council, names, seat),
             members=0,
             seats=[],
         )
 
 
-def _is_suspended(parent: Council | None, child: bytes) -> bool:
-    seat = None if parent is None else find_seat(parent, child)
-    if parent is None or seat is None:
-        return False
+def is_suspended(parent: Council, seat: bytes) -> bool:
+    """Return whether the member council with this membership in `parent` is suspended."""
     member = parent.head.members[Membership(seat)]
     return member.seat is not None and member.seat.suspended
 
 
-def _is_reviewer(parent: Council | None, child: bytes) -> bool:
+def is_reviewer(parent: Council | None, child: bytes) -> bool:
     """Return whether the charter of `parent` appoints the council `child` to review the texts that `parent` adopts."""
     return parent is not None and parent.charter.check is not None and parent.charter.check.id == child

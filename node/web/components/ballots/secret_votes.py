@@ -17,7 +17,7 @@ from node.api.messages.motions.rule_changes import describe_vote_observers
 from node.api.messages.rule_versions import FORMER_TELLER_WARNING, list_outdated_nodes, list_unknown_nodes
 from node.api.queries import councils
 from node.api.queries.ballots.secret_ballots import build_secrecy_answer
-from node.api.queries.federation.seats import list_missing_rules
+from node.api.queries.federation.seats import list_outdated_seats
 from node.api.schemas import ListedNode
 from node.api.schemas.votes import SecrecyAnswer
 from node.i18n.languages import Language
@@ -123,11 +123,7 @@ def check_programs(visit: Visit, rules: Sequence[str]) -> tuple[str | None, list
     stops = _find_blocker([node for node in nodes if node.teller], rules, council.charter.profile().q, language)
     # Tellers that are not needed for the quorum are among the computers that may be too old.
     old = _list_outdated_nodes([node for node in nodes if stops is None or not node.teller], rules, language)
-    behind = sorted(
-        visit.names.council(link.council)
-        for link in council.head.seats.values()
-        if list_missing_rules(visit.service, council, link, network, rules) != []
-    )
+    behind = sorted(map(visit.names.council, list_outdated_seats(visit.service, council, network, rules)))
     if behind and not set(rules) <= set(council.charter.rules):
         old.append(
             language.gettext(

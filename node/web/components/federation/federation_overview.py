@@ -88,7 +88,8 @@ def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
         if top is not None and (parent is visit.council or shares_debate(top)):
             if (own_seat := find_seat(top, parent.id)) is None:
                 continue
-            districts = {seat: _describe_seat(visit, top, PeopleNames(service, top), seat) for seat in top.head.seats}
+            top_names = PeopleNames(service, top)
+            districts = {seat: _describe_seat(visit, top, top_names, seat) for seat in top.head.seats}
             others = sorted((one for seat, one in districts.items() if seat != own_seat), key=lambda one: one.name)
             tier = UpperTier(names.council(id), sum(one.people for one in districts.values()), others)
             mandate = mandate if districts[own_seat].has_delegate else None

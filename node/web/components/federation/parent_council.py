@@ -1,8 +1,9 @@
 """A parent council as the members of a member council see it: whether they belong to it, and their delegate."""
 
+from node.api.messages.people import PeopleNames
 from node.api.queries.federation.councils_above import list_questions
 from node.api.queries.federation.mandates import list_mandates
-from node.api.queries.federation.seats import build_seats
+from node.api.queries.federation.seats import find_seat, is_reviewer, is_suspended, list_applications
 from node.api.queries.federation.unheard_seats import list_unbelieving_parents
 from node.api.queries.federation.upward_proposals import list_upward_proposals
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer
@@ -31,13 +32,13 @@ def describe_missing_vote(visit: Visit, id: bytes, parent: Council | None, name:
         return language.gettext(
             "We want to join %(council)s. This computer does not know yet whether we have been let in.", council=name
         )
-    seats, own_id = build_seats(visit.service, parent), format_operation_id(visit.council.id)
-    seat = next((seat for seat in seats.seats if seat.council == own_id), None)
-    if seat is not None and (seat.reviews or seat.suspended):
+    seat = find_seat(parent, visit.council.id)
+    if seat is not None and (is_reviewer(parent, visit.council.id) or is_suspended(parent, seat)):
         return language.gettext("We can ask questions about what they decide, but have no vote there.")
     if seat is not None:
         return None
-    if any(application.council == own_id for application in seats.applications):
+    applications = list_applications(visit.service, parent, PeopleNames(visit.service, parent))
+    if any(application.council == format_operation_id(visit.council.id) for application in applications):
         return language.gettext("%(council)s has our application, but has not let us in yet.", council=name)
     return language.gettext(
         "%(council)s has not let us in yet. Next, someone has to hand in our application.", council=name

@@ -8,7 +8,7 @@ from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.api.messages.discussion.attachments import find_missing_part
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballots import build_ballot_answer
+from node.api.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.api.queries.federation.member_answers import map_member_answers
 from node.api.queries.federation.tier_ballots import TierQuestion
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
@@ -56,7 +56,8 @@ def describe_tier_answer(
     """Return the values of question.html. blank: the seat's usual form, which may have the sums of pledges."""
     service, home, language, above = visit.service, visit.council, visit.names.language, tier.above
     names, is_delegate, now = PeopleNames(service, tier.origin), tier.middle is home, service.clock()
-    question, answer = build_shown_question(names, above), build_ballot_answer(service, tier.origin, above)
+    question = build_shown_question(names, above)
+    answer = build_ballot_answer(service, tier.origin, above, voter=NO_VOTER)
     answers = tier.map_answers() if is_delegate else map_member_answers(service, home, above, above.current.deadline)
     choice, own = None, "" if is_delegate and visit.me in tier.list_answered() else None
     if visit.me in answers and check_choice(question, answers[visit.me]) is None:
