@@ -1,4 +1,4 @@
-"""Measure the everyday pages of a commune and of its federation, while the last weeks of their logs arrive."""
+"""Measure the everyday pages of a commune and of its federation: as the years pass, and with 5 and 50 communes."""
 
 import gc
 from collections import deque
@@ -21,8 +21,9 @@ from tests.support.councils.small_councils import Person, attachment, wire
 from tests.support.federations.aged_federations import AgedFederation
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE
 from tests.support.pages.page_client import open_pages
+from tests.vectors.council_histories import run_tellers
 
-__all__ = ["ONLY_BY_NAME", "create_logs", "measure_pages", "run", "table"]
+__all__ = ["ONLY_BY_NAME", "create_logs", "measure_pages", "measure_size", "run", "table"]
 
 ONLY_BY_NAME: Final = True
 """Whether this benchmark only runs if it is named. It does, since creating ten years takes long."""
@@ -30,6 +31,11 @@ ONLY_BY_NAME: Final = True
 Logs = Sequence[Sequence[Envelope]]
 """The operations of a commune, its federation, and the region above that."""
 
+Measure = Callable[[Callable[[], Awaitable[str]]], Awaitable[float]]
+"""A function that views a page with the function that it gets, and returns the cost."""
+
+_SIZES: Final = (5, 50)
+_OPTIONS: Final = ("A ferry", "A bridge", "A tunnel")
 _PAGES: Final = {"Now": "", "Topics": "/proposals", "Decided": "/decided"}
 _READER: Final = Person("Commune 0's founder")
 _BATCH_SIZE: Final = 400
@@ -39,26 +45,38 @@ _VIEWS: Final = 8
 def run(quick: bool) -> dict[str, Any]:
     """Return the `operations` of three tiers and the CPU seconds of their `pages`, after `one` year and after `ten`.
 
-    quick: create a few weeks of a small federation.
+    `communes` has the results of `measure_size` in CPU seconds, by the number of communes.
+
+    quick: create a few weeks of a small federation, and leave out `communes`.
     """
     ages = zip(("one", "ten"), create_logs((2, 4) if quick else (52, 520), small=quick), strict=True)
     with TemporaryDirectory() as folder:
-        return {
+        result: dict[str, Any] = {
             age: {
                 "operations": sum(map(len, logs)),
                 "pages": trio.run(measure_pages, Path(folder, age), logs, _time_view, 1 if quick else _VIEWS),
             }
             for age, logs in ages
         }
+        if not quick:
+            result["communes"] = {
+                str(size): trio.run(measure_size, Path(folder, str(size)), size, _time_view, _VIEWS) for size in _SIZES
+            }
+    return result
 
 
 def table(result: dict[str, Any]) -> str:
-    """Format one line for each page at each age."""
+    """Format one line for each page at each age, and one that compares its costs with few and many communes."""
     lines = []
-    for age in result.values():
+    for age in result["one"], result["ten"]:
         lines.append(f"{age['operations']:,} operations; ms after a new epoch, after a comment, and with nothing new:")
         for page, times in age["pages"].items():
             lines.append(f"  {page:28}" + "".join(f"{1000 * seconds:6.0f}" for seconds in times))
+    if "communes" in result:
+        (few, small), (many, large) = result["communes"].items()
+        lines.append(f"ms after a commune's answer, with {few} and with {many} communes, and the ratio:")
+        for page, seconds in small.items():
+            lines.append(f"  {page:28}{1000 * seconds:6.0f}{1000 * large[page]:6.0f}{large[page] / seconds:6.1f}")
     return "\n".join(lines)
 
 
@@ -81,14 +99,10 @@ def create_logs(weeks: Sequence[int], *, small: bool) -> Iterator[Logs]:
         yield [list(world.said) for world in federation.worlds]
 
 
-async def measure_pages(
-    home: Path, logs: Logs, measure: Callable[[Callable[[], Awaitable[str]]], Awaitable[float]], repeats: int
-) -> dict[str, list[float]]:
+async def measure_pages(home: Path, logs: Logs, measure: Measure, repeats: int) -> dict[str, list[float]]:
     """Return each page's median costs: after a new epoch of the federation, after a comment, and when nothing is new.
 
     The reader is the commune's delegate, who has marked no news as read. Nothing is prepared in the background.
-
-    measure: views a page with the function that it gets, and returns the cost.
     """
     readers = {"commune": (logs[0][0].operation.id, 0), "federation": (logs[1][0].operation.id, DELEGATE_DEVICE)}
     epochs = [one.operation.time for one in logs[1] if one.operation.kind == "council.epoch"]
@@ -112,6 +126,46 @@ async def measure_pages(
             await _submit(service, [_write_comment(service, *reader) for reader in readers.values()])
             costs[name].append((after_epoch, await measure(view), await measure(view)))
     return {name: [median(column) for column in zip(*rows, strict=True)] for name, rows in costs.items()}
+
+
+async def measure_size(home: Path, communes: int, measure: Measure, repeats: int) -> dict[str, float]:
+    """Return each page's median cost in a federation of this size, directly after a commune has changed its answer.
+
+    Two votes are running. All communes have instructed their delegates in one, and all delegates have voted in the other.
+    """
+    federation = AgedFederation(communes, 1)
+    world, worlds = federation.world, federation.worlds[:2]
+    instructed = federation.open_vote({"rule": "majority-simple/1"})
+    free = federation.open_vote({"rule": "approval/1", "options": list(_OPTIONS)})
+    run_tellers(world, federation.tellers, 20)
+    for place, delegate in enumerate(federation.people):
+        federation.answer(place, instructed, "yes")
+        vote = {"ballot": free, "revision": 0, "choice": [place % len(_OPTIONS)]}
+        world.say(delegate, "ballot.cast", vote, (free,), device=DELEGATE_DEVICE)
+    commune, parent = (format_operation_id(one.council.id) for one in worlds)
+    addresses = {
+        "Now of the commune": (f"{commune}", 0),
+        "the commune's question": (f"{commune}/question/{format_operation_id(instructed)}", 0),
+        "the federation's page": (f"{commune}/federation/{parent}", 0),
+        "the delegate's record": (f"{commune}/federation/{parent}/delegate", 0),
+        "Now of the federation": (f"{parent}", DELEGATE_DEVICE),
+        "the delegates' vote": (f"{parent}/b/{format_operation_id(free)}", DELEGATE_DEVICE),
+    }
+    async with open_pages(home, world, is_empty=True) as pages:
+        await _submit(pages.node.service, [one for log in worlds for one in log.said])
+        views = {
+            name: partial(pages.page, _READER, f"//c/{path}", device=device)
+            for name, (path, device) in addresses.items()
+        }
+        for view in views.values():
+            await view()
+        costs = {name: list[float]() for name in views}
+        for turn, (name, view) in enumerate([*views.items()] * repeats):
+            known, (lap, other) = len(world.said), divmod(turn, communes - 1)
+            federation.answer(1 + other, instructed, "yes" if lap % 2 else "no")
+            await _submit(pages.node.service, world.said[known:])
+            costs[name].append(await measure(view))
+    return {name: median(values) for name, values in costs.items()}
 
 
 async def _submit_due(service: CouncilService, unsent: Sequence[deque[Envelope]]) -> None:

@@ -81,6 +81,12 @@ class AgedFederation(TieredWorld):
         self.decide({"kind": "adopt", "proposal": text, "version": text, "replaces": None}, text)
         return self.ask(text, deadline=self._deadline())
 
+    def open_vote(self, question: dict[str, Any]) -> bytes:
+        """Let the first delegate open a vote of the delegates, and return its id."""
+        terms = {"epoch": self.world.council.head.digest, "question": question}
+        body, texts = {**terms, "title": 0, "deadline": self._deadline()}, (f"Question {self.weeks}",)
+        return self.world.say(self.people[0], "ballot.open", body, texts=texts, device=DELEGATE_DEVICE)
+
     def _propose(self, world: World, who: Person, device: int) -> bytes:
         texts = (f"Question {self.weeks}", "One boat.")
         return world.say(who, "proposal.open", {"title": 0, "text": 1}, texts=texts, device=device)
@@ -106,9 +112,7 @@ class AgedFederation(TieredWorld):
         assert self._hear_communes(self.ask(entry["subject"], deadline=self._deadline())) in ("hand-up", "returned")
 
     def _vote(self) -> None:
-        terms = {"epoch": self.world.council.head.digest, "question": {"rule": "majority-simple/1"}}
-        body, texts = {**terms, "title": 0, "deadline": self._deadline()}, (f"Question {self.weeks}",)
-        self._hear_communes(self.world.say(self.people[0], "ballot.open", body, texts=texts, device=DELEGATE_DEVICE))
+        self._hear_communes(self.open_vote({"rule": "majority-simple/1"}))
 
     def _relay_text(self) -> None:
         region = self.region

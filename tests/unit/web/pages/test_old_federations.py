@@ -1,9 +1,11 @@
-"""Tests that everyday pages do not describe everything that a federation has ever decided."""
+"""Tests that everyday pages do not describe everything that a federation has ever decided, or grow with the
+square of its communes.
+"""
 
 import pytest
 from trio.testing import wait_all_tasks_blocked
 
-from bench.old_federation import create_logs, measure_pages
+from bench.old_federation import create_logs, measure_pages, measure_size
 from node.api.queries.motions.decisions import list_decisions
 from tests.support.councils.small_councils import World, wire
 from tests.support.harness.step_counter import count_instructions
@@ -27,6 +29,13 @@ async def test_pages_cost_about_the_same_after_three_times_as_many_questions(tmp
     ]
     growth = {page: max(b / a for a, b in zip(young[page], old[page], strict=True)) for page in young}
     assert max(growth.values()) < 1.4, growth  # Topics of the federation gains a row for a refused text.
+
+
+async def test_each_further_commune_adds_about_the_same_cost_to_a_page(tmp_path):
+    """Pages name up to six communes, so all three sizes are above that."""
+    few, some, many = [await measure_size(tmp_path / str(size), size, count_steps, 1) for size in (8, 14, 20)]
+    growth = {page: (many[page] - some[page]) / (some[page] - few[page]) for page in few}
+    assert max(growth.values()) < 1.12, growth
 
 
 async def test_the_latest_decisions_are_the_beginning_of_the_whole_list(tmp_path):
