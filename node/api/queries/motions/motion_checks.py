@@ -5,7 +5,7 @@ from node.api.messages.failure_reasons import describe_failure
 from node.api.messages.federation.referrals import find_waiting
 from node.api.messages.motions.motion_details import preview_assent_count
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballots import build_ballot_answer
+from node.api.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.api.queries.discussion.proposal_status import is_reserved
 from node.api.queries.federation.mandates import list_retired_keys
 from node.api.queries.federation.parent_membership import find_prior_join_motion, list_join_motions
@@ -94,7 +94,7 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
     if parent is None or (ballot := parent.box.ballots.get(effect.ballot)) is None:
         return  # Members can agree to an instruction before its ballot has reached their node.
     names = PeopleNames(service, council)
-    answer, name = build_ballot_answer(service, parent, ballot), names.council(parent.id)
+    answer, name = build_ballot_answer(service, parent, ballot, voter=NO_VOTER), names.council(parent.id)
     if answer.state not in ("waiting", "open"):
         raise Refused(
             "ballot-closed", f"That vote of {name} has ended, so it is too late to decide on your council's vote."
@@ -107,7 +107,7 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
     if answer.drawn:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
     voter = council.id if parent.id == effect.parent else effect.parent
-    if all(vote.voter.person != format_operation_id(voter) for vote in answer.votes):
+    if not any(member.seat is not None and member.person == voter for member in ballot.roll.values()):
         raise Refused("ballot-roll", f"{names.council(council.id)} cannot take part in that vote of {name}.")
     for choice in [*(choice for _, _, choice in effect.split), *effect.allowed]:
         if (fault := check_choice(ballot.body.question, choice)) is not None:

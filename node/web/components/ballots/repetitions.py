@@ -94,7 +94,7 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
         text = attachment_text(visit.service, visit.council, version.id, version.body.text) or ""
         return FormDefaults(title, "" if text == title else text)
     ballot = ballots.get_ballot(visit.council, parse_operation_id(id))
-    answer = ballots.build_ballot_answer(visit.service, visit.council, ballot)
+    answer = ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=ballots.NO_VOTER)
     costs, budget = answer.question.settings.get("costs"), answer.question.settings.get("budget", "")
     options = answer.question.options
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
