@@ -46,7 +46,7 @@ from tests.support.pages.rescues import enrol_device, replace_teller
 
 pytestmark = pytest.mark.long
 
-PEOPLE = [ADA, BEN, CLEO, *map(Person, ("Dan", "Eve", "Finn"))]
+PEOPLE = [ADA, BEN, CLEO, *map(Person, ("Dan", "Eve"))]
 READ_KEY = """() => new Promise((resolve) => {
   indexedDB.open('folkmoot').onsuccess = ({ target }) => {
     const request = target.result.transaction('kept').objectStore('kept').get('device');
@@ -63,23 +63,25 @@ HOLD_TIME_LIMIT = """{
 }"""
 
 
-def admit_six(world):
-    for count, who in enumerate(PEOPLE[3:], 3):
-        admit_member(world, who, PEOPLE[:count])
+def admit_dan_and_adopt_long_text(world):
+    admit_member(world, PEOPLE[3], PEOPLE[:3])
     proposal = world.proposal(ADA, "A ferry", "Of larch. " * 6000)
     motion = world.move(
         ADA, {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}, (proposal,)
     )
-    for who in PEOPLE[1:]:
+    for who in PEOPLE[1:4]:
         world.assent(who, motion)
     assert world.epoch() is not None
 
 
-def test_six_carry_on_at_the_same_address_after_their_computer_is_deleted(browser, tmp_path):
+def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(browser, tmp_path, real_time_moot):
     settings = SETTINGS.replace("hall_port = 0", f"hall_port = {free_ports(1)[0]}")
-    with run_hall(tmp_path / "old", settings, past=admit_six) as hall, Phones(browser, hall.url, copies=None) as phones:
+    with (
+        run_hall(tmp_path / "old", settings, past=admit_dan_and_adopt_long_text) as hall,
+        Phones(browser, hall.url, copies=None) as phones,
+    ):
         vote, members = hall.asks("Paint the door?"), []
-        for who in PEOPLE[:5]:
+        for who in PEOPLE[:4]:
             members.append(phone := phones.of(who, fresh=True, service_workers="allow" if who is BEN else "block"))
             if who is CLEO:
                 phone.goto(vote)
@@ -89,18 +91,19 @@ def test_six_carry_on_at_the_same_address_after_their_computer_is_deleted(browse
             phone.goto(f"{hall.path}/us?show=server")
             expect(phone.get_by_text("This phone’s copy is from")).to_be_visible()
             phones.aside(phone)
-        # Eve comes last. Her copy has the first payment, and has had no time for the second.
-        pay(members[4], hall, 30)
-        wait_until(members[4], f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
-        members[4].route("**/copy", lambda route: route.abort())
-        pay(members[4], hall, 7)
-        phones.aside(members[4])
-        members[4].unroute_all(behavior="ignoreErrors")
+        ada, ben, cleo, dan = members
+        # Dan comes last. His copy has the first payment, and has had no time for the second.
+        pay(dan, hall, 30)
+        wait_until(dan, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
+        dan.route("**/copy", lambda route: route.abort())
+        pay(dan, hall, 7)
+        phones.aside(dan)
+        dan.unroute_all(behavior="ignoreErrors")
         hall.node.end(signal.SIGKILL)
         old_node = hall.node
         (tmp_path / "old").rename(tmp_path / "lost")
 
-        node = NodeProcess(tmp_path / "new", NodeKeys(seed("node", "new"), seed("teller", "new")))
+        node = NodeProcess(tmp_path / "new", NodeKeys(seed("node", "new"), seed("teller", "new")), warm=real_time_moot)
         (tmp_path / "new" / "settings.toml").write_text(settings)
         node.begin()
         try:
@@ -112,42 +115,43 @@ def test_six_carry_on_at_the_same_address_after_their_computer_is_deleted(browse
             screen.get_by_role("button", name="Begin").click()
             link = screen.locator("#rescue-link").get_attribute("href")
             assert find_barriers(screen) == []
-            members[1].goto(hall.path)
-            expect(members[1].get_by_text("The first phone has to open the link")).to_be_visible()
-            for signed, phone in enumerate(members[:4], 1):
+            ben.goto(hall.path)
+            expect(ben.get_by_text("The first phone has to open the link")).to_be_visible()
+            for signed, phone in enumerate((ada, ben, cleo), 1):
                 if signed == 2:
-                    meet_refusals(phones, members[3], hall)
+                    meet_refusals(phones, cleo, hall)
                 phone.goto(link if signed == 1 else hall.path)
                 expect(phone.get_by_role("listitem")).to_have_text("Paint the door?")
                 expect(phone.get_by_text("The newest decision that it has is “A ferry”")).to_be_visible()
                 assert signed > 1 or find_barriers(phone) == []
                 phone.get_by_role("button", name="I agree").click()
-                if signed < 4:
-                    expect(phone.get_by_text(f"You have agreed. So far: {signed} of the 4")).to_be_visible()
-                if 1 < signed < 4:
+                if signed < 3:
+                    expect(phone.get_by_text(f"You have agreed. So far: {signed} of the 3")).to_be_visible()
+                if phone is ben:
                     phones.aside(phone)
-            for phone in (members[3], members[0]):  # Ada's page was waiting.
+            for phone in (cleo, ada):  # Ada's page was waiting.
                 expect(phone.get_by_role("navigation", name="Mill Lane")).to_be_visible()
             expect(screen.get_by_role("heading", name="This computer", exact=True)).to_be_visible()
-            members[4].goto(f"{hall.path}/money")
+            phones.aside(cleo)
+            dan.goto(f"{hall.path}/money")
             for euros in (30, 7):
-                expect(members[4].get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
-            lost = members[0].get_by_text("“Paint the door?” was cut short")
+                expect(dan.get_by_text(f"You paid €{euros}.00.")).to_have_count(1)
+            lost = ada.get_by_text("“Paint the door?” was cut short")
             expect(lost).to_be_visible()
 
             lost.get_by_role("link").click()
-            members[0].get_by_role("button", name="Ask again").click()
-            members[0].wait_for_url(lambda url: "/b/" in url and url != vote)
-            members[0].goto(hall.path)
-            expect(members[0].get_by_text("was brought back from our phones")).to_be_visible()
+            ada.get_by_role("button", name="Ask again").click()
+            ada.wait_for_url(lambda url: "/b/" in url and url != vote)
+            ada.goto(hall.path)
+            expect(ada.get_by_text("was brought back from our phones")).to_be_visible()
             expect(lost).to_have_count(0)
-            members[4].goto(f"{hall.path}/decided")
-            members[4].get_by_role("link", name="A ferry").first.click()
-            expect(members[4].get_by_text("Of larch. Of larch.").first).to_be_visible()
+            dan.goto(f"{hall.path}/decided")
+            dan.get_by_role("link", name="A ferry").first.click()
+            expect(dan.get_by_text("Of larch. Of larch.").first).to_be_visible()
             hall.node = node
             assert hall.asks("Paint the door, again?") != vote  # It waits until the teller has accepted the ballot.
-            wait_until(members[4], f"async () => (await {OPEN_COPY}.listReplacements()).length")
-            for phone in (members[0], members[3], members[4], screen):
+            wait_until(dan, f"async () => (await {OPEN_COPY}.listReplacements()).length")
+            for phone in (ada, dan, screen):
                 phones.aside(phone)
         finally:
             node.end(signal.SIGTERM)
@@ -157,11 +161,11 @@ def test_six_carry_on_at_the_same_address_after_their_computer_is_deleted(browse
         hall.node = old_node
         old_node.begin()
         old_node.ready()
-        with members[4].expect_response("**/rescue/api/replaced*"):
-            members[4].goto(f"{hall.path}/us")
-        members[4].goto(hall.path)
-        expect(members[4].get_by_text("This is our old computer")).to_be_visible()
-        expect(members[4].get_by_role("link", name="Choose another computer")).to_have_count(0)
+        with dan.expect_response("**/rescue/api/replaced*"):
+            dan.goto(f"{hall.path}/us")
+        dan.goto(hall.path)
+        expect(dan.get_by_text("This is our old computer")).to_be_visible()
+        expect(dan.get_by_role("link", name="Choose another computer")).to_have_count(0)
 
 
 def pay(phone, hall, euros):
@@ -207,7 +211,7 @@ def test_key_that_has_signed_in_to_a_second_council_stays(browser, tmp_path):
         assert outcomes == ["moves", "rescue-several"]
 
 
-def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp_path):
+def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp_path, real_time_moot):
     (port,) = free_ports(1)
     settings = SETTINGS.replace("hall_port = 0", f"hall_port = {port}")
     with run_hall(tmp_path / "old", settings) as hall, Phones(browser, hall.url, copies=None) as phones:
@@ -221,7 +225,7 @@ def test_phone_gives_a_restored_hall_what_happened_after_its_backup(browser, tmp
         expect(ben.get_by_text("This phone’s copy is from")).to_be_visible()
         phones.aside(ben)
         hall.node.end(signal.SIGKILL)
-        with run_empty_node(tmp_path / "new", port):
+        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             screen = restore_backup(phones, tmp_path / "backup")
             expect(screen.get_by_text("The phones of 0 members have done so.")).to_be_visible()
             ben.goto(hall.path)

@@ -11,8 +11,21 @@ from node.api.schemas import Accepted, AddPeer, CouncilAnswer, CouncilLine, Node
 from node.client import Client
 from node.demo.village import free_ports
 from node.home.config import load_config
+from node.home.recovery_words import seed_to_words
 from node.maintenance.backup_encryption import EncryptingWriter
-from tests.pages.halls import Phones, find_barriers, go_away, wait_until_done
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    SETTINGS,
+    Phones,
+    admit_member,
+    find_barriers,
+    go_away,
+    put_phone_away,
+    run_hall,
+    wait_until_done,
+)
 from tests.pages.tabs import open_settings, open_tab
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
@@ -20,7 +33,7 @@ from tests.support.pages.local_browser import run_empty_node
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
-ANA = Person("Ana")
+ANA, DAN = Person("Ana"), Person("Dan")
 HAS_STORED_REMOVALS = """async () => {
   const { kept } = await import(`${STATIC}/browser_storage.js`), { path, out } = document.body.dataset;
   return (await kept(`out ${path.split("/")[2]}`))?.number === Number(out);
@@ -124,30 +137,40 @@ def expect_signed_out(phone: Page) -> None:
     expect(phone.get_by_role("heading", name="Do you have an invitation?")).to_be_visible()
 
 
+def build_settings(port: int) -> str:
+    """Return the settings of a hall with its pages at `port`, where a new computer can take its place."""
+    return SETTINGS.replace("hall_port = 0", f"hall_port = {port}")
+
+
+def start_counting(screen: Page) -> None:
+    """Let the restored computer count without waiting for the copy on Ada's own computer."""
+    screen.get_by_role("button", name="It is gone for good: start counting").click()
+    wait_until_done(screen, "It is gone for good: start counting")
+
+
 def test_restored_council_counts_again_after_one_press(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
     with Phones(browser, url, copies=None) as phones:
-        with run_empty_node(tmp_path / "burnt", port, warm=real_time_moot) as (_, here):
-            assert here.begins(ANA, people=6).status == 200
-            ana = phones.of(ANA, council="Mill Street")
-            digits = create_invitation(ana, url, 3)
-            (ben, bens), (cleo, _), (dan, dans) = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo", "Dan"))
-            lets_in(url, ana)
-            open_tab(ana, "Us")
-            expect(ana.locator(".people li")).to_have_count(4)
-            create_invitation(ana, url, 1)  # no one uses it
-            download_backup(ana, url, copy)
+        with run_hall(
+            tmp_path / "burnt", build_settings(port), past=lambda world: admit_member(world, DAN, [ADA, BEN])
+        ) as hall:
+            ben, cleo = phones.of(BEN), phones.of(CLEO)
+            put_phone_away(ben)
+            unused = {"key": Person("letter").key, "uses": 1, "expires": None}
+            hall.node.say(ADA, hall.world.council.id, "council.invite", unused)
+            download_backup(cleo, url, copy)
 
             # Changes that the backup does not include: Ben's phone was lost, and Dan has left.
+            bens_new = replace_phone(phones, seed_to_words(BEN.seed))
             cleo.goto(url)
-            bens_new = replace_phone(phones, bens)
+            cleo.locator("#turns .turn", has_text="Ben has a new phone.").evaluate("(one) => { one.open = true; }")
             cleo.get_by_role("button", name="Yes, confirm it").click()
-            expect(bens_new.get_by_role("navigation", name="Mill Street")).to_be_visible()
-            dan.goto(url)
-            leave_council(dan, dans)
+            expect(bens_new.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+            dan = phones.of(DAN)
+            leave_council(dan, seed_to_words(DAN.seed), "Mill Lane")
             cleo.goto(url)
             wait_until(cleo, HAS_STORED_REMOVALS)
             ben.goto(url)
@@ -160,14 +183,13 @@ def test_restored_council_counts_again_after_one_press(
         with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             new = restore_backup(phones, tmp_path / "encrypted.backup", "La\u0308rche")
             expect(new.get_by_role("heading", name="What you decided together has been restored.")).to_be_visible()
-            expect(new.get_by_role("heading", name="Mill Street has been restored.")).to_be_visible()
+            expect(new.get_by_role("heading", name="Mill Lane has been restored.")).to_be_visible()
             expect(new.get_by_text("It has 4 members.")).to_be_visible()
             expect(new.get_by_text("Does anyone else’s computer have a copy?")).to_be_visible()
             assert find_barriers(new) == []
             cleo.goto(url)
             expect(cleo.get_by_text("The server is waiting for its administrator.")).to_be_visible()
-            new.get_by_role("button", name="No: start counting").click()
-            wait_until_done(new, "No: start counting")
+            start_counting(new)
 
             # Cleo's phone has confirmed again that Ben's old one is lost.
             ben.goto(url)
@@ -266,38 +288,32 @@ def test_phones_resubmit_operations_made_after_the_backup(
     copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
     url = f"http://localhost:{port}"
     with Phones(browser, url, copies=None) as phones:
-        with run_empty_node(tmp_path / "burnt", port, warm=real_time_moot) as (_, here):
-            assert here.begins(ANA, people=3).status == 200
-            ana = phones.of(ANA, council="Mill Street")
-            digits = create_invitation(ana, url, 2)
-            (ben, _), _ = (ask_to_join(phones, digits, name) for name in ("Ben", "Cleo"))
-            open_tab(ana, "Us")
-            ana.get_by_role("button", name="Let them all in").click()
-            expect(ana.locator(".people li")).to_have_count(3)
-            download_backup(ana, url, copy)
+        with run_hall(tmp_path / "burnt", build_settings(port)) as hall:
+            cleo = phones.of(CLEO)
+            download_backup(cleo, url, copy)
 
-            ana.goto(url)
-            go_away(ana)
-            ana.get_by_role("button", name="I’m back").click()
-            expect(ana.get_by_role("group", name="Until when are you away?")).to_be_visible()
-            money = f"{url}{ana.evaluate('() => document.body.dataset.path')}/money"
+            cleo.goto(url)
+            go_away(cleo)
+            cleo.get_by_role("button", name="I’m back").click()
+            expect(cleo.get_by_role("group", name="Until when are you away?")).to_be_visible()
+            money = f"{hall.path}/money"
+            ben = phones.of(BEN)
             ben.goto(money)
             bill = ben.locator("form[data-act=paid]")
             bill.get_by_label("How much?").fill("30 EUR")
             bill.get_by_label("What was it?").fill("supper")
             bill.get_by_role("button", name="Record it").click()
             expect(ben.get_by_text("You paid €30.00.")).to_be_visible()
-            ana.goto(money)
-            ana.get_by_role("button", name="Yes: Ben paid €30.00. Your share is €10.00.").click()
-            expect(ana.get_by_text("You owe Ben €10.00.")).to_be_visible()
+            cleo.goto(money)
+            cleo.get_by_role("button", name="Yes: Ben paid €30.00. Your share is €10.00.").click()
+            expect(cleo.get_by_text("You owe Ben €10.00.")).to_be_visible()
 
         with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             new = restore_backup(phones, copy)
-            new.get_by_role("button", name="No: start counting").click()
-            wait_until_done(new, "No: start counting")
-            ana.goto(money)  # she confirmed an entry that is not here yet
-            expect(ana.get_by_text("You owe Ben €10.00.")).to_have_count(0)
+            start_counting(new)
+            cleo.goto(money)  # she confirmed an entry that is not here yet
+            expect(cleo.get_by_text("You owe Ben €10.00.")).to_have_count(0)
             ben.goto(money)
             expect(ben.get_by_text("You paid €30.00.")).to_have_count(1)
-            expect(ana.get_by_text("You owe Ben €10.00.")).to_be_visible()
-            expect(ben.get_by_text("Ana owes you €10.00.")).to_be_visible()
+            expect(cleo.get_by_text("You owe Ben €10.00.")).to_be_visible()
+            expect(ben.get_by_text("Cleo owes you €10.00.")).to_be_visible()
