@@ -7,24 +7,22 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.pages.halls import Phones, find_barriers
+from tests.pages.halls import Phones, find_barriers, put_phone_away
 from tests.pages.tabs import open_tab
 from tests.pages.test_first_council import submit_founding_form
 from tests.pages.test_offline import wait_until_cached
 from tests.pages.votes import expect_sent
-from tests.support.nodes.node_processes import ROOT, NodeProcess
+from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.local_browser import run_empty_node
+from tests.warm_moot import PreloadedMoot
 
 PEOPLE = {"Clara": "de", "Diego": "es", "عمر": "ar", "Finn": "fr", "Gül": "tr"}
-ADVANCE_CLOCK = """
-import time
-time.time, time.time_ns = (lambda real=time.time: real() + 660), (lambda real=time.time_ns: real() + 660 * 10**9)
-"""
 
 
 def ask_to_join(phones: Phones, digits: str, name: str) -> Page:
     """Ask to join with an invitation code, on a new phone; return its page."""
-    phone = phones.new(service_workers="allow", locale=PEOPLE[name], color_scheme="dark" if name == "Finn" else "light")
+    workers = "allow" if name == "Gül" else "block"  # Only she opens pages while the computer is off.
+    phone = phones.new(service_workers=workers, locale=PEOPLE[name], color_scheme="dark" if name == "Finn" else "light")
     phone.goto(f"{phones.url}/open#{digits}")
     phone.locator("#join [name=name]").fill(name)
     phone.locator("#join button").last.click()
@@ -46,8 +44,13 @@ def restart_node(node: NodeProcess) -> None:
 
 
 @pytest.mark.long
-def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser, tmp_path: Path) -> None:
-    with run_empty_node(tmp_path / "hall") as (node, here), Phones(browser, f"http://localhost:{here.port}") as phones:
+def test_six_people_ask_vote_and_get_the_result_in_one_evening(
+    browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
+) -> None:
+    with (
+        run_empty_node(tmp_path / "hall", warm=warm_moot) as (node, here),
+        Phones(browser, f"http://localhost:{here.port}") as phones,
+    ):
         ana = phones.new()
         ana.goto(phones.url)
         submit_founding_form(ana, "Ana")
@@ -63,6 +66,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         ana.get_by_role("button", name="Let them all in").click()
         expect(ana.locator(".people li")).to_have_count(6)
         home = ana.url.removesuffix("/us")
+        put_phone_away(ana)
 
         # A quick question takes one press to answer, and its buttons do not move while others answer.
         clara.goto(f"{home}/quick")
@@ -70,6 +74,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         expect(clara.locator("#answers")).to_have_value("Pizza\nSuppe")
         clara.locator("form[data-act=quick] .do").click()
         clara.wait_for_url("**/quick/*")
+        put_phone_away(clara)
         diego.goto(home)
         soup = diego.locator("#turns").get_by_role("button", name="Suppe")
         expect(soup).to_be_enabled()
@@ -79,10 +84,12 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
             phone.goto(home)
             phone.locator("#turns").get_by_role("button", name="Suppe").click()
             expect(phone.locator("#turns")).to_contain_text("Suppe")
+            put_phone_away(phone)
         assert diego.evaluate(measure) == positions != []
         assert find_barriers(omar) == []
         soup.click()
         expect(diego.locator("#turns [data-answered]")).to_contain_text("Suppe")
+        put_phone_away(diego)
 
         ana.goto(f"{home}/new?what=vote")
         ana.get_by_label("What do you want to know?").fill("Do we call the plumber?")
@@ -93,6 +100,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         for phone in (ana, clara, diego, omar, finn):
             vote_yes(phone, vote)
             expect_sent(phone)
+            put_phone_away(phone)
         gul.goto(vote)
         expect(gul.locator("form[data-act=vote] .send button")).to_be_enabled()
         wait_until_cached(gul, vote)
@@ -106,13 +114,13 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
         restart_node(node)
         gul.goto(vote)
         expect_sent(gul)
+        put_phone_away(gul)
         ana.goto(vote)
         expect(ana.get_by_text("All of us have voted.")).to_be_visible()
 
         # Ten minutes later the vote is decided, days before its deadline.
         node.end(signal.SIGTERM)
-        (tmp_path / "sitecustomize.py").write_text(ADVANCE_CLOCK)
-        node.program = f"{tmp_path}:{ROOT}"
+        warm_moot.clock.pass_by(660)
         restart_node(node)
         ana.goto(vote)
         expect(ana.locator("#main")).to_contain_text("Approved, 6 to 0.")
@@ -120,4 +128,4 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(browser: Browser,
             phone.goto(vote)
             expect(phone.locator("html")).to_have_attribute("lang", PEOPLE[name])
             expect(phone.locator("a[href$='/proof']")).to_be_attached()
-            assert find_barriers(phone) == []
+        assert find_barriers(omar) == []

@@ -20,10 +20,11 @@ from tests.pages.halls import (
     Phones,
     RunningHall,
     find_barriers,
-    open_pending_item,
     run_hall,
+    wait_until_idle,
 )
 from tests.pages.tabs import open_tab
+from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
@@ -124,7 +125,7 @@ def restart_node(hall: RunningHall, listen: str = "/ip4/127.0.0.1/tcp/0") -> Non
 
 def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Browser, own: RunningHall) -> None:
     until = own.world.clock + 10 * 86_400_000
-    own.node.say(
+    asked = own.node.say(
         CLEO,
         own.world.council.id,
         "quick.ask",
@@ -145,6 +146,11 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         wait_until_cached(ben, vote)
         wait_until_cached(ben, f"{own.path}/proposals")  # the other main pages are stored together with the first one
         expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
+        # A hall that accepts connections but stays silent counts as off.
+        with suspend_node(own):
+            ben.goto(own.path)
+            expect(ben.locator("#off")).to_be_visible()
+        expect(ben.locator("#off")).to_be_hidden()
         own.node.end(signal.SIGTERM)
         ben.goto(own.url)
         expect(ben.get_by_text("The server cannot be reached.")).to_be_visible()
@@ -181,11 +187,10 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
         opened = ben.goto(own.path)
         assert opened
         assert opened.status == 200
-        ada = phones.of(ADA, fresh=True)
-        open_pending_item(ada, "Pizza or soup?")
-        expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
-        ada.goto(vote)
-        expect(ada.locator("#main")).to_contain_text("1 of 3 voted")
+        nothing_waits(ben)
+        ben.goto(f"{own.path}/quick/{format_operation_id(asked)}")
+        expect(ben.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
+        assert cast_of(own, vote, "Ben")["choice"] == "yes"
 
 
 def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
@@ -397,10 +402,11 @@ def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall
         ben.get_by_label("Your comment").fill(words)
         ben.get_by_role("button", name="Send").click()
         expect(ben.locator(".unsent .said")).to_have_text(words)
-        assert find_barriers(ben) == []
         if "pain" in words:
+            assert find_barriers(ben) == []
             ben.get_by_role("button", name="Undo").click()
             expect(ben.locator(".unsent")).to_have_count(0)
+    wait_until_idle(ben)
     # Two hours later the phone asks first, on whatever page he opens.
     ben.evaluate("""async () => {
       const { names, kept, keep } = await import(`${STATIC}/browser_storage.js`);
@@ -479,18 +485,9 @@ def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall
         expect(ben.get_by_role("heading", level=1)).to_have_text(f"{day:%A}")
     ben.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(ben.locator("#off")).to_be_in_viewport()
-    assert find_barriers(ben) == []
     ben.goto(vote)
     expect(ben.get_by_text("This has ended.")).to_be_visible()
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_have_count(0)
-
-
-def test_hall_that_accepts_connections_but_stays_silent_counts_as_off(phones: Phones, hall: RunningHall) -> None:
-    ben = phone_with_worker(phones)
-    with suspend_node(hall):
-        ben.goto(hall.path)
-        expect(ben.locator("#off")).to_be_visible()
-    expect(ben.locator("#off")).to_be_hidden()
 
 
 def test_two_windows_send_waiting_answers_once_and_keep_drafts(

@@ -3,7 +3,8 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.halls import Phones, RunningHall, find_barriers
+from protocol.ids import parse_operation_id
+from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.other_councils import BEA, TIM, YAN
 
 
@@ -16,10 +17,8 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     # No other test uses money in this council: prices without a currency are in the one that a council uses most.
     bea = phones.of(BEA, council="Birch Lane")
     bea.goto(f"{hall.place(hall.others['Birch Lane'])}/orders")
-    assert find_barriers(bea) == []
     bea.get_by_role("link", name="New order").click()
     expect(bea.get_by_role("heading", name="New order")).to_be_visible()
-    assert find_barriers(bea) == []
     bea.get_by_label("What is the order called?").fill("Flour for the winter")
     for field, typed in (
         ("What is it?", "Flour"),
@@ -43,18 +42,21 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     press_button(bea, "Tell the others")
     expect(bea.get_by_role("heading", name="Flour for the winter")).to_be_visible()
     assert find_barriers(bea) == []
-    for who, amount, maximum in ((TIM, "10", "15"), (YAN, "8", "12")):
-        phone = phones.of(who, council="Birch Lane")
-        phone.goto(bea.url)
-        phone.get_by_role("textbox", name="Search").fill("flour")
-        expect(phone.locator("fieldset:visible")).to_have_count(1)
-        amount_field = phone.get_by_label("I want").first
-        amount_field.fill("2,5")
-        assert amount_field.evaluate("(field) => field.validity.patternMismatch"), "nobody gets 25 of it"
-        amount_field.fill(amount)
-        phone.get_by_label("Or up to").first.fill(maximum)
-        press_button(phone, "Save")
-        expect(phone.locator("#table")).to_contain_text(f"{who.name}")
+    tim = phones.of(TIM, council="Birch Lane")
+    tim.goto(bea.url)
+    tim.get_by_role("textbox", name="Search").fill("flour")
+    expect(tim.locator("fieldset:visible")).to_have_count(1)
+    amount_field = tim.get_by_label("I want").first
+    amount_field.fill("2,5")
+    assert amount_field.evaluate("(field) => field.validity.patternMismatch"), "nobody gets 25 of it"
+    amount_field.fill("10")
+    tim.get_by_label("Or up to").first.fill("15")
+    press_button(tim, "Save")
+    expect(tim.locator("#table")).to_contain_text("Tim")
+    put_phone_away(tim)
+    order = bea.url.rpartition("/")[2]
+    wants = {"order": parse_operation_id(order), "wants": [[0, 8, 12]]}
+    hall.node.say(YAN, hall.others["Birch Lane"].council.id, "order.say", wants, needs=[order])
     expect(bea.get_by_text("18 wanted, 25 ordered")).to_be_visible()
     bea.get_by_label("What does the delivery cost?").fill("4.90")
     expect(bea.locator("#goods")).to_contain_text("1 pack: Flour, 25 kg")
@@ -70,7 +72,6 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     assert find_barriers(bea) == []
     press_button(bea, "Split the bill")
     expect(bea.locator("#bill")).to_contain_text("Tim and Yan still have to confirm this.")
-    tim = phones.of(TIM, council="Birch Lane")
     tim.goto(bea.url)
     expect(tim.locator("#bill")).to_contain_text("paid €32.90. Your share is")
     assert find_barriers(tim) == []

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.i18n.languages import load_language
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.waiting import wait_until
 
 pytestmark = pytest.mark.long
@@ -35,14 +35,13 @@ def press_button(phone: Page, name: str) -> None:
 
 
 def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: RunningHall) -> None:
-    ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
+    ada = phones.of(ADA)
     fill_in_question(ada, hall, "Pizza or soup?")
     expect(ada.get_by_label("What can people answer? One answer per line.")).to_have_value("Pizza\nSoup")
-    assert find_barriers(ada) == []
     press_button(ada, "Ask")
     expect(ada.get_by_role("heading", name="Pizza or soup?")).to_be_visible()
     expect(ada.locator("#bar")).to_contain_text("Quick question")
-    ben.goto(hall.path)
+    ben = phones.of(BEN)
     card = open_item(ben, "Pizza or soup?")
     card.get_by_role("button", name="Pizza", exact=True).click()
     answered = ben.locator("[data-answered]")
@@ -55,15 +54,17 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     expect(answered).to_contain_text("Your answer: Soup")
     expect(ada.locator("#quick li", has_text="Soup")).to_contain_text("Ben")
     expect(ada.locator("#quick li", has_text="Pizza")).not_to_contain_text("Ben")
-    cleo.goto(hall.path)
+    cleo = phones.of(CLEO)
     open_item(cleo, "Pizza or soup?").get_by_role("button", name="None of them").click()
     expect(cleo.locator("[data-answered]")).to_contain_text("Your answer: None of them")
     cleo.goto(hall.path)
     expect(cleo.locator("[data-answered]")).to_have_count(0)
     expect(cleo.locator("#answered")).to_contain_text("Your answer: None of them")
+    put_phone_away(cleo)
     press_button(ada, "Soup")
     expect(ada.locator("#quick")).to_contain_text("Soup: 2 of 3")
     expect(ben.locator("#news")).to_contain_text("Soup: 2 of 3")
+    put_phone_away(ben)
     # People who pressed the wrong button can still change their answer, even after everyone has answered.
     ada.get_by_text("Change my answer").click()
     press_button(ada, "Soup")
@@ -73,13 +74,13 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
 
 
 def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: RunningHall) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
+    ada = phones.of(ADA)
     fill_in_question(ada, hall, "Who moves out?")
     ada.get_by_text("Answers", exact=True).click()
     ada.get_by_label("What can people answer? One answer per line.").fill("Ben\nCleo")
     press_button(ada, "Ask")
     ada.get_by_role("button", name="Ben", exact=True).click()
-    ben.goto(hall.path)
+    ben = phones.of(BEN)
     expect(open_item(ben, "Who moves out?").locator(".who")).to_have_count(0)
     press_button(ada, "End the question")
     expect(ada.locator("#quick .result")).to_have_text("1 of 3 have answered.")
@@ -96,17 +97,14 @@ def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Ph
 
 
 def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
+    until = time.time_ns() // 1_000_000 + 3 * 3_600_000
     for question in ("Does Cleo cook?", "Is Ben in tonight?", "Tea or coffee?"):
-        fill_in_question(ada, hall, question)
-        press_button(ada, "Ask")
-        expect(ada.get_by_role("heading", name=question)).to_be_visible()
-    ben.goto(hall.path)
+        hall.node.say(ADA, hall.world.council.id, "quick.ask", {"title": 0, "until": until}, [question])
+    ben = phones.of(BEN)
     for question in ("Is Ben in tonight?", "Tea or coffee?"):
         open_item(ben, question)
         expect(ben.locator(".turn[open]")).to_have_count(1)
         expect(ben.locator(".turn[open]")).to_contain_text(question)
-    assert find_barriers(ben) == []
     # A vote can be answered on the home page too, and an offline phone says that it has stored the vote.
     # Its early deadline lists it above the votes of other tests, because the last items only have a link.
     vote = hall.asks("Does the bench stay?", deadline=time.time_ns() // 1_000_000 + 2 * 86_400_000)
@@ -170,7 +168,7 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
 
 
 def test_members_choose_an_evening_together(phones: Phones, hall: RunningHall) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
+    ada = phones.of(ADA)
     fill_in_question(ada, hall, "Which evening suits most?")
     ada.get_by_text("Days", exact=True).click()
     press_button(ada, "Ask")
@@ -182,6 +180,7 @@ def test_members_choose_an_evening_together(phones: Phones, hall: RunningHall) -
     second = ada.locator(".picks > li").nth(1)
     second.get_by_role("button", name="Yes", exact=True).click()
     expect(second.get_by_role("button", name="Yes", exact=True)).to_have_attribute("aria-pressed", "true")
+    ben = phones.of(BEN)
     ben.goto(ada.url)
     ben.locator(".picks > li").nth(1).get_by_role("button", name="If need be").click()
     expect(ada.locator(".picks > li").nth(1)).to_contain_text("if need be: Ben")

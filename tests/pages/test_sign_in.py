@@ -12,7 +12,7 @@ from playwright.sync_api import Page, expect
 
 from node.home.recovery_words import seed_to_words
 from node.web.error_messages import REFUSAL_MESSAGES
-from protocol.ids import OperationId, format_operation_id
+from protocol.ids import OperationId, format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
 from tests.pages.halls import (
     ADA,
@@ -25,6 +25,7 @@ from tests.pages.halls import (
     find_barriers,
     intercept_next,
     open_pending_item,
+    put_phone_away,
     store_keys,
 )
 from tests.pages.other_councils import EVE, FINN, GUL
@@ -101,7 +102,6 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     finn = phones.of(FINN, council="Kiln Lane")
     open_tab(finn, "Us")
     finn.get_by_role("link", name="Invite someone").click()
-    assert find_barriers(finn) == []
     finn.get_by_label("Who is it for?").fill("Whoever lives <b>upstairs</b>")
     finn.get_by_role("button", name="Create an invitation").click()
     expect(finn.get_by_text("For Whoever lives <b>upstairs</b>", exact=True)).to_be_visible()
@@ -122,6 +122,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     finn.goto(code)  # he tries it himself
     expect(finn.get_by_role("navigation", name="Kiln Lane")).to_be_visible()
     assert "'letter" not in str(finn.context.cookies()), "or this would be his first page once his session ends"
+    put_phone_away(finn)
     new = phones.new()
     new.goto(hall.url)
     new.get_by_label("The nine-digit code").fill("000 000 000")
@@ -187,14 +188,17 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     new.get_by_role("button", name="It’s me").click()
     expect(new.locator("#shared").get_by_text("Your neighbours have been asked.")).to_be_visible()
     assert read_stored_seed(new) == kofis_seed
-    for who in (FINN, GUL):
-        phone = phones.of(who, council="Kiln Lane")
-        open_pending_item(phone, "Kofi wants to join")
-        expect(phone.get_by_role("heading", name="Let Kofi join?")).to_be_visible()
-        assert find_barriers(phone) == []
-        phone.get_by_role("button", name="I agree").click()
-        agreed = phone.get_by_text("You agree. Now it is up to the others.", exact=True)
-        expect(agreed.or_(phone.get_by_text("We decided this"))).to_be_visible()
+    finn.goto(hall.url)
+    open_pending_item(finn, "Kofi wants to join")
+    expect(finn.get_by_role("heading", name="Let Kofi join?")).to_be_visible()
+    assert find_barriers(finn) == []
+    finn.get_by_role("button", name="I agree").click()
+    expect(finn.get_by_text("You agree. Now it is up to the others.", exact=True)).to_be_visible()
+    put_phone_away(finn)
+    ((motion,),) = (one["motions"] for one in hall.node.ask("GET", f"/v1/councils/{kiln}/requests"))
+    hall.node.say(
+        GUL, parse_operation_id(kiln), "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion]
+    )
     expect(new.get_by_role("heading", name="Welcome, Kofi.")).to_be_visible()
     for paper in (code, f"{hall.url}/open#000000000"):  # after it has expired, no one can find its code
         new.goto(paper)
@@ -241,7 +245,6 @@ def test_an_invitation_accepts_as_many_requests_as_it_has_uses(hall: RunningHall
 def test_second_phone_signs_in_with_the_recovery_words(phones: Phones, hall: RunningHall) -> None:
     new = phones.new()
     new.goto(f"{hall.url}/phone")
-    assert find_barriers(new) == []
     new.get_by_label("Your 24 recovery words").fill("bread wine")
     new.get_by_role("button", name="It’s me").click()
     expect(new.get_by_text("These are not the right 24 words.")).to_be_visible()

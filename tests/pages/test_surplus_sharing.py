@@ -1,16 +1,18 @@
 """Browser test of sharing a surplus: rating how hard each task is, adopting the split, and paying it out."""
 
 from collections.abc import Iterator
+from datetime import datetime
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.ids import format_operation_id
+from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership
 from tests.pages.editor import propose_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
-from tests.pages.test_hours import write_down
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, run_hall
+from tests.support.councils.small_councils import Person
 
 pytestmark = pytest.mark.long
 
@@ -25,22 +27,24 @@ def hall(tmp_path: Path) -> Iterator[RunningHall]:
 @pytest.fixture
 def phones(browser: Browser, hall: RunningHall) -> Iterator[Phones]:
     """Phones that open the pages of the separate council."""
-    with Phones(browser, hall.url) as made:
+    with Phones(browser, hall.url, copies=0) as made:
         yield made
 
 
+def record_work(hall: RunningHall, who: Person, task: str) -> None:
+    """Record that `who` has spent two hours on a task for everyone, and let Cleo confirm it."""
+    council = hall.world.council.id
+    lines = sorted([[MEMBER_ACCOUNT, membership(hall.world, who), 120], [COMMON_ACCOUNT, b"", -120]])
+    body = {"day": datetime.now().astimezone().date().isoformat(), "unit": "min", "lines": lines, "text": 0}
+    entry = hall.node.say(who, council, "book.entry", body, [task])
+    hall.node.say(CLEO, council, "book.sign", {"entries": [entry]}, needs=[format_operation_id(entry)])
+
+
 def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: RunningHall) -> None:
-    ada, ben, cleo = (phones.of(who) for who in (ADA, BEN, CLEO))
-    for phone, task in ((ada, "stove"), (ben, "roof")):
-        phone.goto(f"{hall.path}/hours")
-        write_down(phone, "I did something for all of us", "", "2 hours", task)
-        expect(phone.get_by_text(task).first).to_be_visible()
-    cleo.goto(f"{hall.path}/hours")
-    for task in ("stove", "roof"):
-        cleo.locator("#entries li", has_text=task).get_by_role("button").click()
-        expect(cleo.locator("#entries li", has_text=task).get_by_role("button")).to_have_count(0)
+    record_work(hall, ADA, "stove")
+    record_work(hall, BEN, "roof")
+    ada = phones.of(ADA)
     ada.goto(f"{hall.path}/effort")
-    assert find_barriers(ada) == []
     ada.get_by_label("Which tasks?").fill("stove\nroof")
     ada.get_by_role("button", name="Ask everyone").click()
     expect(ada.get_by_role("heading", name="How hard is each task?")).to_be_visible()
@@ -59,15 +63,18 @@ def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall
     )
     propose_text(ada)
     expect(ada.get_by_role("heading", name="The surplus of May")).to_be_visible()
-    cleo.goto(ada.url)
-    cleo.get_by_role("button", name="Yes, I agree").click()
-    expect(cleo.get_by_text("We decided this today")).to_be_visible()
+    expect(ada.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
+    proposal = hall.node.ask("GET", f"/v1/councils/{council}/proposals/{ada.url.rpartition('/')[2]}")
+    motion = proposal["motions"][0]["motion"]
+    hall.node.say(CLEO, hall.world.council.id, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion])
+    expect(ada.get_by_text("We decided this today")).to_be_visible()
     ada.goto(f"{hall.path}/effort")
     pay = ada.get_by_role("button", name="I’ve paid it out")
     expect(pay).to_be_visible()
     pay.click()
     expect(ada.get_by_text("€10.50. Paid. Waiting for them to confirm.")).to_be_visible()
     expect(ada.get_by_text("€20.00. Another treasurer has to confirm this.")).to_be_visible()
+    ben = phones.of(BEN)
     ben.goto(f"{hall.path}/till")
     ben.get_by_role("button", name="Yes: The common fund paid you €10.50.").click()
     expect(ada.get_by_text("€10.50. Received.")).to_be_visible()

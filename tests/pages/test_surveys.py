@@ -10,14 +10,14 @@ from node.api.schemas.ballots import BallotAnswer
 from node.client import Client
 from node.home.config import load_config
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import Phones, admit_member, find_barriers, run_hall, wait_until_idle
+from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_parent_council import KEEP
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
 from tests.support.harness.clocks import use_clock
-from tests.warm_moot import start_preloaded_moot
+from tests.warm_moot import PreloadedMoot
 
 FAY, GUS, *OTHERS = PEOPLE = [Person(name) for name in ("Fay", "Gus", "Hal", "Ida", "Jon")]
 STATEMENTS = ("Bicycles ride free", "The last bus waits for the train")
@@ -38,12 +38,13 @@ def found_federation() -> tuple[World, World]:
 
 
 @pytest.mark.long
-def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: Browser) -> None:
+def test_communes_are_asked_and_answer_on_their_pages(
+    tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot
+) -> None:
     with (
-        start_preloaded_moot(tmp_path) as moot,
-        use_clock(moot.clock),
-        run_hall(tmp_path / "hall", others=found_federation(), warm=moot) as hall,
-        Phones(browser, hall.url) as phones,
+        use_clock(warm_moot.clock),
+        run_hall(tmp_path / "hall", others=found_federation(), warm=warm_moot) as hall,
+        Phones(browser, hall.url, copies=0) as phones,
     ):
         row, above = (hall.others[name] for name in ("Mill Row", "The Valley"))
         dan = phones.of(VALLEY[3], council="The Valley")
@@ -80,11 +81,12 @@ def test_communes_are_asked_and_answer_on_their_pages(tmp_path: Path, browser: B
         client, place = Client(load_config(hall.node.home)), f"/v1/councils/{format_operation_id(row.council.id)}"
         # A teller that has just started waits some seconds, and declines a ballot that has ended by then.
         client.wait(None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).state != "waiting" or None, 60)
-        moot.clock.reach(client.get(f"{place}/ballots/{ballot}", BallotAnswer).deadline)
-        with moot.clock.hurrying():
+        warm_moot.clock.reach(client.get(f"{place}/ballots/{ballot}", BallotAnswer).deadline)
+        with warm_moot.clock.hurrying():
             client.wait(None, lambda: client.get(f"{place}/ballots/{ballot}", BallotAnswer).is_final or None, 60)
         fay.goto(f"{hall.place(row)}/surveys")
         expect(fay.get_by_text("We have voted. Our delegate can now send the result.")).to_be_visible()
+        put_phone_away(fay)
 
         gus = phones.of(GUS, council="Mill Row")
         gus.evaluate(KEEP, [f"above {format_operation_id(above.council.id)}", list(GUS.device_seed(5))])

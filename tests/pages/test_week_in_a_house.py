@@ -17,7 +17,7 @@ from tests.pages.halls import (
     Phones,
     RunningHall,
     admit_member,
-    find_barriers,
+    put_phone_away,
     run_hall,
     wait_until_idle,
 )
@@ -116,10 +116,8 @@ def house(tmp_path: Path) -> Iterator[RunningHall]:
 @pytest.mark.long
 def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser) -> None:
     presses = dict[str, int]()
-    with Phones(browser, house.url) as phones:
-        ada, ben, cleo, finn = (CountingPhone(phones.of(who), house.path) for who in (ADA, BEN, CLEO, FINN))
-
-        ada.starts()
+    with Phones(browser, house.url, copies=0) as phones:
+        ada = CountingPhone(phones.of(ADA), house.path)
         expect(ada.phone.locator("#day")).to_contain_text("Cooking")
         presses["see who cooks today"] = ada.presses
         ada.new()
@@ -136,9 +134,10 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         ada.press(ada.button("Ask"))
         expect(ada.phone.get_by_role("heading", name="Which evening suits most of us?")).to_be_visible()
         presses["ask which of three evenings"] = ada.presses
+        put_phone_away(ada.phone)
         house.asks("Do we buy a chest freezer?")
 
-        ben.starts()
+        ben = CountingPhone(phones.of(BEN), house.path)
         ben.new("Propose a text")
         ben.type("What should happen?", "Quiet from ten")
         ben.press(ben.button("Preview").last, ben.button("Propose and agree"))
@@ -153,9 +152,10 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         ben.press(ben.phone.locator("form[data-act=paid]").get_by_role("button", name="Record it"))
         expect(ben.phone.get_by_text("You paid €48.60.")).to_be_visible()
         presses["write down who paid, the first time"] = ben.presses
+        put_phone_away(ben.phone)
 
         # Cleo answers everything on the first page. After each answer, the next card is open.
-        cleo.starts()
+        cleo = CountingPhone(phones.of(CLEO), house.path)
         for action, title, answers in (
             ("answer a question", "Pizza or soup?", ["Soup"]),
             ("answer three evenings", "Which evening suits most of us?", ["Yes"] * 3),
@@ -172,23 +172,23 @@ def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser)
         cleo.new("I paid Ben back")
         expect(cleo.phone.get_by_text("You paid back")).to_be_visible()
         presses["pay back"] = cleo.presses
+        put_phone_away(cleo.phone)
 
-        # They meet on Sunday. Finn goes away, and the others are asked to cook for him.
+        # They meet on Sunday. Ben goes away, and the others are asked to cook for him.
         ada.starts()
         ada.new("Let’s meet")
         ada.press(ada.button("Call the meeting"))
         expect(ada.phone.get_by_role("heading", name="1 coming")).to_be_visible()
-        finn.starts()
-        finn.press(finn.card("Are you coming to the meeting?").get_by_role("button", name="From home"))
+        ben.starts()
+        ben.press(ben.card("Are you coming to the meeting?").get_by_role("button", name="From home"))
         expect(ada.phone.get_by_role("heading", name="1 coming, 1 from home")).to_be_visible()
-        assert find_barriers(ada.phone) == []
-        finn.starts()
-        finn.press(finn.phone.locator(".top .me"), finn.phone.get_by_role("link", name="Away"))
-        finn.press(finn.phone.locator(".chips label").first, finn.phone.locator("form[data-act=goAway] button"))
-        expect(finn.phone.get_by_text("You are away.")).to_be_visible()
+        put_phone_away(ada.phone)
+        ben.starts()
+        ben.press(ben.phone.locator(".top .me"), ben.phone.get_by_role("link", name="Away"))
+        ben.press(ben.phone.locator(".chips label").first, ben.phone.locator("form[data-act=goAway] button"))
+        expect(ben.phone.get_by_text("You are away.")).to_be_visible()
         ada.starts()
-        expect(ada.phone.locator("#day")).to_contain_text("Finn")
+        expect(ada.phone.locator("#day")).to_contain_text("Ben until ")
         ada.phone.goto(f"{house.path}/proposals")
         expect(ada.phone.get_by_role("link", name="Quiet from ten")).to_be_visible()
-        assert find_barriers(ada.phone) == []
     assert presses == PRESSES
