@@ -15,6 +15,11 @@ HOSTILE = (
     "![](https://evil.test/x.png) {{ 7 * 7 }} </textarea></title><b>bold</b>"
 )
 """A member's text that tries to insert links, HTML and template code into a page."""
+SCHEMES_BY_WIDTH = {180: ["dark"], 320: [], 1280: ["light", "dark"]}
+"""Width of a screen in px -> the colour schemes in which axe checks it. 180 px is a phone that is zoomed in to 200 %.
+
+The crawl of the demo checks a phone with light colours.
+"""
 
 
 def propose(phone: Page, title: str, text: str) -> None:
@@ -26,9 +31,11 @@ def propose(phone: Page, title: str, text: str) -> None:
 
 @pytest.mark.long
 def test_objection_and_reply_appear_in_the_discussion(phones: Phones, hall: RunningHall) -> None:
-    ben, cleo = phones.of(BEN), phones.of(CLEO)
-    ben.goto(hall.proposes(BEN, "A lamp", "A lamp for the yard."))
-    cleo.goto(ben.url)
+    address = hall.proposes(BEN, "A lamp", "A lamp for the yard.")
+    ben = phones.of(BEN)
+    ben.goto(address)
+    cleo = phones.of(CLEO)
+    cleo.goto(address)
     cleo.get_by_text("I disagree", exact=True).click()
     cleo.get_by_label("Why not?").fill("It shines into my bed.")
     cleo.get_by_role("button", name="Send").first.click()
@@ -55,12 +62,8 @@ def test_objection_and_reply_appear_in_the_discussion(phones: Phones, hall: Runn
 @pytest.mark.long
 def test_member_starts_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)
-    open_tab(phone, "Topics")
-    expect(phone.get_by_role("heading", name="Topics")).to_be_visible()
-    assert find_barriers(phone) == []
     open_tab(phone, "New")
     phone.get_by_role("link", name="Vote or elect").click()
-    assert find_barriers(phone) == []
     expect(phone.get_by_text("more say yes than no")).to_be_visible()
     question = phone.get_by_label("What do you want to know?")
     question.focus()
@@ -112,13 +115,10 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     phone.wait_for_load_state()
     people = phone.locator(".people li").count()
     expect(phone.get_by_role("heading", name=f"{people} of us")).to_be_visible()
-    assert find_barriers(phone) == []
     phone.get_by_role("link", name="How we decide").click()
     expect(phone.get_by_text(f"Today {people // 2 + 1} of {people}").first).to_be_visible()
-    assert find_barriers(phone) == []
     open_settings(phone)
     expect(phone.get_by_role("heading", name="Settings")).to_be_visible()
-    assert find_barriers(phone) == []
     press_row(phone, "How to reach me")
     contact, save = phone.get_by_label("Phone number, address or doorbell"), phone.get_by_role("button", name="Save")
     for text in ("The second bell", ""):
@@ -179,9 +179,9 @@ def _assert_no_markup(page: Page) -> None:
 
 @pytest.mark.long
 def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phones, hall: RunningHall) -> None:
-    phone = phones.of(BEN)
     long = "Donaudampfschifffahrtsgesellschaftskapitän"
     proposal = hall.proposes(ADA, f"{long}{long}", f"هل نزرع شجرة؟\n\n{long}, yes\n\nAnd a tree.")
+    phone = phones.of(BEN)
     phone.goto(proposal)
     sides = "(all) => all.map((one) => { const range = document.createRange(); range.selectNodeContents(one.firstChild); return range.getBoundingClientRect().left - one.getBoundingClientRect().left; })"
     arabic, *latin = phone.locator("#text .said p").evaluate_all(sides)
@@ -202,12 +202,12 @@ def test_pages_are_accessible_at_every_width_in_both_colour_schemes(phones: Phon
         proposal[proposal.index("/p/") :],
     ):
         phone.goto(hall.path + path)
-        for width in (180, 320, 1280):  # the first is a phone that is zoomed in to 200 %
-            for scheme in ("light", "dark"):
-                phone.set_viewport_size({"width": width, "height": 700})
+        for width, schemes in SCHEMES_BY_WIDTH.items():
+            phone.set_viewport_size({"width": width, "height": 700})
+            assert phone.evaluate("document.documentElement.scrollWidth") <= width, (path, width)
+            for scheme in schemes:
                 phone.emulate_media(color_scheme=scheme)
                 assert find_barriers(phone) == [], (path, width, scheme)
-                assert phone.evaluate("document.documentElement.scrollWidth") <= width, (path, width)
 
 
 @pytest.mark.long

@@ -6,12 +6,12 @@ import pytest
 from PIL import Image
 from playwright.sync_api import expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 
 
 @pytest.mark.long
 def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, phones: Phones, tmp_path: Path) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
+    ben = phones.of(BEN)
     ben.goto(f"{hall.path}/money")
     bill = ben.locator("form[data-act=paid]")
     expect(bill.get_by_role("button", name="Record it")).to_be_enabled()  # the form has loaded completely
@@ -24,6 +24,7 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, pho
     bill.get_by_label("How much?").fill("30,01 EUR")
     bill.get_by_role("button", name="Record it").click()
     expect(ben.get_by_text("You paid €30.01.")).to_be_visible()
+    ada = phones.of(ADA)
     ada.goto(f"{hall.path}/money")
     assert find_barriers(ada) == []
     cleo = phones.of(CLEO)
@@ -31,6 +32,7 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, pho
     for phone in (ada, cleo):
         phone.get_by_role("button", name="Yes: Ben paid €30.01. Your share is €10.00.").click()
         expect(phone.get_by_text("You owe Ben €10.00.")).to_be_visible()
+    put_phone_away(cleo)
     ben.get_by_text("Who pays as one household?").click()
     ben.locator("form[data-act=household]").get_by_label("Cleo").check()
     ben.locator("form[data-act=household]").get_by_label("you").check()
@@ -47,6 +49,7 @@ def test_shared_bill_is_settled_and_a_receipt_is_refunded(hall: RunningHall, pho
     ).to_be_visible()
     ben.get_by_role("button", name="I got it back: Cleo gives you €10.00.").click()
     expect(ben.get_by_text("You owe no one anything, and no one owes you.")).to_be_visible()
+    put_phone_away(ada)
 
     paper = tmp_path / "receipt.png"
     Image.new("RGB", (40, 60), "white").save(paper)

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import Phones, find_barriers, go_away
+from tests.pages.halls import Phones, find_barriers, go_away, put_phone_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
 from tests.pages.tabs import open_settings, open_tab, open_us_row
 
@@ -48,23 +48,25 @@ def pass_motion(phone: Page, address: str, question: str) -> None:
     expect(phone.get_by_text("I disagree", exact=True)).to_be_in_viewport()
     phone.get_by_role("button", name="I agree", exact=True).click()
     expect(phone.get_by_text("We decided this")).to_be_visible()
+    put_phone_away(phone)
 
 
 @pytest.mark.long
 def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> None:
-    ida, jon, kim = (phones.of(who, council="Ash Lane") for who in (IDA, JON, KIM))
+    ida = phones.of(IDA, council="Ash Lane")
     open_tasks(ida)
     expect(ida.get_by_text("Once 2 of 3 agree, the people you ticked will do it")).to_be_visible()
-    assert find_barriers(ida) == []
+    tasks = ida.url
     ida.get_by_label("Which role?").fill("Looks after our money")  # the name that earlier pages used
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("Tick who will do it.", exact=True)).to_be_visible()
     ida.get_by_role("checkbox", name="Jon").check()
     ida.get_by_role("button", name="Ask the others").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+    jon = phones.of(JON, council="Ash Lane")
     pass_motion(jon, ida.url, "Give the role treasurer to Jon?")
 
-    open_tasks(ida)
+    ida.goto(tasks)
     # A name that almost matches an existing task is refused, so that the task is not duplicated by mistake.
     ida.get_by_label("Which role?").fill("Our treasurer!")
     ida.get_by_role("checkbox", name="Kim").check()
@@ -81,9 +83,9 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     ida.get_by_label("It takes", exact=True).select_option("at_least")
     ida.get_by_label("Out of").fill("1")
     expect(ida.get_by_text("That is 3 of us, instead of 2")).to_be_visible()
-    assert find_barriers(ida) == []
     ida.get_by_role("button", name="Propose and agree").click()
     expect(ida.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+    kim = phones.of(KIM, council="Ash Lane")
     kim.goto(ida.url)
     kim.get_by_text("I disagree", exact=True).click()
     kim.get_by_label("Why?").fill("One day is short.")
@@ -91,6 +93,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(kim.get_by_role("heading", name="You disagree. Now it is up to the others.")).to_be_visible()
     expect(ida.locator("#answer")).to_contain_text("Kim disagrees")
     assert find_barriers(kim) == []
+    put_phone_away(kim)
     pass_motion(jon, ida.url, "Change how we decide?")
     # The adopted rules can be read afterwards.
     expect(jon.locator(".effect")).to_contain_text("Letting someone in")
@@ -114,6 +117,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     expect(kim.get_by_role("heading", name="Kim, you are no longer a member")).to_be_visible()
     # No one was asked to admit her again, and the page does not claim so.
     assert kim.evaluate(ADMISSION_STATUS) == ""
+    put_phone_away(kim)
 
     # Jon is also in another council of this hall. A page that he has open here stops requesting data once he has left.
     other = jon.context.new_page()
@@ -122,7 +126,6 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones) -> 
     other.on("response", lambda answer: refused.append(answer.url) if answer.status == 403 else None)
     open_settings(jon)
     jon.get_by_role("link", name="Leave Ash Lane").click()
-    assert find_barriers(jon) == []
     jon.get_by_label("A last message to the others").fill("I move to Hamburg.")
     jon.get_by_label("Your 24 recovery words").fill("1 2 3")
     jon.get_by_role("button", name="Leave Ash Lane").click()

@@ -4,13 +4,13 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, Locator, Page, expect
 
 from protocol.ids import parse_operation_id
 from tests.network.test_hosted_rooms import MILL
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.pages.gateways import start_warm_moot
-from tests.pages.halls import Phones, admit_member, find_barriers, open_pending_item, wait_until_done
+from tests.pages.halls import Phones, admit_member, find_barriers, open_pending_item, put_phone_away, wait_until_done
 from tests.pages.tabs import open_us_row
 from tests.pages.test_groups import start_group
 from tests.support.councils.small_councils import Teller, World, small_charter
@@ -21,13 +21,12 @@ pytestmark = pytest.mark.long
 NARROW = {"width": 360, "height": 740}
 
 
-def open_move_page(phone: Page, url: str) -> None:
-    """Open the page for moving the council to another computer, by following links from the first page."""
-    phone.goto(url)
+def open_move_page(phone: Page) -> str:
+    """Follow the links to the page for moving the council to another computer, and return its address."""
     open_us_row(phone, "Server and copies", "The counting computer")
     phone.get_by_role("link", name="Move to a computer of our own").click()
     expect(phone.get_by_role("heading", name="Move to a computer of our own")).to_be_visible()
-    assert find_barriers(phone) == []
+    return phone.url
 
 
 def join_group(phone: Page, url: str, group: str) -> None:
@@ -39,17 +38,22 @@ def join_group(phone: Page, url: str, group: str) -> None:
     phone.goto(url)
     phone.get_by_role("button", name="Yes, I’ll join").click()
     phone.wait_for_url(group)
+    put_phone_away(phone)
 
 
-def answer_for_group(phone: Page, url: str, name: str, button: str) -> None:
-    """On the home page at `url`, press a button in the question whether the group `name` should move along."""
+def open_group_question(phone: Page, url: str, name: str) -> Locator:
+    """On the home page at `url`, open and return the question whether the group `name` should move along."""
     phone.goto(url)
     card = phone.locator(".turn", has_text=f"Should the group “{name}” move along")
     card.evaluate("(card) => { card.open = true; }")
     expect(card).to_contain_text("Ada looks after that computer, and could read everything")
-    assert find_barriers(phone) == []
+    return card
+
+
+def answer_for_group(card: Locator, button: str) -> None:
     card.get_by_role("button", name=button).click()
     expect(card).to_have_count(0)
+    put_phone_away(card.page)
 
 
 def test_hosted_council_moves_to_its_own_computer(
@@ -65,19 +69,23 @@ def test_hosted_council_moves_to_its_own_computer(
     ):
         move.start()
         url = f"https://{MILL}.{DOMAIN}:{move.host.port}"
-        with Phones(browser, url, copies=None) as phones:
-            ada, ben, cleo = (phones.of(one, viewport=NARROW) for one in (ADA, BEN, CLEO))
+        with Phones(browser, url) as phones:
+            ben, cleo = (phones.of(one, viewport=NARROW) for one in (BEN, CLEO))
+            put_phone_away(cleo)
             garden = start_group(ben, "Garden", "Cleo")
             join_group(cleo, url, garden)
             ben.goto(url)
             quarrel = start_group(ben, "Quarrel", "Cleo")
+            put_phone_away(ben)
             join_group(cleo, url, quarrel)
             group = parse_operation_id(garden.rpartition("/")[2])
             beans = move.phone(BEN).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Beans", "Sow in May"))
-            open_move_page(ada, url)
+            ada = phones.of(ADA, viewport=NARROW)
+            move_page = open_move_page(ada)
             expect(ada.get_by_text("So ask them first.")).to_be_visible()
             assert move.host.moot("gate", "move", MILL).code == 0
-            open_move_page(ada, url)
+            ada.goto(move_page)
+            assert find_barriers(ada) == []
             link = ada.get_by_role("link", name="Move to this computer")
             link.evaluate("(link, port) => { link.href = link.href.replace('4749', port); }", str(move.browser.port))
             link.click()
@@ -97,14 +105,18 @@ def test_hosted_council_moves_to_its_own_computer(
             move.until(lambda: move.phone(ADA).ask(f"{move.page}/move", {})[0] == 200)
             with pytest.raises(AssertionError, match="group-moving"):
                 move.ask_everyone()
-            answer_for_group(ben, url, "Garden", "Take it along")
+            question = open_group_question(ben, url, "Garden")
+            assert find_barriers(ben) == []
+            answer_for_group(question, "Take it along")
             for phone in (ben, cleo):
                 assert "The computer has a copy of everything" not in move.see(ADA)
-                answer_for_group(phone, url, "Quarrel", "Leave it behind")
+                answer_for_group(open_group_question(phone, url, "Quarrel"), "Leave it behind")
             move.until(lambda: "The computer has a copy of everything" in move.see(ADA))
-            open_move_page(ada, url)
+            ada.goto(move_page)
+            assert find_barriers(ada) == []
             ada.get_by_role("button", name="Ask the others").click()
             expect(ada.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+            put_phone_away(ada)
             late = move.phone(CLEO).say(group, "proposal.open", {"title": 0, "text": 1}, texts=("Peas", "Sow in June"))
             ben.goto(url)
             open_pending_item(ben, "Change the counting computers")
@@ -114,6 +126,8 @@ def test_hosted_council_moves_to_its_own_computer(
             ada.goto(url)
             expect(ada.get_by_role("navigation", name="Mill Lane")).to_be_visible()
             expect(ada.get_by_text("Hosted by")).to_have_count(0)
+            put_phone_away(ada)
+            put_phone_away(ben)
 
             # The group that moved along has all its content, and can decide again without waiting for the server.
             assert {one["name"] for one in move.home.ask("GET", "/v1/councils")} == {"Mill Lane", "Garden"}

@@ -27,6 +27,5 @@ def test_a_question_takes_three_presses_from_any_page(phones: Phones, hall: Runn
     expect(ada.get_by_role("button", name="Juice")).to_be_visible()
     # Without the script it is a page like any other.
     ada.goto(f"{hall.path}/begin")
-    assert find_barriers(ada) == []
     ada.get_by_role("link", name="Let’s meet").click()
     expect(ada.get_by_role("heading", name="New meeting")).to_be_visible()

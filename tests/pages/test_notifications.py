@@ -66,7 +66,7 @@ def test_emails_go_to_an_address_after_its_code_was_entered(
     browser: Browser, writing: RunningHall, letterbox: FakeMailServer
 ) -> None:
     writing.asks(HOSTILE)
-    with Phones(browser, writing.url) as phones:
+    with Phones(browser, writing.url, copies=0) as phones:
         ben = phones.of(BEN)
         open_settings(ben, "Notifications")
         ben.get_by_text("By email", exact=True).click()

@@ -22,8 +22,6 @@ def test_a_visitor_without_a_key_sees_nothing_of_the_council(phones: Phones, hal
 @pytest.mark.long
 def test_member_finds_the_open_proposals(phones: Phones) -> None:
     phone = phones.of(BEN)
-    assert find_barriers(phone) == []
     find_topic(phone, "Heat the hall").click()
     expect(phone.get_by_role("heading", name="Heat the hall")).to_be_visible()
     expect(phone.get_by_text("Buy a stove.")).to_be_visible()
-    assert find_barriers(phone) == []

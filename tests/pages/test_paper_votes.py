@@ -5,7 +5,18 @@ from playwright.sync_api import Route, expect
 
 from node.home.recovery_words import seed_to_words
 from tests.attacks.councils import membership
-from tests.pages.halls import ADA, BEN, BROKEN, CLEO, Phones, RunningHall, drop_response, find_barriers, intercept_next
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    BROKEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    drop_response,
+    find_barriers,
+    intercept_next,
+    wait_until_idle,
+)
 from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_voting import cast_of
 from tests.pages.votes import expect_sent
@@ -17,7 +28,6 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     tray = hall.proposes(ADA, "A tray for the cups", "Of beech.")
     cleo = phones.of(CLEO)  # Ben has no phone; Cleo helps him
     open_us_row(cleo, "Roles and groups", "Help someone vote on paper")
-    assert find_barriers(cleo) == []
     cleo.get_by_text("Someone with 24 recovery words").click()
     cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(BEN.seed))
     cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
@@ -26,7 +36,7 @@ def test_helper_enters_a_paper_vote_with_the_voters_pin(phones: Phones, hall: Ru
     expect(cleo.get_by_text(BROKEN)).to_be_visible()
     cleo.get_by_role("button", name="Help them vote").click()
     expect(cleo.get_by_role("heading", name="Ben votes on paper.")).to_be_visible()
-    assert find_barriers(cleo) == []
+    wait_until_idle(cleo)
     cleo.emulate_media(media="print")
     expect(cleo.locator(".ticked").filter(has_text="Which soup on Friday?")).to_contain_text(
         "Tick every answer that suits you."

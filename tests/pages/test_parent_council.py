@@ -10,7 +10,7 @@ from protocol.codec import decode
 from protocol.council.charter import parse_charter
 from protocol.ids import format_operation_id
 from protocol.log.operation import MAX_ENVELOPE
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.tabs import open_tab, open_us_row
@@ -26,9 +26,10 @@ KEEP = """async ([name, seed]) => {
 }"""
 
 
-def open_parent_page(phones: Phones, who: Person) -> Page:
+def open_parent_page(phones: Phones, hall: RunningHall, who: Person) -> Page:
+    valley = format_operation_id(hall.others["The Valley"].council.id)
     phone = phones.of(who, council="Mill Row")
-    open_us_row(phone, "The Valley")
+    phone.goto(f"{hall.place(hall.others['Mill Row'])}/federation/{valley}")
     return phone
 
 
@@ -46,9 +47,10 @@ def test_member_switches_between_councils(phones: Phones, hall: RunningHall) -> 
     expect(gus.get_by_role("navigation", name="Mill Row")).to_be_visible()
 
 
-def test_members_instruct_their_delegate(phones: Phones) -> None:
-    fay, hal = open_parent_page(phones, FAY), open_parent_page(phones, HAL)
-    assert find_barriers(fay) == []
+def test_members_instruct_their_delegate(phones: Phones, hall: RunningHall) -> None:
+    fay = phones.of(FAY, council="Mill Row")
+    open_us_row(fay, "The Valley")
+    hal = open_parent_page(phones, hall, HAL)
     for phone in (fay, hal):
         expect(phone.get_by_role("link", name="Gus is our delegate")).to_be_visible()
         phone.get_by_role("link", name="Shall we?").click()
@@ -64,6 +66,7 @@ def test_members_instruct_their_delegate(phones: Phones) -> None:
     hal.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(hal.locator("#wishes")).to_contain_text("Yes")
     expect(hal.locator("#wishes")).not_to_contain_text("No ")
+    put_phone_away(hal)
     fay.get_by_role("radio", name="Yes", exact=True).check()
     # Under older rules the form has this field. Hal's motion has no room for her reason.
     fay.locator("[data-act=tell]").evaluate(
@@ -119,14 +122,15 @@ def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: P
     expect(hal.locator(".unsent")).to_have_count(0)
 
 
-def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones) -> None:
+def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones, hall: RunningHall) -> None:
     hal = phones.of(HAL, council="Mill Row")
     open_tab(hal, "Decided")
     expect(hal.locator("#rows")).to_contain_text("For: Elm End and Quay. Against: Mill Row (“It is loud.”).")
     hal.get_by_role("link", name="A mower", exact=True).click()
     expect(hal.locator("#head")).to_contain_text(", here too.")
     # People can trace a decision of the parent council, step by step, from their own answer.
-    fay = open_parent_page(phones, FAY)
+    fay = open_parent_page(phones, hall, FAY)
+    parent_page = fay.url
     fay.locator("#questions").get_by_role("link", name="Shall we share tools?").click()
     expect(fay.get_by_role("link", name="We answered: Yes.")).to_be_visible()
     fay.get_by_text("The Valley: Approved, 5 to 0.").click()
@@ -134,7 +138,8 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
     assert find_barriers(fay) == []
     fay.get_by_role("link", name="You said: No. 1 of the 2 needed said the same.").click()
     expect(fay.get_by_text("This did not go ahead: the federation has already counted the votes.")).to_be_visible()
-    hal = open_parent_page(phones, HAL)
+    put_phone_away(fay)
+    hal.goto(parent_page)
     hal.get_by_role("link", name="Heat the hall").click()
     expect(hal.get_by_text("Buy a stove.")).to_be_visible()
     expect(hal.get_by_text(re.compile(r"^(No|[1-9]) communes? says? yes( so far)?\. It takes 2\."))).to_be_visible()
@@ -154,7 +159,7 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones)
 
 
 def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: RunningHall) -> None:
-    hal = open_parent_page(phones, HAL)
+    hal = open_parent_page(phones, hall, HAL)
     hal.get_by_role("link", name="Gus is our delegate").click()
     hal.get_by_text("I’d like to represent us", exact=True).click()
     hal.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
@@ -164,8 +169,9 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     hal.get_by_role("button", name="Ask the others").first.click()
     expect(hal.get_by_role("heading", name="Make Hal our delegate in The Valley?")).to_be_visible()
     assert find_barriers(hal) == []
+    put_phone_away(hal)
     # A new substitute changes nothing for Gus.
-    fay = open_parent_page(phones, FAY)
+    fay = open_parent_page(phones, hall, FAY)
     fay.get_by_role("link", name="Gus is our delegate").click()
     fay.get_by_text("I’d stand in if Gus leaves or is recalled", exact=True).click()
     assert find_barriers(fay) == []

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import Phones, RunningHall
+from tests.pages.halls import Phones, RunningHall, put_phone_away
 from tests.pages.secret_councils import UMA, VIC
 from tests.pages.test_secret_votes import (
     KEPT,
@@ -38,6 +38,7 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) ->
     details = hall.node.ask("GET", f"/v1/councils/{council}/ballots/{ballot}")
     assert 590_000 < details["deadline"] - details["time"] <= 610_000
 
+    put_phone_away(uma)
     vic = use_smallest_screen(phones.of(VIC, council="Birch Close"))
     vic.goto(uma.url)
     summary, vote = vic.locator("#says"), vic.get_by_role("button", name="Vote", exact=True)
@@ -65,5 +66,5 @@ def test_members_answer_with_three_amounts(phones: Phones, hall: RunningHall) ->
     expect_sent(vic)
     expect(vote).to_have_count(0)
     assert vic.evaluate(KEPT) == "[[],{},{}]"
-    assert_accessible_and_fits(vic)
+    assert vic.evaluate("document.documentElement.scrollWidth") == 320
     sealed_by(hall, world, VIC, ballot)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.pages.halls import BEN, CLEO, Phones, find_barriers, open_pending_item, run_hall
+from tests.pages.halls import BEN, CLEO, Phones, find_barriers, open_pending_item, put_phone_away, run_hall
 from tests.pages.tabs import open_us_row
 from tests.support.nodes.installed_plugins import ROOT, SEED_LIBRARY, install_with_pip
 
@@ -22,7 +22,7 @@ def open_library(phone: Page) -> None:
 def test_members_offer_ask_for_and_delete_seeds(browser: Browser, tmp_path: Path) -> None:
     install_with_pip(tmp_path / "site", SEED_LIBRARY)
     program = os.pathsep.join(map(str, (ROOT, tmp_path / "site")))
-    with run_hall(tmp_path / "home", program=program) as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "home", program=program) as hall, Phones(browser, hall.url, copies=0) as phones:
         cleo, ben = phones.of(CLEO), phones.of(BEN)
         open_library(cleo)
         open_library(ben)
@@ -42,6 +42,7 @@ def test_members_offer_ask_for_and_delete_seeds(browser: Browser, tmp_path: Path
         ben.get_by_role("button", name="Ask for it").click()
         expect(ben.get_by_text("Reserved for Ben")).to_be_visible()
         expect(ben.get_by_label("Variety")).to_have_value("Half a thought")
+        put_phone_away(ben)
 
         cleo.goto(hall.path)
         open_pending_item(cleo, "Ben would like these seeds.")

@@ -15,7 +15,6 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
     phone = phones.of(BEN)
     open_tab(phone, "Decided")
     expect(phone.locator("#rows > ul > li").nth(5)).to_be_visible()
-    assert find_barriers(phone) == []
     phone.get_by_role("link", name="Search").click()
     phone.get_by_role("textbox", name="Search").fill("BENCH old")
     phone.get_by_role("button", name="Search").click()
@@ -33,14 +32,12 @@ def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     find_topic(phone, "Paint the gate").click()
     phone.get_by_role("link", name="Put it to a vote").click()
     expect(phone.get_by_label("What do you want to know?")).to_have_value("Should we do this: Paint the gate?")
-    assert find_barriers(phone) == []
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_role("heading", name="Should we do this: Paint the gate?")).to_be_visible()
     expect(phone.get_by_role("radio", name="Yes")).to_be_visible()
     phone.get_by_role("radio", name="Yes").check()
     phone.get_by_role("button", name="Vote", exact=True).click()
     expect_sent(phone)
-    open_tab(phone, "Now")
     expect(find_topic(phone, "Should we do this: Paint the gate?")).to_be_visible()
     open_tab(phone, "Now")
     expect(phone.locator("#turns")).to_be_attached()

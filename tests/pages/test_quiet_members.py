@@ -11,7 +11,7 @@ from node.client import Client
 from node.home.config import load_config
 from node.maintenance.margin_doctor import fetch_margin
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, find_barriers, run_hall
+from tests.pages.halls import Phones, find_barriers, put_phone_away, run_hall
 from tests.support.councils.quiet_councils import PEOPLE, found_cedar
 
 
@@ -33,6 +33,7 @@ def test_one_visit_signs_the_ticked_removals_and_a_member_can_stay(browser: Brow
         expect(omar.locator("dialog.signing")).to_contain_text(re.compile("Hugo.*Ines"))
         omar.get_by_role("dialog").get_by_role("button", name="I agree").click()
         expect(omar.get_by_text("You agree", exact=True)).to_have_count(2)
+        put_phone_away(omar)
 
         nina = phones.of(PEOPLE[1], council="Cedar")
         nina.get_by_label("Hugo Has left").check()

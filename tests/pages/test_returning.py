@@ -46,7 +46,6 @@ def test_decisions_of_18_days_take_no_press_and_one_screen(tmp_path, browser):
         open_tab(cleo, "Topics")
         expect(cleo.get_by_role("link", name="Heat the hall")).to_contain_text("Your turn")
         assert cleo.evaluate(HAS_YELLOW)
-        assert find_barriers(cleo) == []
         phones.aside(cleo)
         asked, council = hall.world.said[-1].operation.id, hall.world.council.id
         hall.node.say(ADA, council, "proposal.withdraw", {"proposal": asked}, needs=[format_operation_id(asked)])

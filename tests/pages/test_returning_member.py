@@ -19,7 +19,10 @@ def test_former_member_returns_with_the_recovery_words(
 ) -> None:
     (port,) = free_ports(1)
     url = f"http://localhost:{port}"
-    with run_empty_node(tmp_path / "home", port, warm=real_time_moot) as (_, here), Phones(browser, url) as phones:
+    with (
+        run_empty_node(tmp_path / "home", port, warm=real_time_moot) as (_, here),
+        Phones(browser, url, copies=0) as phones,
+    ):
         assert here.begins(ANA, people=3).status == 200
         ana = phones.of(ANA, council="Mill Street")
         ben, words = ask_to_join(phones, create_invitation(ana, url, 1), "Ben")

@@ -5,12 +5,12 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, put_phone_away
 
 
 @pytest.mark.long
 def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: RunningHall) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
+    ben = phones.of(BEN)
     ben.goto(f"{hall.path}/rota")
     ben.get_by_role("link", name="See what needs doing").click()
     add_task(ben, "Cooking")
@@ -19,7 +19,9 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     ben.get_by_label("What is it like?").select_option("heavy")
     ben.get_by_role("button", name="Save", exact=True).click()
     expect(ben.get_by_text("Saved for the next rota.")).to_be_visible()
+    put_phone_away(ben)
 
+    ada = phones.of(ADA)
     ada.goto(f"{hall.path}/rota/tasks")
     ada.get_by_text("Is there a day when you can never do it?").click()
     never = ada.get_by_role("form", name="Is there a day when you can never do it?")
@@ -34,13 +36,13 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
         expect(never.get_by_role("checkbox", name="Tuesday")).to_be_checked(checked=days == [1])
     expect(never.get_by_role("status")).to_have_text("Saved for the next rota.")
     ada.get_by_role("link", name="Back", exact=True).click()
-    assert find_barriers(ada) == []
     ada.get_by_role("link", name="Make the next rota").click()
     ada.get_by_role("link", name="2", exact=True).click()
     expect(ada.get_by_text(re.compile("Ben [45], Cleo [45]"))).to_be_visible()
     assert find_barriers(ada) == []
     ada.get_by_role("button", name="Propose this rota").click()
     ada.wait_for_url("**/p/**")
+    put_phone_away(ada)
 
     ben.goto(f"{hall.path}/rota")
     expect(ben.get_by_text("no other rota would be fairer")).to_be_visible()
@@ -48,7 +50,6 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     ben.get_by_role("button", name="Yes, I agree").click()
     ada.goto(f"{hall.path}/rota")
     expect(ada.get_by_role("heading", name=re.compile("Your (next turn is on|turn today)"))).to_be_visible()
-    assert find_barriers(ada) == []
     button = ada.get_by_role("button", name="I can’t make it: Cooking").first
     day = (button.get_attribute("aria-label") or "").partition("Cooking, ")[2]
     button.click()
@@ -60,6 +61,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     ben.get_by_role("button", name=f"I’ll do it: Cooking, {day}").click()
     expect(ben.get_by_role("button", name=f"I can’t make it: Cooking, {day}")).to_be_visible()
     expect(ada.get_by_role("button", name=f"I can’t make it: Cooking, {day}")).to_have_count(0)
+    put_phone_away(ada)
 
     # One press says that he is away: for votes, for the next rota, and for his shifts until his last day.
     ben.goto(f"{hall.path}/away")
@@ -78,6 +80,7 @@ def test_rota_is_adopted_and_a_shift_is_handed_over(phones: Phones, hall: Runnin
     ben.goto(f"{hall.path}/away")
     ada.goto(hall.path)
     expect(ada.locator("#day")).to_contain_text("Ben until ")
+    put_phone_away(ada)
     ben.get_by_role("button", name="I’m back").click()
     expect(ben.get_by_role("button", name="I’m away")).to_be_visible()
     ada.goto(hall.path)

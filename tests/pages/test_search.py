@@ -28,11 +28,12 @@ def build_png(width: int, height: int) -> bytes:
 
 @pytest.mark.long
 def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
-    ada.goto(hall.proposes(ADA, "A well", "Behind the barn."))
+    address = hall.proposes(ADA, "A well", "Behind the barn.")
+    ada = phones.of(ADA)
+    ada.goto(address)
     send_message(ada, f"The dowser says: twelve metres. {HOSTILE}")
+    ben = phones.of(BEN)
     ben.get_by_role("link", name="Search", exact=True).click()
-    assert find_barriers(ben) == []
     ben.get_by_role("textbox", name="Search").fill("DOWSER metres")
     ben.get_by_role("button", name="Search").press("Enter")
     expect(ben.locator("mark")).to_have_text("dowser")

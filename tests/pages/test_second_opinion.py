@@ -52,7 +52,7 @@ def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(brow
         expect(page.get_by_text(code, exact=True)).to_be_visible()
         expect(page.locator("progress")).to_be_hidden()
         assert (requests, page.evaluate("() => wasShown")) == ([], True)
-        assert find_barriers(page) == []
+    assert find_barriers(page) == []
 
     page.locator("#file").set_input_files(
         {"name": "cut.log", "mimeType": "text/plain", "buffer": copy.read_bytes()[:-9]}

@@ -15,7 +15,7 @@ from protocol.log.operation import Draft, decode_envelope
 from protocol.secret_ballots.threshold_encryption import verify_sealed_vote
 from protocol.secret_ballots.vote_encoding import count_points
 from tests.attacks.councils import membership
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, wait_until_idle
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.secret_councils import LEO, MIA, UMA, VIC, WIM
 from tests.pages.test_counting_rules import (
@@ -137,6 +137,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
     tab_and_press(leo, "Ask everyone")
     expect(leo.get_by_role("button", name="Vote", exact=True)).to_be_visible()
 
+    put_phone_away(leo)
     mia = use_smallest_screen(phones.of(MIA, council="Fern Way"))
     mia.goto(leo.url)
     expect(mia.locator("#terms > p").first).to_contain_text(

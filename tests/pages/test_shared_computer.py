@@ -14,6 +14,7 @@ from tests.pages.halls import (
     drop_response,
     find_barriers,
     intercept_next,
+    put_phone_away,
 )
 from tests.pages.tabs import open_settings
 from tests.support.councils.small_councils import Person
@@ -21,15 +22,15 @@ from tests.support.councils.small_councils import Person
 pytestmark = pytest.mark.long
 
 
-def add_person(phones: Phones, hall: RunningHall, computer: Page, who: Person, pin: str) -> None:
-    """Add `who` to the shared computer with a PIN, and sign her in."""
+def open_pin_form(hall: RunningHall, computer: Page, who: Person) -> None:
+    """Type the recovery words of `who`, and say that the computer is shared."""
     computer.goto(f"{hall.url}/phone")
     computer.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
     computer.get_by_text("Other people use this computer too").click()
-    computer.get_by_label("Choose a 4-digit PIN").fill("12")
-    computer.get_by_role("button", name="It’s me").click()
-    expect(computer.get_by_text("Type a 4-digit PIN.")).to_be_visible()
-    assert find_barriers(computer) == []
+
+
+def add_person(phones: Phones, computer: Page, who: Person, pin: str) -> None:
+    """Send the open form with a PIN, confirm the computer on the phone of `who`, and sign out again."""
     computer.get_by_label("Choose a 4-digit PIN").fill(pin)
     intercept_next(computer, "**/phones", drop_response)
     computer.get_by_role("button", name="It’s me").click()
@@ -39,6 +40,10 @@ def add_person(phones: Phones, hall: RunningHall, computer: Page, who: Person, p
     other = phones.of(who)
     other.get_by_role("button", name="Yes, confirm it").click()
     expect(computer.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+    put_phone_away(other)
+    open_settings(computer, "This device")
+    computer.get_by_role("button", name="Sign out").click()
+    expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
 
 
 def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall: RunningHall) -> None:
@@ -56,11 +61,14 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     hall.asks("Do we buy a new keyboard?")  # The home page looks up its reader's vote, which needs her key.
     computer = phones.new()
     computer.clock.install()
-    for who, pin in ((BEN, "2718"), (CLEO, "٣١٤١")):
-        add_person(phones, hall, computer, who, pin)
-        open_settings(computer, "This device")
-        computer.get_by_role("button", name="Sign out").click()
-        expect(computer.get_by_role("heading", name="Who are you?")).to_be_visible()
+    open_pin_form(hall, computer, BEN)
+    computer.get_by_label("Choose a 4-digit PIN").fill("12")
+    computer.get_by_role("button", name="It’s me").click()
+    expect(computer.get_by_text("Type a 4-digit PIN.")).to_be_visible()
+    assert find_barriers(computer) == []
+    add_person(phones, computer, BEN, "2718")
+    open_pin_form(hall, computer, CLEO)
+    add_person(phones, computer, CLEO, "٣١٤١")
     assert find_barriers(computer) == []
     assert computer.get_by_role("option").all_inner_texts() == ["Ben", "Cleo"], "each once, though an answer was lost"
     computer.get_by_label("Your name").select_option("Cleo")

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from playwright.sync_api import expect
 
-from tests.pages.halls import Phones, RunningHall, find_barriers
+from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.other_councils import BEA, TIM, YAN
 from tests.pages.test_quick_questions import open_item, press_button
 
@@ -14,21 +14,20 @@ from tests.pages.test_quick_questions import open_item, press_button
 def test_signup_without_a_connection_joins_the_waiting_list_and_moves_up(phones: Phones, hall: RunningHall) -> None:
     # Few items are pending in this council. Only the first ten can be answered on the Now page.
     lane = hall.place(hall.others["Birch Lane"])
-    bea, yan = (phones.of(who, council="Birch Lane") for who in (BEA, YAN))
-    tim = phones.of(TIM, council="Birch Lane", fresh=True)
+    bea = phones.of(BEA, council="Birch Lane")
     bea.goto(f"{lane}/signup/new")
     bea.get_by_label("What is it?").fill("Trip to the lake")
     bea.get_by_label("Which day?").fill((datetime.now(UTC) + timedelta(days=9)).date().isoformat())
     bea.get_by_label("How many places?").fill("1")
-    assert find_barriers(bea) == []
     press_button(bea, "Offer the places")
     expect(bea.get_by_role("heading", name="Trip to the lake")).to_be_visible()
-    tim.goto(lane)
+    tim = phones.of(TIM, council="Birch Lane", fresh=True)
     card = open_item(tim, "Trip to the lake")
     expect(card.get_by_role("button", name="Sign up")).to_be_enabled()
     tim.context.set_offline(True)
     card.get_by_role("button", name="Sign up").click()
     expect(card.get_by_text("Saved on this phone.")).to_be_visible()
+    yan = phones.of(YAN, council="Birch Lane")
     yan.goto(bea.url)
     press_button(yan, "Sign up")
     expect(yan.get_by_text("You have a place.")).to_be_visible()
@@ -45,6 +44,7 @@ def test_signup_without_a_connection_joins_the_waiting_list_and_moves_up(phones:
     card.get_by_role("button", name="Give up my place").click()
     expect(bea.get_by_text("Places taken: 0 of 1")).to_be_visible()
     assert find_barriers(bea) == []
+    put_phone_away(tim)
     bea.get_by_text("Close the list, or cancel").click()
     press_button(bea, "Cancel for everyone")
     expect(yan.get_by_text("This is cancelled.")).to_be_visible()

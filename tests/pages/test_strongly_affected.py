@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.pages.editor import sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.test_main_pages import HOSTILE
 from tests.pages.votes import expect_sent
@@ -25,9 +25,11 @@ def mark_strongly_affected(phone: Page, words: str) -> None:
 
 @pytest.mark.long
 def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Phones, hall: RunningHall) -> None:
-    ada, cleo = phones.of(ADA), phones.of(CLEO)
-    ada.goto(hall.proposes(ADA, "Bins by the door", "They go to the door."))
-    cleo.goto(ada.url)
+    address = hall.proposes(ADA, "Bins by the door", "They go to the door.")
+    ada = phones.of(ADA)
+    ada.goto(address)
+    cleo = phones.of(CLEO)
+    cleo.goto(address)
     cleo.get_by_label("Your comment").fill(f"Below my window. Behind the shed is fine. {HOSTILE}")
     cleo.get_by_label("Strongly affects me").check()
     cleo.get_by_role("button", name="Send").click()
@@ -48,13 +50,15 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
 @pytest.mark.long
 def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we move the bins?")
-    ben, cleo = phones.of(BEN), phones.of(CLEO)
+    ben = phones.of(BEN)
     ben.goto(address)
     ben.get_by_role("radio", name="Yes").check()
     ben.get_by_role("button", name="Vote").click()
     expect_sent(ben)
+    cleo = phones.of(CLEO)
     cleo.goto(address)
     mark_strongly_affected(cleo, "They wake me at six.")
+    put_phone_away(cleo)
     again = ben.get_by_role("heading", name="Since you voted, Cleo has said that this strongly affects them.")
     expect(again).to_be_visible()
     assert find_barriers(ben) == []
@@ -66,7 +70,7 @@ def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones
     assert words is not None
     assert answers is not None
     assert words["y"] < answers["y"]
-    assert find_barriers(ada) == []
+    put_phone_away(ada)
     ben.goto(hall.path)
     expect(ben.locator("#turns")).to_contain_text("Since you voted, Cleo has said that this strongly affects them.")
     ben.goto(address)

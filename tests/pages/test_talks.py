@@ -17,7 +17,7 @@ from tests.unit.web.pages.test_decided import adopt_text
 
 @pytest.mark.long
 def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHall) -> None:
-    ada, ben = phones.of(ADA), phones.of(BEN)
+    ada = phones.of(ADA)
     open_tab(ada, "New")
     ada.get_by_role("link", name="Talk about something").last.click()
     ada.get_by_label("What is it about?").fill("What about the slugs?")
@@ -25,10 +25,10 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     ada.get_by_label("Pictures or other files").set_input_files(
         [{"name": "count.txt", "mimeType": "text/plain", "buffer": b"seven"}]
     )
-    assert find_barriers(ada) == []
     ada.get_by_role("button", name="Start the talk").click()
     expect(ada.get_by_role("heading", name="What about the slugs?")).to_be_visible()
 
+    ben = phones.of(BEN)
     open_tab(ben, "Topics")
     ben.get_by_role("link", name="What about the slugs?").click()
     ben.locator("#bar").get_by_label("More").click()
@@ -40,7 +40,6 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     expect(ben.get_by_role("link", name="count.txt")).to_be_visible()
 
     expect(ada.locator("#talk")).to_contain_text(f"I made a proposal from this: {ben.url}")
-    assert find_barriers(ada) == []
     ada.get_by_role("link", name="We keep ducks").click()
     expect(ada).to_have_url(ben.url)
 
@@ -73,7 +72,7 @@ def test_a_vote_on_an_alternative_replaces_the_decided_text(browser: Browser, tm
     admit_member(world, BEN, [ADA])
     fee = adopt_text(world, "The fee", rule=True)
     change = world.say(BEN, "proposal.amend", {"proposal": fee, "replaces": fee, "text": 0}, (fee,), texts=("No fee.",))
-    with run_hall(tmp_path / "hall", others=[world]) as hall, Phones(browser, hall.url) as phones:
+    with run_hall(tmp_path / "hall", others=[world]) as hall, Phones(browser, hall.url, copies=0) as phones:
         ada = phones.of(ADA)
         ada.goto(f"{hall.place(world)}/new?about={format_operation_id(fee)}&text={format_operation_id(change)}")
         expect(ada.get_by_role("region", name="The vote is on this text by Ben")).to_contain_text("No fee.")

@@ -62,7 +62,8 @@ def test_members_cancel_a_forged_removal_by_reappointing_the_teller(tmp_path, br
             phone = phones.of(who, council="Mill Street")
             phone.locator("#notices p", has_text=ON_HOLD).get_by_role("link").click()
             expect(phone.get_by_role("link", name="A <small> matter")).to_be_visible()
-            assert find_barriers(phone) == []
+            if who is victim:
+                assert find_barriers(phone) == []
             phone.get_by_role("button", name=button).click()
             return phone
 

@@ -6,9 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_done
 from tests.pages.messages import open_more
-from tests.pages.tabs import open_settings
 
 
 @pytest.mark.long
@@ -39,12 +38,14 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ben.locator("#rarely > summary").click()
     ben.get_by_role("button", name="Withdraw my proposal").click()
     expect(ben.get_by_text("Ben withdrew this")).to_be_visible()
+    put_phone_away(ben)
 
     ada = phones.of(ADA)
     ada.goto(hall.asks("Do we paint the goor?"))
     ada.get_by_label("More about this vote").click()
     ada.get_by_role("button", name="Cancel this vote for everyone").click()
     expect(ada.get_by_text("This vote was cancelled, so it has no result.")).to_be_visible()
+    put_phone_away(ada)
 
     decision = format_operation_id(next(iter(hall.world.council.box.ballots)))
     ben.goto(f"{hall.path}/b/{decision}")
@@ -64,8 +65,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     ben.get_by_role("button", name="Print").click()
     expect(ben.locator("body")).to_have_attribute("data-printed", "yes")
 
-    ben.goto(hall.path)
-    open_settings(ben, "Notifications")
+    ben.goto(f"{hall.path}/me?show=notifications")
     ben.get_by_text("In your calendar").click()
     ben.get_by_role("button", name="Create an address").click()
     expect(ben.locator("samp", has_text=".ics")).to_be_visible()
