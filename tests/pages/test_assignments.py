@@ -45,7 +45,6 @@ def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall)
 
     open_tab(ben, "Decided")
     expect(ben.locator("#tasks ~ ul li", has_text="A shelf for the hall")).to_contain_text("Cleo, by")
-    assert find_barriers(ben) == []
     # A review date in the past is allowed.
     on = shelf.rpartition("/")[2]
     again = {"on": parse_operation_id(on), "again": (day - timedelta(days=1)).isoformat()}

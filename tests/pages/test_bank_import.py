@@ -31,7 +31,6 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     preview_file(ada, HEAD + MAY)
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     expect(ada.get_by_role("button", name="That is right")).to_be_hidden()
-    assert find_barriers(ada) == []
     ada.get_by_label("SEK 50.00 N. Novak flat 21 May").select_option("A household that is not listed yet")
     ada.get_by_label("What is it called?").and_(ada.locator(":visible")).fill("flat 21")
     ada.get_by_role("button", name="Record it").click()

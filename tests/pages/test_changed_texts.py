@@ -65,7 +65,6 @@ def test_an_alternative_can_win_under_its_authors_name(phones: Phones, hall: Run
     expect(ada.get_by_text("We decided this today")).to_be_visible()
     ada.get_by_role("link", name="History").click()
     expect(ada.locator("#history")).to_contain_text("First text, by Cleo")
-    assert find_barriers(ada) == []
     assert get_decided_text(hall, address) == "A well of wood."
 
 

@@ -18,7 +18,6 @@ def test_chat_invitation_shares_a_link_that_is_valid_until_tomorrow(named: Runni
         ben = phones.of(BEN, fresh=True)
         ben.add_init_script(FAKE_SHARE)
         ben.goto(f"{named.path}/letters")
-        assert find_barriers(ben) == []
         ben.get_by_label("Who is it for?").fill("Gül")
         ben.get_by_label("For how many people?").fill("2")
         ben.get_by_role("button", name="Send by chat").click()

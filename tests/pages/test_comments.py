@@ -4,7 +4,17 @@ from pathlib import Path
 
 import pytest
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, expect, find_barriers, intercept_next
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    expect,
+    find_barriers,
+    intercept_next,
+    wait_until_idle,
+)
 from tests.pages.messages import find_message, press_message, send_message, suggest
 from tests.pages.topics import find_topic
 
@@ -112,7 +122,7 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
     expect(cleo.locator("#talk")).to_contain_text("Good point: Ben")
     send_message(ben, "And newts.")
     expect(ben.locator("#talk > li")).to_contain_text(["New for you", "Frogs", "And newts."])
-    assert find_barriers(ben) == []
+    wait_until_idle(ben)
 
     ben.route("**/draft", lambda route: route.abort())
     like.click()

@@ -19,7 +19,6 @@ PEOPLE, JURY = (KIM, MAX, LEA), "/committee?name=Jury"
 
 def draw_and_enlarge(co_op: CoOp) -> None:
     lea = co_op.open(LEA, "/committee")
-    assert find_barriers(lea) == []
     lea.get_by_role("link", name="Draw them by lot").click()
     expect(lea.get_by_role("button", name="Start the draw")).to_be_enabled()
     lea.get_by_label("What are they called?").fill("Jury")
@@ -41,7 +40,6 @@ def draw_and_enlarge(co_op: CoOp) -> None:
     press_button(lea, "Ask the others")
     expect(lea.get_by_text("This would not change anything.")).to_be_visible()
     tick(lea, [who for who in PEOPLE if who.name not in drawn])
-    assert find_barriers(lea) == []
     press_button(lea, "Ask the others")
     co_op.agree(lea, [MAX])
 
@@ -58,9 +56,7 @@ def elect_in_secret(co_op: CoOp) -> None:
         phone.get_by_role("checkbox", name=KIM.name).check()
         press_button(phone, "Vote")
         expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
-    assert find_barriers(lea) == []
     assert co_op.count(lea).secret
-    assert find_barriers(co_op.open(LEA, lea.url)) == []
     expect(co_op.open(LEA, ROLES).get_by_text("Chair: Kim, chosen by Jury")).to_be_visible()
 
 

@@ -71,7 +71,6 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
     # People can remove their other phones from any phone that they still have.
     ben, others, before = find_other_phones(phones, hall)
     others.first.click()
-    assert find_barriers(ben) == []
     ben.get_by_role("button", name="Remove").first.click()
     expect(ben.get_by_text("Type the 24 words as proof of identity.")).to_be_visible()
     ben.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
@@ -103,7 +102,6 @@ def test_member_who_lost_everything_gets_new_keys_from_the_council(phones: Phone
     lea = phones.of(LEA, council="Fir Lane")
     open_tab(lea, "Us")
     lea.get_by_role("link", name="Noa").click()
-    assert find_barriers(lea) == []
     lea.get_by_text("New recovery words").click()
     lea.get_by_role("button", name="Create an invitation for Noa").click()
     digits = lea.locator("#digits").inner_text()

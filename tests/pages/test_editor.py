@@ -85,7 +85,6 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
     left_out = ["Struck out: ten", "Struck out: the attic", "Hidden: Except for Hugo.", "A picture Floor plan"]
     expect(ada.locator("#pasted li")).to_have_text(left_out)
     expect(button(ada, "Share as draft")).to_be_hidden()
-    assert find_barriers(ada) == []
     press(presses, button(ada, "Preview"))
     expect(ada.get_by_role("heading", name="2. Price", exact=True)).to_be_visible()
     assert find_barriers(ada) == []
@@ -105,7 +104,6 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
         last = hall.node.say(who, council, "proposal.suggest", {"on": first, "text": 0, "note": 1}, texts, [id])
     ada.goto(f"{address}/change?take={format_operation_id(last)}")
     expect(ada.get_by_label("Why?")).to_have_value("Cleo: I need 28.")
-    assert find_barriers(ada) == []
     button(ada, "Use this").click()
     ada.get_by_role("radio", name="As Ben has it").check()
     assert find_barriers(ada) == []

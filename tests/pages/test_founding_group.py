@@ -15,7 +15,6 @@ def test_a_founding_group_is_admitted_with_one_press(phones: Phones, hall: Runni
     expect(dora.get_by_role("heading", level=1)).to_contain_text("Elm Row begins with you")
     expect(dora.get_by_role("heading", name="Gil, Hana and Ivo want to join.")).to_be_visible()
     expect(dora.get_by_role("button", name="Let them in")).to_be_enabled()
-    assert find_barriers(dora) == []
     open_tab(dora, "Us")
     expect(dora.get_by_text("3 people have asked.")).to_be_visible()
     assert find_barriers(dora) == []

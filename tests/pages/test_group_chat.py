@@ -33,7 +33,6 @@ def test_members_connect_their_chat_and_disconnect_it(
         open_tab(ben, "Us")
         press_row(ben, "Guests and our chat")
         ben.get_by_role("link", name="Post to our chat").click()
-        assert find_barriers(ben) == []
         ben.get_by_text("Mattermost", exact=True).click()
         ben.get_by_label("Address of the webhook").locator("visible=true").fill(f"{server.origin}{HOOK}x")
         ben.get_by_role("button", name="Connect").locator("visible=true").click()

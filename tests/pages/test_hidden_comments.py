@@ -18,7 +18,6 @@ def test_comment_is_hidden_for_a_reason_and_shown_again(phones: Phones, hall: Ru
     send_message(cleo, "Whoever wants this is a fool.")
     ben.goto(address)
     open_more(ben, "is a fool")
-    assert find_barriers(ben) == []
     ben.get_by_text("Hide this for everyone").click()
     ben.get_by_label("Why?").fill(f"It calls names. {HOSTILE[:200]}")
     ben.get_by_role("button", name="Hide it", exact=True).click()

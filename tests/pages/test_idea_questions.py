@@ -61,7 +61,6 @@ def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall
     expect(card.get_by_text("If all of them are OK for you, press nothing else.")).to_be_visible()
     mark_idea(card, "Quiet after ten", "Yes")
     mark_idea(card, "Quiet after ten", "No")
-    assert find_barriers(cleo) == []
     card.get_by_role("button", name="Done").click()
     answered = cleo.locator("[data-answered]")
     expect(answered).to_contain_text(

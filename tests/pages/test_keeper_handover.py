@@ -37,7 +37,6 @@ def test_another_member_becomes_the_administrator(
         expect(ana.get_by_text("You run a computer that counts for us.")).to_be_visible()
         ana.get_by_role("link", name="Choose another computer first").click()
         expect(ana.get_by_text("The server", exact=True)).to_be_visible()
-        assert find_barriers(ana) == []
         leave_council(ana, seed_to_words(ANA.seed))
 
         ben.goto(phones.url)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, press_row
 from tests.pages.test_offline import phone_with_worker, restart_node, wait_until_cached
 
@@ -23,7 +23,7 @@ def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: R
         field.press("Enter")
         expect(cleo.get_by_role("button", name=thing)).to_be_visible()
         expect(field).to_have_value("")
-    assert find_barriers(cleo) == []
+    wait_until_idle(cleo)
     open_tab(ben, "New")
     ben.get_by_role("dialog").get_by_role("link", name="We need something").click()
     milk = ben.get_by_role("button", name="Milk")

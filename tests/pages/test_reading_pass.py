@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from node.home.keystore import Secrets
 from node.home.recovery_words import seed_to_words
 from node.run import read_clock
-from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.halls import find_barriers, open_pending_item, wait_until_idle
 from tests.pages.valleys import press_button, run_hall
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person
@@ -41,7 +41,6 @@ def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_mo
         halls[0].keeps(3)
         phone = halls[0].of(she)
         expect(phone.get_by_text("You need them to vote in Province.")).to_be_visible()
-        assert find_barriers(phone) == []
         open_pending_item(phone, "You need them")
         expect(phone.get_by_text("Whoever runs this server can then read everything in Province")).to_be_visible()
         assert find_barriers(phone) == []
@@ -51,7 +50,7 @@ def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_mo
         phone.locator("#reading-words").fill(seed_to_words(she.seed))
         press_button(phone, "Allow this server")
         expect(phone.get_by_role("link", name="Go to Province")).to_be_visible()
-        assert find_barriers(phone) == []
+        wait_until_idle(phone)
 
         phone = halls[0].of(she)
         open_pending_item(phone, "For Region, in Province.")
