@@ -10,17 +10,18 @@ from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
-from node.api.schemas import AgreeingAnswer, CouncilAnswer, MemberAnswer
+from node.api.schemas import CouncilAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.client import Client
 from node.home.config import load_config
 from node.home.keystore import NodeKeys
 from node.parsing.dates import day_start, today
 from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 from protocol.keys import derive_public_key
 from protocol.log.operation import Draft
 from tests.pages.halls import ADA, BEN, CLEO, SETTINGS
+from tests.pages.signatures import sign_assents, sign_votes
 from tests.support.councils.small_councils import Person, World, attachment, seed, template_charter, wire
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.node_processes import NodeProcess
@@ -125,34 +126,19 @@ class MonthScenario:
 
     # Actions of people who use no page in the story
 
-    def memberships(self) -> dict[str, str]:
-        """Return the membership of each member, by name."""
-        roll = self.hall.client.get(f"{self.place}/roll", list[MemberAnswer])
-        return {one.name: one.membership for one in roll}
-
     def agree(self, path: str, who: Iterable[Person]) -> None:
         """Let these people agree to a proposal or motion to which someone has agreed before.
 
         path: the path of its page, `/p/ID` or `/m/ID`.
         """
-        item_id, memberships = path[3:], self.memberships()
-        for person in who:
-            query = {"membership": memberships[person.name]}
-            wanted = self.hall.client.get(f"{self.place}/agreeing/{item_id}", AgreeingAnswer, **query)
-            for motion in wanted.assent:
-                self.hall.say(
-                    person, self.council, "motion.assent", {"motion": parse_operation_id(motion)}, needs=[motion]
-                )
+        sign_assents(self.hall, format_operation_id(self.council), path[3:], who)
 
     def vote(self, place: str, choices: Iterable[tuple[Person, Any]]) -> None:
         """Cast these votes directly, without a page.
 
         place: the path of the ballot's page, `/b/ID`.
         """
-        ballot = place[3:]
-        for who, choice in choices:
-            body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": choice}
-            self.hall.say(who, self.council, "ballot.cast", body, needs=[ballot])
+        sign_votes(self.hall, format_operation_id(self.council), place[3:], choices)
 
     # Time
 

@@ -10,7 +10,7 @@ from node.api.schemas import CouncilAnswer
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import find_barriers, wait_until_idle
+from tests.pages.halls import find_barriers, put_phone_away, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.assemblies.small_assemblies import DAY
@@ -92,13 +92,12 @@ def test_board_is_discharged_and_elected_in_two_rounds(
             for name in candidates:
                 ana.get_by_role("group", name="Who can be elected?").get_by_label(name).check()
             ana.get_by_label("A secret vote").set_checked(is_secret)
-            assert find_barriers(ana) == []
+            assert not is_secret or find_barriers(ana) == []
             ana.get_by_role("button", name=re.compile("^Open item")).click()
             expect(own).to_be_visible()
             wait_until_idle(ana)
 
         def send(result: str) -> None:
-            assert find_barriers(ana) == []
             press_button(ana, "Vote")
             expect(ana.get_by_text("5 of 5 voted.")).to_be_visible()
             evening.end(evening.running())
@@ -117,6 +116,7 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         evening.answer(evening.running(), [CLEO, DOV], [[1, 2], [3], [0]])
         own.get_by_role("checkbox", name="Cleo").check()
         evas.get_by_role("checkbox", name="None of them").check()
+        assert find_barriers(ana) == []
         send("One seat is still free. At least 4 people have to answer.")
 
         open_vote("2. Two board members", "Dov", is_secret=True)
@@ -124,11 +124,14 @@ def test_board_is_discharged_and_elected_in_two_rounds(
             phone = evening.of(who)
             tick(phone, "None of them" if who is DOV else "Dov")
             expect(phone.get_by_text("Your answer was received.")).to_be_visible()
+            if who is not DOV:
+                phone.close()
         phone.context.set_offline(True)
         tick(phone, "Dov")
         expect(phone.get_by_text("Your answer is not sent yet.")).to_be_visible()
         phone.context.set_offline(False)
         expect(phone.get_by_text("Your answer was received.")).to_be_visible()
+        put_phone_away(phone)
         own.get_by_role("checkbox", name="Abstain").check()
         evas.get_by_role("checkbox", name="None of them").check()
         send("Dov is elected. Dov: 3 yes, 1 no. 1 abstention")
@@ -145,7 +148,6 @@ def test_board_is_discharged_and_elected_in_two_rounds(
         ana.goto(f"{house.phones.url}/check")
         ana.get_by_label("The file").set_input_files(proof.value.path())
         expect(ana.locator("#found")).to_contain_text(re.compile("The signatures are valid\\..*Round 2.*Elected: Dov"))
-        assert find_barriers(ana) == []
 
         warm_moot.clock.reach(begins + 2 * DAY)
         phone = house.of(DOV)

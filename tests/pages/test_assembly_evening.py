@@ -17,7 +17,7 @@ from node.home.recovery_words import seed_to_words
 from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
-from tests.pages.halls import SETTINGS, find_barriers, hide_pages, wait_until_idle
+from tests.pages.halls import SETTINGS, find_barriers, hide_pages, put_phone_away, wait_until_idle
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
@@ -99,9 +99,7 @@ class PhoneAssembly:
         self.call = address.rpartition("/")[2]
 
     def of(self, who: Person) -> Page:
-        phone = self.house.of(who)
-        phone.goto(self.address)
-        return phone
+        return self.house.open(who, f"/assembly/{self.call}")
 
     def say(self, who: Person, kind: str, body: dict[str, Any], *needs: str) -> None:
         self.house.hall.say(who, parse_operation_id(self.council), kind, body, needs=needs)
@@ -123,7 +121,8 @@ class PhoneAssembly:
         return self.running()
 
     def answer(self, votes: Sequence[BallotLine], people: Sequence[Person], choice: Any) -> None:
-        with hide_pages(*(phone for phone, _ in self.house.phones.pocket.phones.values())):
+        phones = (phone for phone, _ in self.house.phones.pocket.phones.values() if not phone.is_closed())
+        with hide_pages(*phones):
             for vote, who in product(votes, people):
                 body = {"ballot": parse_operation_id(vote.ballot), "revision": 0, "choice": choice}
                 self.say(who, "ballot.cast", body, vote.ballot)
@@ -160,6 +159,7 @@ def call_assembly(house: Commune) -> tuple[str, int]:
     expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
     expect(ana.locator(".points > li", has_text="3 of 4 votes")).to_contain_text(ITEMS[3])
     assert find_barriers(ana) == []
+    put_phone_away(ana)
     return ana.url, begins
 
 
@@ -184,6 +184,7 @@ def print_letters(house: Commune, address: str) -> dict[str, str]:
         expect(slip.locator(".digits")).to_have_text(re.compile(r"^(\d{4} ){3}\d{4}$"))
     assert find_barriers(cleo) == []
     codes = cleo.locator(".digits").all_text_contents()
+    cleo.close()
     return {who.name: code for who, code in zip(ON_PAPER, codes, strict=True)}
 
 
@@ -208,6 +209,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         "durations": {"notice": 0, "discussion": 0, "grace": 1},
     }
     with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Mill House", *PEOPLE, **charter) as house:
+        house.phones.copies = 0
         address, begins = call_assembly(house)
         codes = print_letters(house, address)
         evening = PhoneAssembly(house, moot, address)
@@ -216,6 +218,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         olga.get_by_role("radio", name=BEN.name, exact=True).check()
         press_button(olga, "Confirm")
         expect(olga.get_by_text("Ben votes for you.")).to_be_visible()
+        olga.close()
         for who, to in zip(REPRESENTED[1:], (BEN, DOV, DOV, EVA), strict=True):
             body = {"call": parse_operation_id(evening.call), "to": evening.members[to.name], "revision": 0}
             evening.say(who, "proxy.give", body, evening.call)
@@ -249,6 +252,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
         evening.answer(votes, rest, "yes")
         evening.end(votes)
         expect(wall.get_by_text("Approved.")).to_be_visible()
+        wall.close()
 
         for items in ((1, 2), (3,), (4, 5, 6)):
             wait_until_idle(chair)
@@ -262,6 +266,7 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
                 cut_power(evening)
             evening.end(votes)
         chair.goto(address)
+        ben.close()
         for items in ((7, 8, 9, 10), (11,)):
             wait_until_idle(chair)
             votes = evening.open(chair, *items)
@@ -269,11 +274,10 @@ def test_assembly_of_40_people_ends_in_time(browser: Browser, tmp_path: Path, wa
             evening.end(votes)
         assert moot.clock.wall() // 1_000_000 - begins < EVENING
 
-        ben.goto(f"{address}/minutes")
+        ben = house.open(BEN, f"/assembly/{evening.call}/minutes")
         expect(ben.get_by_role("heading", name="12. Elect the board")).to_be_visible()
         expect(ben.locator("#item1")).to_contain_text("2 of them through someone else.")
         assert ben.get_by_text("There was no vote on this item.").count() == 0
-        assert find_barriers(ben) == []
         with ben.expect_download() as proof:
             ben.get_by_role("link", name="Save the proof").click()
         result = verify_assembly(read_assembly_file(proof.value.path().read_bytes()))

@@ -11,7 +11,7 @@ from playwright.sync_api import Locator, expect
 from node.home.recovery_words import seed_to_words
 from protocol.council.charter import NEWEST_RULES, create_charter
 from tests.attacks.councils import leave
-from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away
 from tests.pages.valleys import (
     LEA,
     MAX,
@@ -56,7 +56,6 @@ def lock_valley(worlds: dict[str, World]) -> World:
 
 def sign_with_words(phone, who: Person, button: str) -> None:
     expect(phone.get_by_role("button", name=button, exact=True)).to_be_enabled()
-    assert find_barriers(phone) == []
     phone.get_by_label("Your 24 recovery words").first.fill(seed_to_words(who.seed))
     press_button(phone, button)
 
@@ -69,11 +68,16 @@ def continue_federation(hill, *others) -> Counter[str]:
         follow_links(lea, "Continue in a new federation")
         sign_with_words(lea, LEA, "Start")
         invitation = lea.get_by_label("The text to send").input_value()
-        for commune in (hill, *others):
-            offer_computer(lea if commune is hill else propose_joining(commune, invitation))
-            open_pending_item(phone := commune.of(PEOPLE[commune.name][1]), "Valley 2")
-            press_button(phone, "Yes")
-            expect(phone.locator("#code")).to_be_visible()
+        offer_computer(lea)
+        with hide_pages(lea):
+            for commune in (hill, *others):
+                if commune is not hill:
+                    offer_computer(owner := propose_joining(commune, invitation, by_links=True))
+                    put_phone_away(owner)
+                open_pending_item(phone := commune.of(PEOPLE[commune.name][1]), "Valley 2")
+                press_button(phone, "Yes")
+                expect(phone.locator("#code")).to_be_visible()
+                put_phone_away(phone)
         expect(lea.get_by_text("3 computers count")).to_be_visible()
         expect(lea.get_by_role("link", name="Ask Valley")).to_have_count(0)
         lea.evaluate("self.READS_SHEETS = true")
@@ -86,13 +90,14 @@ def continue_federation(hill, *others) -> Counter[str]:
 
 
 def continue_council(hill) -> None:
-    lea = hill.of(LEA)
-    lea.goto(f"{lea.url}/continue")
+    lea = hill.open(LEA, "/continue")
     lea.get_by_label("How many will continue").fill("2")
     sign_with_words(lea, LEA, "Start")
     expect(lea.get_by_text("Joined so far: 1 of 3.")).to_be_visible()
     phone = hill.of(MAX)
     phone.get_by_text("Lea invites us to continue in Hill 2.").get_by_role("link").click()
+    expect(phone.get_by_role("button", name="Ask to join", exact=True)).to_be_enabled()
+    assert find_barriers(phone) == []
     sign_with_words(phone, MAX, "Ask to join")
     expect(phone.get_by_text("You have asked to join.")).to_be_visible()
     follow_links(lea, "See Hill 2")
@@ -104,7 +109,7 @@ def continue_council(hill) -> None:
 
 
 def test_locked_federation_continues_in_ten_presses_for_each_commune(tmp_path, real_time_moot, browser):
-    worlds = {name: found_commune(name, *PEOPLE[name], rules=[NEWEST_RULES]) for name in RESCUES}
+    worlds = {name: found_commune(name, *PEOPLE[name]) for name in RESCUES}
     valley = lock_valley(worlds)
     with ExitStack() as stack:
         hill, *others = (
@@ -113,6 +118,7 @@ def test_locked_federation_continues_in_ten_presses_for_each_commune(tmp_path, r
             )
             for name, world in worlds.items()
         )
+        others[0].phones.copies = 0
         presses, copying = continue_federation(hill, *others), 1
         assert max(presses.values()) + copying <= 10
         lea = hill.of(LEA)

@@ -19,6 +19,7 @@ from protocol.ids import format_node_key, format_operation_id, parse_operation_i
 from tests.attacks.councils import QuorumWorld, leave, new_tellers
 from tests.network.councils import keys_of
 from tests.pages.halls import Phones, admit_member, expect, find_barriers, open_pending_item, wait_until_done
+from tests.pages.signatures import sign_answers
 from tests.support.councils.real_charters import DAY, build_adoption
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.federations.federations import build_mandate, decide, submit_application
@@ -44,7 +45,7 @@ def read_time():
 
 
 class Commune:
-    """A commune of three with its computer. Two members have phones, and the first of them is the delegate."""
+    """A commune of three with its computer. Its first member is the delegate."""
 
     def __init__(self, name, port, hall_port, moot):
         self.name, self.port, self.hall_port, self.moot = name, port, hall_port, moot
@@ -69,9 +70,10 @@ class Commune:
         stack.callback(self.node.end, signal.SIGKILL)
         self.node.ready()
 
-    def sign_in(self, phones, valley):
+    def sign_in(self, phones, valley, count):
+        """Sign in the first `count` members on their phones."""
         self.browsers, self.phones = phones, []
-        for who in self.people[:2]:
+        for who in self.people[:count]:
             self.phones.append(phone := phones.of(who, council=self.name))
             if phones.copies is None:
                 phone.goto(f"{self.path}/us?show=server")
@@ -106,6 +108,16 @@ class Commune:
         link = phone.locator("#turns .turn", has_text=text).locator("a").last
         phone.goto(self.url + link.get_attribute("href"))
         self.press(phone, button)
+
+    def sign_yes(self, valley):
+        """Wait until the federation asks about something other than a text, and let two members say yes without phones."""
+
+        def list_ballots():
+            questions = self.get(valley, "endorsements")["waits"]
+            return [one["ballot"] for one in questions if one["proposal"] is None and one["state"] == "asked"]
+
+        (ballot,) = self.wait(list_ballots)
+        sign_answers(self.node, self.id, valley, ballot, self.people[:2])
 
     def press(self, phone, button):
         phone.get_by_role("button", name=button, exact=True).click()
@@ -154,11 +166,8 @@ def endorse(communes, valley, text):
     """Check that a question has not had to be repeated, and answer it with yes, without the pages."""
     (question,) = (one for one in communes[0].get(valley, "endorsements")["waits"] if one["proposal"] == text)
     assert (question["state"], question["again"]) == ("asked", None)
-    ids = {"parent": parse_operation_id(valley), "ballot": parse_operation_id(question["ballot"])}
-    body = {"effect": {"kind": "instruct", "split": [[1, 1, "yes"]], **ids}}
     for commune in communes:
-        for who in commune.people[:2]:
-            commune.node.say(who, commune.world.council.id, "motion.move", body)
+        sign_answers(commune.node, commune.id, valley, question["ballot"], commune.people[:2])
 
 
 def rescue(commune):
@@ -178,7 +187,7 @@ def rescue(commune):
     commune.press(screen, "This computer stays on")
 
 
-def accept_new_computer(lost, others):
+def accept_new_computer(lost, others, valley):
     """Compare the code, and let the other delegates and their communes agree."""
     phone = lost.open_now("has to accept our new counting computers")
     open_pending_item(phone, "has to accept")
@@ -195,20 +204,22 @@ def accept_new_computer(lost, others):
     others[0].press(delegate, "I agree")
     for commune in others[1:]:
         commune.answer("Accept the new counting computers", "Put it to the communes")
-    for commune in others:
-        for member in (0, 1):
-            commune.answer("Accept the new counting computers", "Yes", member)
+    for member in (0, 1):
+        others[0].answer("Accept the new counting computers", "Yes", member)
+    for commune in others[1:]:
+        commune.sign_yes(valley)
 
 
-def exchange_teller(lost, others):
+def exchange_teller(lost, others, valley):
     delegate = others[0].open_now("Change the counting computers")
     delegate.get_by_role("link", name="Change the counting computers").click()
     others[0].press(delegate, "Propose this change")
     for commune in (lost, others[1]):
         commune.answer("Change the counting computers", "Put it to the communes")
-    for commune in (lost, *others):
-        for member in (0, 1):
-            commune.answer("In Valley: Change the counting computers", "Yes", member)
+    for member in (0, 1):
+        lost.answer("In Valley: Change the counting computers", "Yes", member)
+    for commune in others:
+        commune.sign_yes(valley)
 
 
 @pytest.mark.parametrize("name", repetitions(["Alder", "Dale"], quick=0, long=1))
@@ -234,7 +245,7 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         lost.wait(lambda: lost.get(lost.id, "operations?kind=trace.bring"))  # It has recorded the other tellers.
         for commune in communes:
             phones = Phones(browser, commune.url, copies=None if commune is lost else 0)
-            commune.sign_in(stack.enter_context(phones), valley)
+            commune.sign_in(stack.enter_context(phones), valley, 2 if commune in (lost, witness) else 1)
 
         lost.node.end(signal.SIGKILL)
         shutil.rmtree(lost.node.home)
@@ -242,7 +253,7 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         lost.start(stack, tmp_path / "new", Teller("new"))
         rescue(lost)
         endorse(others, valley, ferry)
-        accept_new_computer(lost, others)
+        accept_new_computer(lost, others, valley)
 
         wait_for_yeses(3, 3)
         assert not list_entries("believe")
@@ -251,7 +262,7 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         witness.wait(lambda: list_entries("believe"))
 
         bridge = put_question(others, valley, "A bridge")
-        exchange_teller(lost, others)
+        exchange_teller(lost, others, valley)
         wait_for_yeses(0, 4)
         village_clock.pass_by(QUIET_SECONDS)
         nodes = {format_node_key(one.teller.node) for one in communes}

@@ -11,9 +11,11 @@ from playwright.sync_api import Browser, expect
 
 from node.home.recovery_words import seed_to_words
 from node.storage.store import Store
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.gateways import start_warm_moot
-from tests.pages.halls import PhonePool, Phones, open_pending_item, wait_until_done
+from tests.pages.halls import PhonePool, Phones, open_pending_item, put_phone_away, wait_until_done, wait_until_idle
+from tests.pages.signatures import split_address
 from tests.pages.valleys import (
     EVA,
     JON,
@@ -33,6 +35,7 @@ from tests.pages.valleys import (
     run_commune,
     says_yes,
 )
+from tests.support.councils.small_councils import Person, World
 from tests.support.harness.clocks import Clock, use_clock
 from tests.support.nodes.hosts import HostHome, host_council
 
@@ -42,14 +45,27 @@ pytestmark = [pytest.mark.long, pytest.mark.slow]
 class HostedCommune(Commune):
     """A commune whose council runs on a server, since its people only have phones."""
 
-    home: Path
+    world: World
+    host: HostHome
+    label: str
     clock: Clock
+
+    def find_council(self, name: str = "") -> str:
+        """Return the id of the commune. A hosted council has no API that could name the others."""
+        assert name in ("", self.name)
+        return format_operation_id(self.world.council.id)
+
+    def agree(self, who: Person, motion: str) -> None:
+        """Let a member agree to a motion, without a browser."""
+        phone = self.host.phone(self.label, who)
+        assert phone.sign_in() == 200
+        phone.say(self.world.council.id, "motion.assent", {"motion": parse_operation_id(motion)}, [motion])
 
     def keeps(self, count: int) -> None:
         """Wait until the hosted council's process has stored this many councils."""
 
         def has_enough() -> bool | None:
-            with closing(Store(self.home / "folkmoot.db")) as store:
+            with closing(Store(self.host.path / "rooms" / self.label / "folkmoot.db")) as store:
                 return store.count()[0] >= count or None
 
         self.clock.wait_for(has_enough)
@@ -57,11 +73,11 @@ class HostedCommune(Commune):
 
 @contextlib.contextmanager
 def open_hosted_commune(
-    host: HostHome, browser: Browser, label: str, name: str, clock: Clock
+    host: HostHome, browser: Browser, label: str, world: World, clock: Clock
 ) -> Iterator[HostedCommune]:
     with Phones(browser, f"https://{label}.{host.domain}:{host.port}", PhonePool()) as phones:
-        result = HostedCommune(name, None, phones)
-        result.home, result.clock = host.path / "rooms" / label, clock
+        result = HostedCommune(world.charter.name, None, phones)
+        result.world, result.host, result.label, result.clock = world, host, label, clock
         yield result
 
 
@@ -77,16 +93,19 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
         stack.enter_context(use_clock(moot.clock))
         one, other = HostHome(tmp_path / "one"), HostHome(tmp_path / "other", domain="lake.test")
-        trio.run(host_council, one, HILL, found_commune("Hill", LEA, MAX, UMA), 2)
-        trio.run(host_council, other, DOCK, found_commune("Dock", OTTO, NIA, TOM), 2)
+        hill_world, dock_world = found_commune("Hill", LEA, MAX, UMA), found_commune("Dock", OTTO, NIA, TOM)
+        trio.run(host_council, one, HILL, hill_world, 2)
+        trio.run(host_council, other, DOCK, dock_world, 2)
         for host in (one, other):
             stack.enter_context(host.running(moot))
-        hill = stack.enter_context(open_hosted_commune(one, browser, HILL, "Hill", moot.clock))
-        dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, "Dock", moot.clock))
+        hill = stack.enter_context(open_hosted_commune(one, browser, HILL, hill_world, moot.clock))
+        dock = stack.enter_context(open_hosted_commune(other, browser, DOCK, dock_world, moot.clock))
         elder = stack.enter_context(run_commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
+        dock.phones.copies = elder.phones.copies = 0
         lea, invitation = found_on_phone(hill)
+        put_phone_away(lea)
         says_yes(hill, MAX)
-        propose_joining(dock, invitation)
+        put_phone_away(propose_joining(dock, invitation))
         nia = dock.of(NIA)
         open_pending_item(nia)
         nia.get_by_text("I’d stand in if Otto leaves or is recalled").click()
@@ -94,11 +113,14 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         nia.get_by_label("Your 24 recovery words").fill(seed_to_words(NIA.seed))
         press_button(nia, "Ask the others")
         expect(nia.get_by_text("Otto would represent us, or Nia if Otto leaves or is recalled.")).to_be_visible()
-        says_yes(dock, TOM, seen=True)
-        propose_joining(elder, invitation)
-        says_yes(elder, JON, seen=True)
+        wait_until_idle(nia)
+        nia.close()
+        says_yes(dock, TOM)
+        propose_joining(elder, invitation).close()
+        elder.agree_to_join(JON)
 
         # Lea starts without Elder. Her phone has lost the signature for leaving, so it asks for her words.
+        lea.reload()
         expect(lea.get_by_text("3 communes join")).to_be_visible()
         follow_links(lea, "Leave Elder out")
         expect(lea.get_by_text("2 communes join")).to_be_visible()
@@ -110,33 +132,42 @@ def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) ->
         expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
 
         # A later seat needs both delegates, and then the communes are asked.
-        lea = hill.of(LEA)
+        lea = hill.open(LEA)
         open_pending_item(lea, "Elder")
         press_button(lea, "Yes, Elder may decide with us")
         wait_until_done(lea, "Yes, Elder may decide with us")
+        put_phone_away(lea)
         dock.keeps(2)
-        otto = dock.of(OTTO)
+        otto = dock.open(OTTO)
         open_pending_item(otto, "Elder")
         press_button(otto, "Put it to the communes")
-        tom = dock.of(TOM)
+        tom = dock.open(TOM)
         open_pending_item(tom, "Let Elder join Valley")
         expect(tom.get_by_text("Elder gets a vote in Valley")).to_be_visible()
+        put_phone_away(tom)
         propose_on_subject(hill, dock)
+
+
+def propose_handover(commune: Commune, who: Person) -> str:
+    """Let a member propose that the federation decides about meadows, and return the id of the motion."""
+    phone = commune.open(who, "/matters")
+    phone.get_by_text("Hand a subject over to").click()
+    phone.get_by_label("Which subject?").fill("meadows")
+    press_button(phone, "Ask the others")
+    expect(phone.get_by_role("heading", name="Let Valley decide “meadows”?")).to_be_visible()
+    put_phone_away(phone)
+    return split_address(phone.url)[1]
 
 
 def propose_on_subject(hill: Commune, dock: Commune) -> None:
     """Let both communes hand a subject to the federation, whose delegates then put a text about it to them."""
-    for commune, who, other in ((hill, MAX, LEA), (dock, NIA, TOM)):
-        phone = commune.of(who)
-        phone.goto(f"{phone.url}/matters")
-        phone.get_by_text("Hand a subject over to").click()
-        phone.get_by_label("Which subject?").fill("meadows")
-        press_button(phone, "Ask the others")
-        expect(phone.get_by_role("heading", name="Let Valley decide “meadows”?")).to_be_visible()
-        phone = commune.of(other)
-        open_pending_item(phone, "meadows")
-        press_button(phone, "I agree")
-        wait_until_done(phone, "I agree")
+    propose_handover(hill, MAX)
+    lea = hill.open(LEA)
+    open_pending_item(lea, "meadows")
+    press_button(lea, "I agree")
+    wait_until_done(lea, "I agree")
+    put_phone_away(lea)
+    dock.agree(NIA, propose_handover(dock, TOM))
     otto = dock.of(OTTO, "Valley")
     valley = otto.url
     otto.goto(f"{valley}/matters")
@@ -148,9 +179,10 @@ def propose_on_subject(hill: Commune, dock: Commune) -> None:
     expect(otto.get_by_text("Choose which subject this text is about.")).to_be_visible()
     otto.get_by_label("Which subject is it about?").select_option("meadows")
     propose_text(otto)
-    lea = hill.of(LEA)
+    put_phone_away(otto)
+    lea = hill.open(LEA)
     open_pending_item(lea, "A mower for all")
     press_button(lea, "Put it to the communes")
-    tom = dock.of(TOM)
+    tom = dock.open(TOM)
     open_pending_item(tom, "A mower for all")
     expect(tom.get_by_text("Subject: “meadows”.")).to_be_visible()

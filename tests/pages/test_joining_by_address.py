@@ -14,7 +14,6 @@ from node.client import Client
 from node.home.config import Config
 from node.home.recovery_words import seed_to_words, words_to_seed
 from node.testing import LOOPBACK
-from protocol.council.charter import NEWEST_RULES
 from tests.pages.gateways import run_gateway_and_hall, start_warm_moot
 from tests.pages.halls import BEN, Phones
 from tests.pages.laptops import open_laptop
@@ -27,6 +26,7 @@ from tests.pages.valleys import (
     found_valley,
     press_button,
     run_commune,
+    says_yes,
 )
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.pages.local_browser import run_empty_node
@@ -53,6 +53,15 @@ class BrowserCommune(Commune):
     def of(self, who: Any, council: str = "") -> Page:
         who.phone.goto(self.phones.url)
         return who.phone
+
+    def open(self, who: Any, path: str = "", council: str = "") -> Page:
+        who.phone.goto(f"{self.phones.url}/c/{self.find_council(council)}{path}")
+        return who.phone
+
+    def agree_to_join(self, *people: Any) -> None:
+        """Let these members agree on their phones, which alone have their keys."""
+        for who in people:
+            says_yes(self, who)
 
 
 def write_down_words(phone: Page) -> PhoneOwner:
@@ -84,6 +93,7 @@ def found_in_browser(phones: Phones) -> list[PhoneOwner]:
     follow_links(lea, "Us")
     press_button(lea, "Let them all in")
     expect(lea.locator(".people li")).to_have_count(3)
+    members.pop().phone.close()  # Two of the three decide everything from here on.
     return members
 
 
@@ -91,20 +101,21 @@ def test_a_delegate_joins_in_four_steps_and_votes_above(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with ExitStack() as stack:
-        node, here = stack.enter_context(run_empty_node(tmp_path / "hill"))
-        hill = BrowserCommune("Hill", node, stack.enter_context(Phones(browser, f"http://localhost:{here.port}")))
+        node, here = stack.enter_context(run_empty_node(tmp_path / "hill", warm=real_time_moot))
+        url = f"http://localhost:{here.port}"
+        hill = BrowserCommune("Hill", node, stack.enter_context(Phones(browser, url, copies=0)))
         lea, *_ = members = found_in_browser(hill.phones)
         monkeypatch.setitem(PEOPLE, "Hill", members)
-        dock = stack.enter_context(
-            run_commune(tmp_path, real_time_moot, browser, "Dock", *PEOPLE["Dock"], rules=[NEWEST_RULES])
-        )
-        found_valley([dock, hill], offers=False)
+        dock = stack.enter_context(run_commune(tmp_path, real_time_moot, browser, "Dock", *PEOPLE["Dock"]))
+        dock.phones.copies = 0
+        found_valley([dock, hill])
 
         laptop = stack.enter_context(open_laptop(tmp_path / "laptop", real_time_moot))
         home, address = laptop.home, hill.of(lea).url
         assert "can now sign for you in Hill" in laptop.join(address, lea.seed, lea.phone)
         client = home.client()
         client.wait(None, lambda: "Hill" in home.moot("council", "roll", "-c", "Valley").out or None, 60)
+        lea.phone.close()
         home.sign("ballot", "open", "A ferry?", "-c", "Valley", "--in", "30d", *WAIT)
         home.sign("ballot", "cast", "A ferry?", "yes", *WAIT)
         votes = home.moot("ballot", "show", "A ferry?", "--json").json["votes"]
@@ -147,7 +158,7 @@ def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, mo
 def test_a_member_joins_through_a_gate(browser: Browser, tmp_path: Path) -> None:
     with (
         run_gateway_and_hall(tmp_path) as (gate, hall),
-        Phones(browser, hall.url) as phones,
+        Phones(browser, hall.url, copies=0) as phones,
         open_laptop(tmp_path / "laptop", gate.warm) as laptop,
         pytest.MonkeyPatch.context() as patch,
     ):

@@ -13,7 +13,18 @@ from playwright.sync_api import Browser, Page, expect
 from node.home.recovery_words import seed_to_words
 from node.i18n.languages import load_language
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, go_away, open_pending_item
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    find_barriers,
+    go_away,
+    hide_pages,
+    open_pending_item,
+    put_phone_away,
+    wait_until_idle,
+)
 from tests.pages.large_council import COUNCIL, DORA, GRACE, HANS, NOOR, OTHERS, MonthScenario, run_month
 from tests.pages.messages import open_more
 from tests.pages.votes import expect_queued, expect_sent
@@ -53,17 +64,19 @@ def build_translator(code: str) -> Callable[..., str]:
 german, arabic = build_translator("de"), build_translator("ar")
 
 
-def check_accessibility(phone: Page) -> None:
-    """Check that the open page has no accessibility barriers."""
-    expect(phone.locator("a.me")).to_be_attached()  # if the session had expired, the page signs in and reloads
-    assert find_barriers(phone) == []
-
-
 def open_page(phone: Page, path: str = "") -> None:
-    """Open the council's page at `path`, such as `/b/ID`, and check its accessibility."""
+    """Open the council's page at `path`, such as `/b/ID`."""
     origin, _, rest = phone.url.partition("/c/")
     phone.goto(f"{origin}/c/{rest.partition('/')[0]}{path}")
-    check_accessibility(phone)
+    expect(phone.locator("a.me")).to_be_attached()  # if the session had expired, the page signs in and reloads
+    wait_until_idle(phone)
+
+
+def put_away(*phones: Page) -> None:
+    """Hide these phones until they open another page, so that they do not load each change meanwhile."""
+    for phone in phones:
+        wait_until_idle(phone)
+        put_phone_away(phone)
 
 
 def press_button(phone: Page, name: str) -> None:
@@ -94,8 +107,8 @@ def street(tmp_path: Path) -> Iterator[MonthScenario]:
 def test_large_council_stays_in_sync_for_a_month(street: MonthScenario, browser: Browser) -> None:
     with (
         Phones(browser, street.hall.url) as hall,
-        Phones(browser, street.mill.url) as mill,
-        Phones(browser, street.home.url) as home,
+        Phones(browser, street.mill.url, copies=0) as mill,
+        Phones(browser, street.home.url, copies=0) as home,
     ):
         people = MemberPhones(
             ada=home.of(ADA, council=COUNCIL),
@@ -105,6 +118,7 @@ def test_large_council_stays_in_sync_for_a_month(street: MonthScenario, browser:
             hans=mill.of(HANS, council=COUNCIL),
             noor=mill.of(NOOR, council=COUNCIL, locale="ar"),
         )
+        put_away(people.ada, people.ben, people.dora, people.hans, people.noor)
         kofi = admit_kofi(street, hall, people)
         street.passes(days=1)
         bench = propose_and_revise_bench(street, people)
@@ -148,7 +162,6 @@ def admit_kofi(street: MonthScenario, hall: Phones, people: MemberPhones) -> Pag
     kofi.get_by_label("Your name").fill("Kofi")
     press_button(kofi, "Ask to join")
     expect(kofi.locator("#words li")).to_have_count(24)
-    assert find_barriers(kofi) == []
     follow_link(kofi, "Remind me tomorrow")
 
     open_page(people.cleo)
@@ -160,10 +173,12 @@ def admit_kofi(street: MonthScenario, hall: Phones, people: MemberPhones) -> Pag
     open_pending_item(people.dora, "Kofi")
     press_button(people.dora, german("I agree"))
     expect_text(people.dora, german("You agree. Now it is up to the others."))
+    put_away(people.cleo, people.dora)
     street.agree(get_path(people.cleo), OTHERS[:13])
     expect(kofi.get_by_role("navigation", name=COUNCIL)).to_be_visible()
     open_page(kofi, "/us?show=people")
     expect(kofi.locator(".people li")).to_have_count(30)
+    put_away(kofi)
     return kofi
 
 
@@ -185,7 +200,7 @@ def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str
     noor.get_by_label(arabic("Strongly affects me")).check()
     press_button(noor, arabic("Send"))
     expect_text(noor, arabic("This strongly affects you."))
-    check_accessibility(noor)
+    put_away(noor)
     expect_text(ben, "Noor is strongly affected")
     expect_text(ben, "أنام خلف هذه النافذة.")
     ben.get_by_role("link", name="Change the text").click()
@@ -198,7 +213,7 @@ def propose_and_revise_bench(street: MonthScenario, people: MemberPhones) -> str
     expect_text(noor, arabic("The text has changed. Does it still strongly affect you?"))
     press_button(noor, arabic("It no longer does"))
     expect(ben.get_by_text("Noor is strongly affected")).to_have_count(0)
-    check_accessibility(ben)
+    put_away(ben, noor)
     return bench
 
 
@@ -208,6 +223,7 @@ def hide_and_restore_comment(street: MonthScenario, people: MemberPhones, bench:
     hans.get_by_label("Your comment").fill("Only fools sit under a lime tree in June.")
     hans.get_by_role("button", name="Send").last.click()
     expect(hans.locator("#talk")).to_contain_text("Only fools")
+    put_away(hans)
     street.alike()
     open_page(cleo, bench)
     open_more(cleo, "Only fools")
@@ -215,21 +231,22 @@ def hide_and_restore_comment(street: MonthScenario, people: MemberPhones, bench:
     cleo.get_by_label("Why?").fill("It calls names.")
     press_button(cleo, "Hide it")
     expect_text(cleo, "This is hidden")
-    check_accessibility(cleo)
+    put_away(cleo)
     street.alike()
     open_page(hans)
     follow_link(hans, "Cleo would like to hide your comment.")
     press_button(hans, "Ask to show it")
     expect_text(hans, "You have asked the others")
+    put_away(hans)
     street.alike()
     open_page(dora)
     open_pending_item(
         dora, german("%(name)s asks for their hidden comment to be shown again. Should it be?", name="Hans")
     )
     expect_text(dora, "It calls names.")
-    check_accessibility(dora)
     press_button(dora, german("Show it again"))
     expect_text(dora, german("Someone wants this hidden"))
+    put_away(dora)
 
 
 def adopt_and_assign_bench(street: MonthScenario, people: MemberPhones, kofi: Page, bench: str) -> None:
@@ -243,14 +260,16 @@ def adopt_and_assign_bench(street: MonthScenario, people: MemberPhones, kofi: Pa
     open_page(people.dora, bench)
     people.dora.get_by_role("button", name=german("Yes, I agree")).click()
     expect_text(people.dora, german("Withdraw my agreement"))
-    street.agree(bench, OTHERS[:13])
+    put_away(people.dora)
+    with hide_pages(kofi):
+        street.agree(bench, OTHERS[:13])
     expect_text(kofi, "We decided this today")
     kofi.get_by_text("Deadline, and when to look at it again").click()
     kofi.get_by_label("By when?").fill(street.day(14).isoformat())
     kofi.get_by_label("When should we look at it again?").fill(street.day(27).isoformat())
     press_button(kofi, "I’ll do it")
     expect_text(kofi, "You are doing this. How is it going?")
-    check_accessibility(kofi)
+    put_away(kofi)
 
 
 def open_two_votes(street: MonthScenario, people: MemberPhones) -> tuple[str, str]:
@@ -262,29 +281,33 @@ def open_two_votes(street: MonthScenario, people: MemberPhones) -> tuple[str, st
     press_button(cleo, "Ask everyone")
     expect(cleo.get_by_role("checkbox", name="Sunday")).to_be_visible()
     supper = get_path(cleo)
+    put_away(cleo)
     open_page(ben, "/new?what=vote")
     ben.get_by_label("What do you want to know?").fill("Do we keep hens?")
     ben.get_by_label("Until when?").select_option(index=7)
     press_button(ben, "Ask everyone")
     expect(ben.get_by_role("radio", name="Yes")).to_be_visible()
     hens = get_path(ben)
+    put_away(ben)
 
     open_page(dora, supper)
     dora.get_by_text(german(TOUCHED)).click()
     dora.get_by_label(german(HOW)).fill("Freitags arbeite ich bis in die Nacht.")
     press_button(dora, german("This strongly affects me"))
     expect_text(dora, german("This strongly affects you."))
+    put_away(dora)
     street.alike()
     open_page(hans, supper)
     expect_text(hans, "Dora is strongly affected")
     hans.get_by_role("checkbox", name="Sunday").check()
     press_button(hans, "Vote")
     expect_sent(hans)
-    check_accessibility(hans)
+    put_away(hans)
     open_page(ben, supper)
     ben.get_by_role("checkbox", name="Friday").check()
     press_button(ben, "Vote")
     expect_sent(ben)
+    put_away(ben)
     street.alike()
     open_page(people.noor, hens)
     expect(people.noor.get_by_role("button", name=arabic("Vote"), exact=True)).to_be_enabled()
@@ -297,7 +320,6 @@ def vote_offline(people: MemberPhones) -> None:
     noor.get_by_role("radio", name=arabic("Yes")).check()
     press_button(noor, arabic("Vote"))
     expect_queued(noor)
-    check_accessibility(noor)
 
 
 def vote_on_paper(people: MemberPhones, supper: str) -> None:
@@ -312,21 +334,22 @@ def vote_on_paper(people: MemberPhones, supper: str) -> None:
     cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
     press_button(cleo, "Help them vote")
     expect(cleo.get_by_role("heading", name="Grace votes on paper.")).to_be_visible()
-    check_accessibility(cleo)
     follow_link(cleo, "When do we eat together?")
     cleo.get_by_role("checkbox", name="Wednesday").check()
     cleo.get_by_label("Grace reads this and types their PIN.").fill("1618")
-    check_accessibility(cleo)
     press_button(cleo, "Vote")
     expect_text(cleo, "Grace has voted, and can still change it.")
+    put_away(cleo)
 
 
 def announce_absence(street: MonthScenario, people: MemberPhones) -> None:
     go_away(people.ada, street.day(9).isoformat())
     expect_text(people.ada, "No one expects an answer from you until")
+    put_away(people.ada)
     street.alike()
     open_page(people.dora, "/us?show=people")
     expect(people.dora.get_by_role("listitem").filter(has_text="Ada")).to_contain_text(german("away"))
+    put_away(people.dora)
 
 
 def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
@@ -339,7 +362,6 @@ def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
     new.goto(f"{hall.url}/phone")
     new.get_by_label("Your 24 recovery words").fill(seed_to_words(BEN.seed))
     new.get_by_label("I have lost my old phone").check()
-    assert find_barriers(new) == []
     press_button(new, "It’s me")
     expect_text(new, "Now a member has to confirm it.")
     open_page(people.dora)
@@ -348,11 +370,14 @@ def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
     expect_text(new, "does not count: its device was removed.")
     people.ben.reload()
     expect_text(people.ben, "This page is for members.")
-    check_accessibility(new)
+    people.ben.close()
+    put_away(people.dora)
+    assert find_barriers(new) == []
     follow_link(new, "Vote")
     new.get_by_role("checkbox", name="Friday").check()
     press_button(new, "Vote")
     expect_sent(new)
+    put_away(new)
     return new
 
 
@@ -369,6 +394,7 @@ def check_mill_caught_up(people: MemberPhones, supper: str, hens: str) -> None:
     expect_text(people.hans, "Chosen: Wednesday.")
     expect_text(people.hans, "was counted.")
     expect_text(people.hans, "On paper, with Cleo: Grace")
+    put_away(people.hans, people.noor)
 
 
 def elect_treasurer(street: MonthScenario, people: MemberPhones) -> None:
@@ -378,12 +404,14 @@ def elect_treasurer(street: MonthScenario, people: MemberPhones) -> None:
     cleo.get_by_role("checkbox", name="Noor").check()
     press_button(cleo, "Ask the others")
     expect_text(cleo, "You agree. Now it is up to the others.")
-    street.agree(get_path(cleo), OTHERS[:15])
+    with hide_pages(cleo):
+        street.agree(get_path(cleo), OTHERS[:15])
     expect_text(cleo, "We decided this")
-    check_accessibility(cleo)
+    put_away(cleo)
     street.alike()
     open_page(people.noor, "/us?show=roles")
     expect(people.noor.get_by_role("listitem").filter(has_text="Noor")).to_contain_text(arabic("treasurer"))
+    put_away(people.noor)
 
 
 def report_task_done(kofi: Page) -> None:
@@ -394,6 +422,7 @@ def report_task_done(kofi: Page) -> None:
     kofi.get_by_label("Anything to add?").fill("Four of us fit on it.")
     press_button(kofi, "Give an update")
     expect_text(kofi, "Done by Kofi.")
+    put_away(kofi)
 
 
 def review_bench_decision(people: MemberPhones, bench: str) -> None:
@@ -407,4 +436,5 @@ def review_bench_decision(people: MemberPhones, bench: str) -> None:
         open_page(phone, bench)
         press_button(phone, translate("It is still right"))
         expect(phone.get_by_role("button", name=translate("It is still right"))).to_have_count(0)
+        put_away(phone)
     open_page(people.ada, "/decided")

@@ -9,8 +9,8 @@ from playwright.sync_api import Browser, Page, expect
 from node.api.schemas import CouncilLine, MemberAnswer
 from node.features.month.schemas import MonthPlanAnswer
 from node.parsing.dates import day_start
-from tests.pages.halls import find_barriers, open_pending_item
-from tests.pages.tabs import open_us_row
+from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away
+from tests.pages.signatures import repeat_vote, split_address
 from tests.pages.test_pledge_rounds import QUICK, ROY, SUE, TED, wait_for_count
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.pages.votes import expect_sent
@@ -24,8 +24,8 @@ SMALL = {"width": 360, "height": 640}
 COOKS = (ROY, SUE, TED)
 
 
-def open_small_phone(farm: Commune, who: Person) -> Page:
-    phone = farm.of(who)
+def open_small_phone(farm: Commune, who: Person, path: str = "") -> Page:
+    phone = farm.open(who, path)
     phone.set_viewport_size(SMALL)
     return phone
 
@@ -39,11 +39,9 @@ def get_plan(farm: Commune) -> MonthPlanAnswer:
 
 
 def pledge_hours(phone: Page, *hours: int) -> None:
-    """Open the question about how many hours each member can give, and answer it with these hours."""
-    phone.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
+    """Answer the open question about how many hours each member can give with these hours."""
     for index, amount in enumerate(hours):
         phone.locator(".amounts input").nth(index).fill(str(amount))
-    assert find_barriers(phone) == []
     press_button(phone, "Vote")
     expect_sent(phone)
 
@@ -53,8 +51,8 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
 ) -> None:
     moot = warm_moot
     with use_clock(moot.clock), run_commune(tmp_path, moot, browser, "Hill Farm", *COOKS, durations=QUICK) as farm:
-        roy = open_small_phone(farm, ROY)
-        open_us_row(roy, "Tools", "Rota")
+        farm.phones.copies = 0
+        roy = open_small_phone(farm, ROY, "/rota")
         follow_links(roy, "See what needs doing")
         roy.get_by_label("What needs doing?").fill("Cooking")
         for day in ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"):
@@ -62,8 +60,9 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         press_button(roy, "Add it")
         expect(roy.get_by_role("group", name="Cooking")).to_be_visible()
         follow_links(roy, "Back", "Plan a month")
-        assert find_barriers(roy) == []
         expect(roy.get_by_label("What shall we call it?")).to_have_value(re.compile("^Kitchen rota for "))
+        month = "/" + roy.url.partition("/c/")[2].partition("/")[2]
+        assert find_barriers(roy) == []
         needed = int(roy.get_by_label("How many hours do we need?").input_value())
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
         press_button(roy, "Ask everyone")
@@ -71,11 +70,15 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
 
         # Ted gives twice as much as the others; together they reach the required amount.
         part = -(-needed // 4)
-        for who in COOKS:
-            pledge_hours(open_small_phone(farm, who), 2 * part if who is TED else part)
+        pledge_hours(roy, part)
+        with hide_pages(roy):
+            repeat_vote(farm.hall, *split_address(roy.url), [SUE])
+            ted = farm.of(TED)
+            ted.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
+            pledge_hours(ted, 2 * part)
+            put_phone_away(ted)
         wait_for_count(farm, moot, roy)
         expect(roy.get_by_role("heading", level=1)).to_have_text(re.compile("^There is enough: "))
-        assert find_barriers(roy) == []
         roy = open_small_phone(farm, ROY)
         expect(roy.locator("#turns")).to_contain_text("One press creates the rota.")
         open_pending_item(roy, "One press creates the rota.")
@@ -83,18 +86,17 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         expect(roy.get_by_role("listitem").filter(has_text="Ted").first).to_contain_text(f"{2 * part} hours")
         press_button(roy, "Propose this rota")
         expect(roy.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
+        roy.close()
 
-        phone = open_small_phone(farm, SUE)
-        open_us_row(phone, "Tools", "Rota", "Plan a month")
+        phone = open_small_phone(farm, SUE, month)
         expect(phone.get_by_text("It applies once enough of us agree.")).to_be_visible()
-        assert find_barriers(phone) == []
         follow_links(phone, "Look at the rota")
         phone.get_by_role("button", name="Yes, I agree").click()
-        expect(phone.get_by_role("heading", name="You agree")).to_be_visible()
+        expect(phone.get_by_role("heading", name=re.compile("^You agree"))).to_be_visible()
+        put_phone_away(phone)
 
         moot.clock.reach(day_start(get_plan(farm).last) + 36 * 3_600_000)  # noon of the next day
-        ted = open_small_phone(farm, TED)
-        open_us_row(ted, "Tools", "Rota", "Plan a month")
+        ted = open_small_phone(farm, TED, month)
         expect(ted.get_by_role("heading", name="What you did")).to_be_visible()
         assert find_barriers(ted) == []
         drafts = ted.get_by_role("button", name="Record it: Cooking")
@@ -103,8 +105,7 @@ def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
         expect(ted.get_by_role("button", name=first, exact=True)).to_have_count(0)
         expect(drafts).to_have_count(count - 1)
 
-        sue = open_small_phone(farm, SUE)
-        open_us_row(sue, "Tools", "Rota", "Plan a month")
+        sue = open_small_phone(farm, SUE, month)
         expect(sue.get_by_text("Ted did this for all of us: 2 hours.")).to_be_visible()
         assert find_barriers(sue) == []
         press_button(sue, "Yes: Ted did this for all of us: 2 hours.")

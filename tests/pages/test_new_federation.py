@@ -8,15 +8,16 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
-from playwright.sync_api import Browser, Locator, expect
+from playwright.sync_api import Browser, Locator, Page, expect
 
 from node.api.schemas import CouncilAnswer, CouncilLine
-from protocol.council.charter import NEWEST_RULES
 from tests.pages.editor import sign_text
-from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
+from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away, wait_until_done
 from tests.pages.valleys import (
+    IDA,
     KIM,
     LEA,
+    MAX,
     NIA,
     OTTO,
     PEOPLE,
@@ -24,9 +25,11 @@ from tests.pages.valleys import (
     Commune,
     follow_links,
     found_on_phone,
-    gather_applications,
+    offer_computer,
     press_button,
+    propose_joining,
     run_commune,
+    says_yes,
 )
 from tests.support.harness.clocks import Clock, use_clock
 from tests.warm_moot import PreloadedMoot
@@ -38,9 +41,35 @@ QUESTIONS = "#turns [data-item]"
 
 
 def get_valley(commune: Commune) -> CouncilAnswer:
-    client = commune.hall.client
-    (id,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == "Valley")
-    return client.get(f"/v1/councils/{id}", CouncilAnswer)
+    return commune.hall.client.get(f"/v1/councils/{commune.find_council('Valley')}", CouncilAnswer)
+
+
+def gather_applications(communes: Sequence[Commune]) -> Page:
+    """Let the first commune found a federation, and all apply and offer their computers. Return the founder's phone.
+
+    The second members of the first two communes agree on their phones, and those of the others sign directly.
+    """
+    lea, invitation = found_on_phone(communes[0], by_links=True)
+    offer_computer(lea)
+    open_pending_item(phone := communes[0].of(MAX))
+    expect(phone.get_by_role("heading", name="Should we join Valley")).to_be_visible()
+    assert find_barriers(phone) == []
+    press_button(phone, "Yes")
+    wait_until_done(phone, "Yes")
+    phone.close()
+    for commune in communes[1:]:
+        with hide_pages(lea):
+            offer_computer(owner := propose_joining(commune, invitation, by_links=True))
+            if commune is communes[1]:
+                says_yes(commune, PEOPLE[commune.name][1])
+            else:
+                commune.agree_to_join(PEOPLE[commune.name][1])
+            code = owner.locator("#code samp").inner_text()
+            put_phone_away(owner)
+        expect(lea.get_by_role("listitem").filter(has_text=code)).to_contain_text(commune.name)
+    expect(lea.get_by_text(f"{len(communes)} communes join")).to_be_visible()
+    expect(lea.get_by_text(f"{len(communes)} computers count")).to_be_visible()
+    return lea
 
 
 def start_valley(communes: Sequence[Commune]) -> None:
@@ -57,8 +86,10 @@ def start_valley(communes: Sequence[Commune]) -> None:
         expect(lea.get_by_role("dialog")).not_to_contain_text(re.compile("Check code|not ours"))
         press_button(lea, "I agree")  # A phone asks before it signs any change of tellers.
         expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
+    put_phone_away(lea)
+    without_phone = 2 * len(communes[2:])  # Like Max, each would open the question and press Yes.
     copying, owners = 1, len(communes)  # The test reads the invitation without the clipboard.
-    assert presses.call_count + copying - owners <= 30
+    assert presses.call_count + without_phone + copying - owners <= 30
     assert sum(len(call.args[1].split()) == 24 for call in typing.call_args_list) == len(communes)
     for commune in communes:
         commune.keeps(2)
@@ -66,34 +97,34 @@ def start_valley(communes: Sequence[Commune]) -> None:
         assert get_valley(commune).members == 4, "the founder has left"
 
 
-def put_to_communes(hill: Commune, dock: Commune, elder: Commune) -> None:
-    """Let a member of Dock write a text, and three delegates put it to the communes."""
+def put_to_communes(hill: Commune, dock: Commune, elder: Commune) -> Page:
+    """Let a member of Dock write a text, and three delegates put it to the communes. Return her phone, on "Now"."""
     nia = dock.of(NIA)
     follow_links(nia, "Us", "Valley", "Propose to Valley")
     nia.get_by_label("What should happen?").fill(TITLE)
     nia.get_by_label("The text", exact=True).fill(TEXT)
     sign_text(nia, "Propose to Valley", kind="Something to do")
     nia.wait_for_url("**/p/*")
-    put = "Put it to the communes"
+    put, questions = "Put it to the communes", dock.open(NIA).locator(QUESTIONS)
     for commune, delegate, label in ((dock, OTTO, "Take it up"), (hill, LEA, put), (elder, KIM, put)):
-        phone = commune.of(delegate)
+        phone = commune.open(delegate)
         open_pending_item(phone, TITLE)
-        questions = commune.of(PEOPLE[commune.name][1]).locator(QUESTIONS)
         expect(questions).to_have_count(0)
         press_button(phone, label)
         wait_until_done(phone, label)
+        put_phone_away(phone)
     expect(questions.get_by_role("button", name="Yes", exact=True), "it arrives unfolded").to_be_visible()
+    return nia
 
 
-def answer_once(commune: Commune, answer: str) -> None:
-    """Let a majority of a commune answer their one question, with one press each."""
-    for who in PEOPLE[commune.name][:2]:
-        phone = commune.of(who)
-        expect(phone.locator(QUESTIONS).get_by_role("button", name="Abstain")).to_be_visible()
-        expect(phone.locator(QUESTIONS)).to_have_count(1)
-        expect(phone.locator(QUESTIONS)).to_contain_text(TEXT)
-        press_button(phone, answer)
-        expect(phone.locator(QUESTIONS)).to_have_count(0)
+def answer_once(phone: Page, answer: str) -> None:
+    """Answer the only question on "Now" with one press."""
+    expect(phone.locator(QUESTIONS).get_by_role("button", name="Abstain")).to_be_visible()
+    expect(phone.locator(QUESTIONS)).to_have_count(1)
+    expect(phone.locator(QUESTIONS)).to_contain_text(TEXT)
+    press_button(phone, answer)
+    expect(phone.locator(QUESTIONS)).to_have_count(0)
+    put_phone_away(phone)
 
 
 def wait_until_counted(communes: Sequence[Commune], clock: Clock) -> None:
@@ -115,20 +146,24 @@ def test_four_communes_start_in_one_step_and_are_asked_once(
 ) -> None:
     with use_clock(warm_moot.clock), contextlib.ExitStack() as stack:
         hill, dock, elder, fern = communes = [
-            stack.enter_context(run_commune(tmp_path, warm_moot, browser, name, *people, rules=[NEWEST_RULES]))
+            stack.enter_context(run_commune(tmp_path, warm_moot, browser, name, *people))
             for name, people in PEOPLE.items()
         ]
         for commune in communes[1:]:
             commune.phones.copies = 0
         start_valley(communes)
-        put_to_communes(hill, dock, elder)
-        for commune in communes:
-            answer_once(commune, "Abstain" if commune is fern else "Yes")
+        answer_once(put_to_communes(hill, dock, elder), "Yes")
+        answer_once(hill.open(LEA), "Yes")
+        answer_once(fern.open(IDA), "Abstain")
+        hill.answer("Valley", "yes", MAX)
+        dock.answer("Valley", "yes", OTTO)
+        elder.answer("Valley", "yes", *PEOPLE["Elder"][:2])
+        fern.answer("Valley", "abstain", SAM)
         wait_until_counted(communes, warm_moot.clock)
-        sam = fern.of(SAM)
-        expect(sam.locator(QUESTIONS)).to_have_count(0)
-        follow_links(sam, "Us", "Valley")
-        expect(sam.get_by_role("link", name=TITLE)).to_contain_text("In force")
+        nia = dock.open(NIA)
+        expect(nia.locator(QUESTIONS)).to_have_count(0)
+        follow_links(nia, "Us", "Valley")
+        expect(nia.get_by_role("link", name=TITLE)).to_contain_text("In force")
 
 
 SEAT_SINGLY = """(child) => {

@@ -5,7 +5,6 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.council.charter import NEWEST_RULES
 from tests.pages.laptops import open_laptop
 from tests.pages.tabs import open_settings
 from tests.pages.valleys import LEA, MAX, UMA, follow_links, press_button, run_commune
@@ -19,7 +18,7 @@ def test_laptop_and_phone_sign_again_after_a_new_key(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
 ) -> None:
     with (
-        run_commune(tmp_path, real_time_moot, browser, "Hill", LEA, MAX, UMA, rules=[NEWEST_RULES]) as hill,
+        run_commune(tmp_path, real_time_moot, browser, "Hill", LEA, MAX, UMA) as hill,
         open_laptop(tmp_path / "laptop", real_time_moot) as laptop,
     ):
         phone, home, address = hill.of(LEA), laptop.home, hill.phones.url

@@ -8,8 +8,7 @@ from playwright.sync_api import Browser, expect
 
 from node.api.schemas import CouncilAnswer, CouncilLine
 from tests.pages.editor import propose_text
-from tests.pages.halls import find_barriers, open_pending_item, wait_until_done
-from tests.pages.tabs import open_tab
+from tests.pages.halls import find_barriers, open_pending_item, put_phone_away, wait_until_done
 from tests.pages.valleys import (
     EVA,
     JON,
@@ -36,9 +35,7 @@ pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 def get_epoch(group: Commune) -> tuple[int, str]:
     """Return the number and digest of the federation's latest signed state, according to a commune's node."""
-    client = group.hall.client
-    (council_id,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == "Long Valley")
-    answer = client.get(f"/v1/councils/{council_id}", CouncilAnswer)
+    answer = group.hall.client.get(f"/v1/councils/{group.find_council('Long Valley')}", CouncilAnswer)
     return answer.epoch, answer.epoch_digest
 
 
@@ -51,17 +48,20 @@ def test_teller_is_replaced_after_its_commune_leaves(
             stack.enter_context(run_commune(tmp_path, moot, browser, name, *people))
             for name, people in {"Hill": (LEA, MAX, UMA), "Dock": (OTTO, NIA, TOM), "Elder": (KIM, JON, EVA)}.items()
         )
-        found_valley([hill, dock, elder], "Long Valley", offers=False)
+        hill.phones.copies = elder.phones.copies = 0
+        found_valley([hill, dock, elder], "Long Valley")
         # Hill wants to leave, and the page explains what that means for the others.
-        lea = hill.of(LEA)
-        follow_links(lea, "Us", "Long Valley")
+        lea = hill.open(LEA, "/us")
+        follow_links(lea, "Long Valley")
         lea.get_by_label("More", exact=True).click()
         lea.get_by_text("We want to leave").click()
         expect(lea.get_by_text("The server counts for Long Valley.")).to_be_visible()
         expect(lea.get_by_role("link", name="Choose another computer first")).to_be_visible()
         lea.locator("form[data-act=part]").get_by_role("button", name="Ask the others").click()
         expect(lea.get_by_text("The server counts for Long Valley.")).to_be_visible()
-        says_yes(hill, MAX, seen=True)
+        lea.wait_for_url("**/m/*")
+        put_phone_away(lea)
+        says_yes(hill, MAX)
         for place in (dock, elder):
             place.until(lambda place=place: _count_members(place) == 2)
         peer = hill.hall.client.get("/v1/node", dict)["peer"]
@@ -73,29 +73,33 @@ def test_teller_is_replaced_after_its_commune_leaves(
         # Everyone can read it under Now, and a delegate can let another computer count.
         nia = dock.of(NIA)
         expect(nia.get_by_text("Nothing takes effect in Long Valley")).to_be_visible()
-        otto = dock.of(OTTO, "Long Valley")
+        nia.close()
+        otto = dock.open(OTTO, council="Long Valley")
         expect(otto.get_by_text("The counting computer was last online")).to_be_visible()
         follow_links(otto, "Choose another computer")
         assert find_barriers(otto) == []
         press_button(otto, "Use it for counting")
         expect(otto.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
-        kim = elder.of(KIM)
+        put_phone_away(otto)
+        kim = elder.open(KIM)
         open_pending_item(kim, "Change the counting computers")
         expect(kim.get_by_text("The previous one has been offline for a long time")).to_be_visible()
         press_button(kim, "I agree")
         wait_until_done(kim, "I agree")
+        put_phone_away(kim)
 
         # The valley can decide again.
         otto = dock.of(OTTO, "Long Valley")
         expect(otto.get_by_text("was last online")).to_have_count(0)
-        open_tab(otto, "New")
-        otto.get_by_role("link", name="Propose a text").last.click()
+        dock.open(OTTO, "/new?what=proposal", "Long Valley")
         propose_text(otto, "A mower for all", "40 a month from each commune.")
         expect(otto.get_by_role("button", name="Withdraw my agreement")).to_be_visible()
-        kim = elder.of(KIM)
+        otto.close()
+        kim = elder.open(KIM)
         open_pending_item(kim, "A mower for all")
         kim.get_by_role("button", name="Put it to the communes").click()
         expect(kim.get_by_text("We decided this").or_(kim.get_by_text("is not in force yet")).first).to_be_visible()
+        kim.close()
 
         # Hill's computer returns, and no longer has any effect.
         before = get_epoch(dock)

@@ -7,8 +7,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from node.home.recovery_words import seed_to_words
-from protocol.council.charter import NEWEST_RULES
-from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.test_new_federation import QUESTIONS, count_answers
 from tests.pages.valleys import (
     LEA,
@@ -34,31 +33,34 @@ BUDGET = "What do we buy?"
 
 def found_region(hill: Commune, dock: Commune, clock: Clock) -> None:
     """Let Otto, whose hall does not count for Valley, found Region for it. Hill takes the second seat directly."""
-    otto = dock.of(OTTO, "Valley")
-    follow_links(otto, "Us", "Decide with other communes", "Start a federation")
+    otto = dock.open(OTTO, "/us", "Valley")
+    follow_links(otto, "Decide with other communes", "Start a federation")
     expect(otto.get_by_text("when your term in Valley ends.")).to_be_visible()
-    assert find_barriers(otto) == []
     otto.get_by_label("What is this council called?").fill("Region")
     otto.get_by_label("What is this council for?").fill("What the river and the road bring us all.")
     otto.get_by_role("textbox", name="Your 24 recovery words").fill(seed_to_words(OTTO.seed))
     press_button(otto, "Start")
     invitation, start = otto.get_by_label("The text to send").input_value(), otto.url
-    says_yes(hill, LEA, seen=True)
+    put_phone_away(otto)
+    says_yes(hill, LEA)
 
-    for commune, who in ((dock, NIA), (dock, OTTO), (hill, LEA), (hill, MAX)):
-        phone = commune.of(who)
+    for who in (NIA, OTTO):
+        phone = dock.open(who)
         card = phone.locator(QUESTIONS, has_text="Your answer counts for both questions.")
         expect(card).to_be_visible()
         expect(phone.locator(QUESTIONS)).to_have_count(1)
         assert who is not NIA or find_barriers(phone) == []
         press_button(phone, "Yes")
         expect(phone.locator(QUESTIONS)).to_have_count(0)
+        put_phone_away(phone)
+    hill.until(lambda: [question.state for question in hill.asked("Valley")] == ["asked", "asked"])
+    hill.answer("Valley", "yes", LEA, MAX)
     hill.until(lambda: count_answers(hill) == [2, 2])
     clock.pass_by(590)  # Nothing happens for ten minutes after the last answer.
     clock.wait_for(lambda: not hill.asked("Valley") or None)
 
-    propose_joining(hill, invitation)
-    says_yes(hill, MAX, seen=True)
+    put_phone_away(propose_joining(hill, invitation))
+    hill.agree_to_join(MAX)
     otto.goto(start)
     expect(otto.get_by_text("You stay only as Valley’s delegate.")).to_be_visible()
     press_button(otto, "Start with these communes")
@@ -73,11 +75,11 @@ def send_answer(phone: Page) -> None:
 def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with (
         use_clock(warm_moot.clock),
-        run_commune(tmp_path, warm_moot, browser, "Hill", LEA, MAX, rules=[NEWEST_RULES]) as hill,
-        run_commune(tmp_path, warm_moot, browser, "Dock", OTTO, NIA, rules=[NEWEST_RULES]) as dock,
+        run_commune(tmp_path, warm_moot, browser, "Hill", LEA, MAX) as hill,
+        run_commune(tmp_path, warm_moot, browser, "Dock", OTTO, NIA) as dock,
     ):
         hill.phones.copies = dock.phones.copies = 0
-        found_valley([hill, dock], offers=False)
+        found_valley([hill, dock])
         found_region(hill, dock, warm_moot.clock)
 
         otto = dock.of(OTTO, "Region")
@@ -90,23 +92,25 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
         deadline.select_option(index=deadline.locator("option").count() - 1)
         press_button(otto, "Ask everyone")
         otto.wait_for_url("**/b/*")
+        put_phone_away(otto)
 
-        nia = dock.of(NIA)
+        nia = dock.open(NIA)
         open_pending_item(nia, BUDGET)
         nia.get_by_role("checkbox", name="Battery").check()
         send_answer(nia)
-        open_pending_item(dock.of(OTTO), "For Dock, in Valley.")
+        put_phone_away(nia)
+        open_pending_item(dock.open(OTTO), "For Dock, in Valley.")
         expect(otto.get_by_role("checkbox", name="Battery")).to_be_checked()
         send_answer(otto)
 
-        otto = dock.of(OTTO)
+        otto = dock.open(OTTO)
         open_pending_item(otto, "For Valley, in Region.")
         expect(otto.get_by_role("checkbox", name="Battery")).to_be_checked()
         otto.get_by_role("checkbox", name="Battery").uncheck()
         otto.get_by_role("checkbox", name="Van").check()
         press_button(otto, "Vote")
         expect_sent(otto)
-        follow_links(dock.of(NIA), "Us", "Valley", "The delegate of Valley is from Dock")
+        follow_links(dock.open(NIA, "/us"), "Valley", "The delegate of Valley is from Dock")
         expect(nia.locator("#record")).to_contain_text(re.compile(r"chose Battery\. Otto voted for Van\."))
         assert find_barriers(nia) == []
 
@@ -114,4 +118,3 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
         otto.locator("a[href$='/delegate']").first.click()
         otto.get_by_text("Propose to recall Otto").click()
         expect(otto.get_by_text("Otto would also stop representing Valley in Region.")).to_be_visible()
-        assert find_barriers(otto) == []

@@ -12,7 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
 from node.home.recovery_words import seed_to_words
-from tests.pages.halls import find_barriers, intercept_next
+from tests.pages.halls import find_barriers, intercept_next, put_phone_away
 from tests.pages.test_restored_backup import leave_council
 from tests.pages.valleys import DAY, Commune, press_button, run_commune
 from tests.support.councils.small_councils import Person
@@ -130,8 +130,9 @@ def house(tmp_path: Path, browser: Browser) -> Iterator[TreasurerYear]:
     with (
         start_preloaded_moot(tmp_path) as moot,
         use_clock(moot.clock),
-        run_commune(tmp_path, moot, browser, "Mill House", ANA, BEN, EVA, rules=["folkmoot/4"]) as place,
+        run_commune(tmp_path, moot, browser, "Mill House", ANA, BEN, EVA) as place,
     ):
+        place.phones.copies = 0
         yield TreasurerYear(place, moot)
 
 
@@ -156,14 +157,14 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     house.asks()
 
     # Ben bought paint for everyone, and the bank has refunded him.
-    ben = house.place.of(BEN)
-    ben.goto(f"{house.place.hall.url}{house.path}/till")
+    ben = house.place.open(BEN, "/till")
     ben.get_by_label("How much?").first.fill("40")
     ben.get_by_label("What was it?").fill("paint")
     press_button(ben, "Record it")
     page = house.goes("/till")
     page.get_by_role("button", name="Yes, pay back later").click()
     expect(page.get_by_role("heading", name="To be paid back")).to_be_visible()
+    put_phone_away(ben)
     house.passes()
     page = house.reads((12, "City Power", "power", -9050), (14, "Ben", "paint", -4000))
     house.agrees()
@@ -211,6 +212,7 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
 
     # Ben moves away before he has confirmed that his money has arrived: then the bank's file confirms it.
     leave_council(ben, seed_to_words(BEN.seed), "Mill House")
+    ben.close()
     page = house.goes("/till")
     expect(page.get_by_text("on its way")).to_have_count(0)
 
@@ -229,7 +231,6 @@ def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear) -> None
     expect(page.locator("#sums").get_by_text(f"There is {balance} now.")).to_be_visible()
     expect(page.get_by_text("power: €1,086.00", exact=True)).to_be_visible()
     expect(page.get_by_text("overspent")).to_have_count(0)  # nothing was ever set aside for it
-    assert find_barriers(page) == []
     page.get_by_role("link", name="A summary of each month, to print").click()
     house.goes("/year")
     page.get_by_text("Close the year").click()

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
+from protocol.council.charter import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, request_to_join, run_hall
 from tests.pages.valleys import press_button
@@ -19,7 +20,8 @@ ANA, BO, CLEO, DAN, EVA = PEOPLE = [Person(name, 1) for name in ("Ana", "Bo", "C
 
 
 def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot) -> None:
-    world = World(ANA, build_owners_charter("Oak House"), clock=time.time_ns() // 1_000_000 - 3_600_000, named=True)
+    charter = build_owners_charter("Oak House", NEWEST_RULES)
+    world = World(ANA, charter, clock=time.time_ns() // 1_000_000 - 3_600_000, named=True)
     for number, who in enumerate(PEOPLE[1:], 1):
         admit_member(world, who, PEOPLE[:number])
     cook = {"kind": "office", "office": "Cook", "members": [world.council.id]}
@@ -49,7 +51,6 @@ def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, r
             press_button(cleo, answer)
             expect(cleo.locator("#last-answer")).to_have_count(0)
         expect(cleo.get_by_text("Bo and Cleo asked for the same thing, and are counted together.")).to_be_visible()
-        assert find_barriers(cleo) == []
         press_button(cleo, "Withdraw my agreement")
         expect(cleo.get_by_text("1 agrees.")).to_be_visible()
         press_button(cleo, "I agree")

@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
+from urllib.parse import quote
 
 from playwright.sync_api import Browser, Page, expect
 
@@ -19,11 +20,13 @@ from tests.pages.halls import (
     PhonePool,
     Phones,
     admit_member,
-    find_barriers,
+    hide_pages,
     open_pending_item,
+    put_phone_away,
     wait_until_done,
 )
 from tests.pages.large_council import Computer
+from tests.pages.signatures import sign_answers, sign_assents
 from tests.pages.tabs import find_row, open_tab
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.warm_moot import PreloadedMoot
@@ -54,11 +57,45 @@ class Commune(NamedTuple):
             expect(phone.get_by_role("navigation", name=council)).to_be_visible()
         return phone
 
+    def open(self, who: Person, path: str = "", council: str = "") -> Page:
+        """Open a page on a member's phone directly, without the pages that lead to it.
+
+        path: its address below the council's, such as `/till`. By default, "Now".
+        council: a council's name; by default, the commune.
+        """
+        phone = self.phones.pocket.take(who.device()) or self.of(who)
+        phone.goto(f"{self.phones.url}/c/{self.find_council(council)}{path}")
+        return phone
+
+    def find_council(self, name: str = "") -> str:
+        """Return the id of a council that the commune's node holds; by default, that of the commune."""
+        councils = self.hall.ask("GET", "/v1/councils")
+        return next(one["council"] for one in councils if one["name"] == (name or self.name))
+
+    def agree_to_join(self, *people: Person) -> None:
+        """Let these members agree to joining a federation and to its delegate, without their phones."""
+        council = self.find_council()
+
+        def list_motions() -> dict[str, str]:
+            motions = self.hall.ask("GET", f"/v1/councils/{council}/motions")
+            return {one["kind"]: one["motion"] for one in motions if one["state"] == "open"}
+
+        self.until(lambda: list_motions().keys() >= {"join", "mandate"})
+        motions = list_motions()
+        for kind in ("join", "mandate"):  # Members can agree to the delegate only after joining.
+            sign_assents(self.hall, council, motions[kind], people)
+
     def asked(self, council: str) -> list[EndorsementAnswer]:
         """Return the texts of the federation named `council` that wait for its communes to endorse them."""
-        client = self.hall.client
-        (council_id,) = (one.council for one in client.get("/v1/councils", list[CouncilLine]) if one.name == council)
-        return client.get(f"/v1/councils/{council_id}/endorsements", EndorsementsAnswer).waits
+        path = f"/v1/councils/{self.find_council(council)}/endorsements"
+        return self.hall.client.get(path, EndorsementsAnswer).waits
+
+    def answer(self, council: str, choice: str, *people: Person) -> None:
+        """Let these members answer each open question of the federation named `council`, without their phones."""
+        self.until(lambda: any(question.state == "asked" for question in self.asked(council)))
+        for question in self.asked(council):
+            if question.state == "asked":
+                sign_answers(self.hall, self.find_council(), question.council, question.ballot, people, choice)
 
     def until(self, condition: Callable[[], bool]) -> None:
         """Wait until `condition` returns True, which depends on what the commune's node receives."""
@@ -117,34 +154,27 @@ def follow_links(phone: Page, *links: str) -> None:
             phone.get_by_role("link", name=link, exact=True).or_(find_row(phone, link)).first.click()
 
 
-def says_yes(group: Commune, who: Person, *, seen: bool = False) -> None:
-    """Open the first pending item on the phone of `who`, and agree.
-
-    seen: as in `agree_on_phone`.
-    """
-    agree_on_phone(group.of(who), seen=seen)
-
-
-def agree_on_phone(phone: Page, *, seen: bool = False, about: str = "") -> None:
-    """Agree on the open page, after checking its accessibility.
-
-    seen: whether the same page has been checked in another commune already.
-    about: as in `open_pending_item`.
-    """
-    open_pending_item(phone, about)
-    assert seen or find_barriers(phone) == []
+def says_yes(commune: Commune, who: Person) -> None:
+    """Open the first pending item on the phone of `who`, agree, and put the phone away."""
+    phone = commune.of(who)
+    open_pending_item(phone)
     phone.wait_for_url(lambda url: "/" in url.partition("/c/")[2])
     label = "I agree" if "/m/" in phone.url else "Yes"
     press_button(phone, label)
     wait_until_done(phone, label)
+    put_phone_away(phone)
 
 
-def found_on_phone(commune: Commune, name: str = "Valley") -> tuple[Page, str]:
-    """Let a commune's first member found a federation. Return her phone, on its start page, and the invitation."""
+def found_on_phone(commune: Commune, name: str = "Valley", *, by_links: bool = False) -> tuple[Page, str]:
+    """Let a commune's first member found a federation. Return her phone, on its start page, and the invitation.
+
+    by_links: whether she finds the form from "Now", instead of opening its address.
+    """
     who = PEOPLE[commune.name][0]
-    phone = commune.of(who)
-    follow_links(phone, "Us", "Decide with other communes")
-    follow_links(phone, "Start a federation")
+    if by_links:
+        follow_links(phone := commune.of(who), "Us", "Decide with other communes", "Start a federation")
+    else:
+        phone = commune.open(who, "/together?start=true")
     phone.get_by_label("What is this council called?").fill(name)
     phone.get_by_label("What is this council for?").fill("What the river and the road bring us all.")
     phone.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
@@ -152,13 +182,18 @@ def found_on_phone(commune: Commune, name: str = "Valley") -> tuple[Page, str]:
     return phone, phone.get_by_label("The text to send").input_value()
 
 
-def propose_joining(commune: Commune, invitation: str) -> Page:
-    """Let a commune's first member ask the others whether to join, with her as their delegate. Return her phone."""
+def propose_joining(commune: Commune, invitation: str, *, by_links: bool = False) -> Page:
+    """Let a commune's first member ask the others whether to join, with her as their delegate. Return her phone.
+
+    by_links: whether she finds the form from "Now" and pastes the invitation, instead of opening its preview.
+    """
     who = PEOPLE[commune.name][0]
-    phone = commune.of(who)
-    follow_links(phone, "Us", "Decide with other communes")
-    phone.get_by_role("textbox", name=re.compile("^The invitation")).fill(invitation)
-    press_button(phone, "Read it")
+    if by_links:
+        follow_links(phone := commune.of(who), "Us", "Decide with other communes")
+        phone.get_by_role("textbox", name=re.compile("^The invitation")).fill(invitation)
+        press_button(phone, "Read it")
+    else:
+        phone = commune.open(who, f"/together?text={quote(invitation)}")
     expect(phone.get_by_role("region", name="The invitation")).to_contain_text("What the river and the road bring")
     phone.get_by_label("Your 24 recovery words").fill(seed_to_words(who.seed))
     press_button(phone, "Ask the others")
@@ -172,30 +207,20 @@ def offer_computer(phone: Page) -> None:
     wait_until_done(phone, "This computer stays on")
 
 
-def gather_applications(communes: Sequence[Commune], name: str = "Valley", *, offers: bool = True) -> Page:
-    """Let the first commune found a federation, and all apply. Return the founder's phone, ready for the start.
+def found_valley(communes: Sequence[Commune], name: str = "Valley") -> None:
+    """Found and start a federation for which the first commune's computer counts, and wait until all have its log.
 
-    offers: whether the owners of the computers let them count. Otherwise the first commune's computer counts alone.
+    The first two members of each commune agree. The delegates' phones are put away afterwards.
     """
     founder, invitation = found_on_phone(communes[0], name)
-    for commune in communes:
-        owner = founder if commune is communes[0] else propose_joining(commune, invitation)
-        if offers:
-            offer_computer(owner)
-        says_yes(commune, PEOPLE[commune.name][1], seen=True)
-        if owner is not founder:
-            code = owner.locator("#code samp").inner_text()
-            expect(founder.get_by_role("listitem").filter(has_text=code)).to_contain_text(commune.name)
+    with hide_pages(founder):
+        for commune in communes:
+            if commune is not communes[0]:
+                put_phone_away(propose_joining(commune, invitation))
+            commune.agree_to_join(PEOPLE[commune.name][1])
     expect(founder.get_by_text(f"{len(communes)} communes join")).to_be_visible()
-    if offers and len(communes) > 2:
-        expect(founder.get_by_text(f"{len(communes)} computers count")).to_be_visible()
-    return founder
-
-
-def found_valley(communes: Sequence[Commune], name: str = "Valley", *, offers: bool = True) -> None:
-    """Found and start a federation, and wait until all communes have its log. See `gather_applications`."""
-    founder = gather_applications(communes, name, offers=offers)
     press_button(founder, "Start with these communes")
     expect(founder.get_by_role("heading", name=f"We now decide in {name} too.")).to_be_visible()
+    put_phone_away(founder)
     for commune in communes:
         commune.keeps(2)

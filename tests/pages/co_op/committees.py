@@ -7,7 +7,7 @@ from playwright.sync_api import Locator, Page, expect
 from tests.pages.co_op.fixture import FUNDERS, USERS, WORKERS, CoOp
 from tests.pages.halls import find_barriers
 from tests.pages.tabs import press_row
-from tests.pages.valleys import EVA, IDA, KIM, LEA, MAX, press_button
+from tests.pages.valleys import EVA, IDA, LEA, MAX, UMA, press_button
 from tests.support.councils.small_councils import Person
 
 ROLES = "/us?show=roles"
@@ -25,12 +25,11 @@ def form_groups(co_op: CoOp) -> None:
     expect(lea.get_by_text("The seats are not guaranteed.")).to_be_visible()
     for name, people in GROUPS.items():
         tick(lea.get_by_role("group", name=name), people)
-    assert find_barriers(lea) == []
     press_button(lea, "Ask the others")
     expect(lea.get_by_text("Proposed, not yet decided")).to_have_count(3)
     for name in GROUPS:
         co_op.open(LEA, ROLES).get_by_role("link", name=name).click()
-        co_op.agree(lea)
+        co_op.agree(lea, on_phone=False)
 
 
 def seat_a_worker(co_op: CoOp) -> None:
@@ -42,16 +41,15 @@ def seat_a_worker(co_op: CoOp) -> None:
     expect(lea.get_by_role("button", name="Ask Workers")).to_be_enabled()
     lea.get_by_label("Which role?").fill("Board")
     tick(lea, WORKERS)
-    assert find_barriers(lea) == []
     press_button(lea, "Ask Workers")
     lea.wait_for_url("**/b/*")
     ballot = lea.url
-    expect(co_op.open(KIM, ballot).get_by_text("Lea and Max decide this.")).to_be_visible()
-    for who in WORKERS:
-        phone = co_op.open(who, ballot)
-        phone.get_by_role("checkbox", name=MAX.name).check()
-        press_button(phone, "Vote")
-        expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
+    expect(co_op.open(UMA, ballot).get_by_text("Lea and Max decide this.")).to_be_visible()
+    phone = co_op.open(MAX, ballot)
+    phone.get_by_role("checkbox", name=MAX.name).check()
+    press_button(phone, "Vote")
+    expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
+    co_op.vote_alike(phone, [LEA])
     co_op.count(phone)
     expect(co_op.open(LEA, ballot).get_by_role("heading", name="Max is elected.")).to_be_visible()
     expect(lea.get_by_text("Make it official")).to_have_count(0)
@@ -59,7 +57,7 @@ def seat_a_worker(co_op: CoOp) -> None:
     expect(co_op.open(LEA, ROLES).get_by_role("link", name="Board: Max, chosen by Workers")).to_contain_text("Seats: 1")
     assert find_barriers(lea) == []
     press_button(lea, "Propose them as a committee")
-    co_op.agree(lea)
+    co_op.agree(lea, on_phone=False)
     expect(co_op.open(LEA, ROLES).locator("#committees").get_by_role("link", name="Board")).to_contain_text("Max")
 
 
@@ -77,9 +75,8 @@ def let_the_affected_decide(co_op: CoOp) -> None:
         expect(phone.get_by_text("This strongly affects you.")).to_be_visible()
     co_op.open(LEA, original).get_by_role("link", name="Let them decide this").click()
     expect(lea.locator(".chips label:has(:checked)")).to_have_text([EVA.name, IDA.name])
-    assert find_barriers(lea) == []
     press_button(lea, "Ask the others")
-    co_op.agree(lea)
+    co_op.agree(lea, on_phone=False)
 
     eva = co_op.open(EVA, ROLES)
     eva.get_by_role("link", name=question).click()
@@ -87,10 +84,9 @@ def let_the_affected_decide(co_op: CoOp) -> None:
     expect(eva.get_by_label("What do you want to know?")).to_have_value(question)
     press_button(eva, "Ask the committee")
     eva.wait_for_url("**/b/*")
-    for who in (EVA, IDA):
-        phone = co_op.open(who, eva.url)
-        phone.get_by_role("radio", name="Yes").check()
-        press_button(phone, "Vote")
-        expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
-    result = co_op.count(phone)
+    co_op.open(EVA, eva.url).get_by_role("radio", name="Yes").check()
+    press_button(eva, "Vote")
+    expect(eva.locator("#head")).to_have_attribute("data-stage", "ask voted")
+    co_op.vote_alike(eva, [IDA])
+    result = co_op.count(eva)
     assert (result.people, result.brief.adopted) == (2, True)

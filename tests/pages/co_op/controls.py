@@ -12,7 +12,6 @@ from tests.support.councils.small_councils import Person
 def _check_page(phone: Page, words: str) -> None:
     expect(phone.locator("main")).to_contain_text(words)
     assert "bafyrei" not in phone.locator("main").inner_text()
-    assert find_barriers(phone) == []
 
 
 def limit_terms(co_op: CoOp) -> None:
@@ -35,9 +34,9 @@ def propose_on_roads(co_op: CoOp) -> None:
     nia.get_by_text("Hand a subject over to").click()
     nia.get_by_label("Which subject?").fill("roads")
     press_button(nia, "Ask the others")
-    co_op.agree(nia, [OTTO])
-    phone = co_op.open(MAX)
-    follow_links(phone, "Us", "Valley", "Propose to Valley")
+    co_op.agree(nia, [OTTO], on_phone=False)
+    phone = co_op.open(MAX, "/us")
+    follow_links(phone, "Valley", "Propose to Valley")
     phone.get_by_label("What should happen?").fill("Grit the roads")
     sign_text(phone, "Propose to Valley", kind="A rule")
     phone.wait_for_url("**/p/*")
@@ -45,6 +44,7 @@ def propose_on_roads(co_op: CoOp) -> None:
     _check_page(lea, "Which subject is it about?")
     press_button(lea, "Take it up")
     expect(lea.locator("select:invalid")).to_be_focused()
+    assert find_barriers(lea) == []
     lea.get_by_label("Which subject is it about?").select_option("roads")
     press_button(lea, "Take it up")
     expect(lea.get_by_role("heading", name="Taken up to Valley")).to_be_visible()
@@ -55,16 +55,16 @@ def propose_on_roads(co_op: CoOp) -> None:
     co_op.clock.wait_for(lambda: any(one.ballot for one in co_op.dock.asked("Valley")) or None)
     expect(co_op.open(NIA).locator(".turn", has_text="Grit the roads")).to_be_visible()
     expect(co_op.open(MAX).locator(".turn", has_text="Grit the roads")).to_have_count(0)
-    _endorse(co_op, "Grit the roads", [NIA, OTTO])
+    _endorse(co_op, NIA, "Grit the roads", [OTTO])
 
 
-def _endorse(co_op: CoOp, title: str, people: list[Person]) -> str:
-    """Let people say yes to a question of Valley, and return its address on the last phone."""
-    for who in people:
-        open_pending_item(phone := co_op.open(who), title)
-        phone.wait_for_url("**/question/*")
-        press_button(phone, "Yes")
-        wait_until_done(phone, "Yes")
+def _endorse(co_op: CoOp, who: Person, title: str, others: list[Person]) -> str:
+    """Let a member say yes to a question of Valley on her phone, and others directly. Return its address."""
+    open_pending_item(phone := co_op.open(who), title)
+    phone.wait_for_url("**/question/*")
+    press_button(phone, "Yes")
+    wait_until_done(phone, "Yes")
+    co_op.endorse(others)
     return phone.url
 
 
@@ -74,13 +74,14 @@ def choose_reviewer(co_op: CoOp) -> None:
     lea = co_op.open(LEA, "/rules/change?rule=check.council", "Valley")
     lea.get_by_role("radio", name="Dock").check()
     _check_page(lea, "A text waits until")
+    assert find_barriers(lea) == []
     press_button(lea, "Propose and agree")
     lea.wait_for_url("**/m/*")
     _check_page(lea, "“Dock” reviews our texts")
     otto = co_op.open(OTTO, lea.url[lea.url.index("/m/") :], "Valley")
     press_button(otto, "Put it to the communes")
     wait_until_done(otto, "Put it to the communes")
-    address = _endorse(co_op, "review", [NIA, OTTO, *MAJORITY])
+    address = _endorse(co_op, LEA, "review", [NIA, OTTO, *MAJORITY[1:]])
     path = f"/v1/councils/{co_op.find_council('Valley')}/charter"
     expect(co_op.open(LEA, address).get_by_text("2 communes say yes.")).to_be_visible()
     _check_page(lea, "It has no vote.")

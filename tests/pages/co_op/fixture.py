@@ -9,10 +9,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.api.schemas import CouncilLine
 from node.api.schemas.ballots import BallotAnswer
-from protocol.council.charter import NEWEST_RULES
 from tests.pages.halls import put_phone_away, wait_until_done, wait_until_idle
+from tests.pages.signatures import repeat_vote, sign_answers, sign_assents, split_address
 from tests.pages.valleys import (
     EVA,
     IDA,
@@ -25,13 +24,11 @@ from tests.pages.valleys import (
     SAM,
     UMA,
     Commune,
-    agree_on_phone,
     found_commune,
     found_on_phone,
     press_button,
     propose_joining,
     run_hall,
-    says_yes,
 )
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.clocks import Clock, use_clock
@@ -41,7 +38,7 @@ WORKERS, USERS, FUNDERS = (LEA, MAX), (UMA, KIM, JON, EVA, IDA), (SAM,)
 MEMBERS = (*WORKERS, *USERS, *FUNDERS)
 MAJORITY, TWO_THIRDS = MEMBERS[:5], MEMBERS[:6]
 DOCKERS = (OTTO, NIA)
-CHARTER = {"rules": [NEWEST_RULES], "durations": {"notice": 0, "discussion": 0, "grace": 1}}
+CHARTER = {"durations": {"notice": 0, "discussion": 0, "grace": 1}}
 
 
 @dataclass
@@ -62,22 +59,27 @@ class CoOp:
 
     def find_council(self, name: str, who: Person = LEA) -> str:
         """Return the id of a council that the node of `who` holds."""
-        councils = self.get_commune(who).hall.client.get("/v1/councils", list[CouncilLine])
-        return next(one.council for one in councils if one.name == name)
+        return self.get_commune(who).find_council(name)
+
+    def put_away(self) -> None:
+        """Hide the phone that was used last, which would otherwise load every change."""
+        if self._in_hand is not None:
+            wait_until_idle(self._in_hand)
+            put_phone_away(self._in_hand)
+            self._in_hand = None
 
     def open(self, who: Person, path: str = "", council: str = "") -> Page:
-        """Open a page on a member's phone, and hide the phone before it, which would load every change.
+        """Open a page on a member's phone, and put the phone before it away.
 
         path: a whole address, or one below the council's, such as `/till`. By default, "Now".
         council: a council's name; by default, her commune.
         """
         commune = self.get_commune(who)
         if who.name not in self._phones:
-            self._phones[who.name] = commune.of(who)
+            self._phones[who.name] = commune.phones.pocket.take(who.device()) or commune.of(who)
         phone = self._phones[who.name]
-        if self._in_hand not in (None, phone):
-            wait_until_idle(self._in_hand)
-            put_phone_away(self._in_hand)
+        if self._in_hand is not phone:
+            self.put_away()
         self._in_hand = phone
         phone.set_viewport_size({"width": 360, "height": 740})
         if "://" not in path:
@@ -85,22 +87,39 @@ class CoOp:
         phone.goto(path.partition("#")[0])
         return phone
 
-    def agree(self, phone: Page, people: Sequence[Person] = MAJORITY[1:]) -> Page:
-        """Let `people` agree to the motion or proposal that `phone` opens, and wait for the decision.
+    def agree(self, phone: Page, people: Sequence[Person] = MAJORITY[1:], *, on_phone: bool = True) -> str:
+        """Let `people` agree to the motion or text that `phone` opens, wait for the decision, and return its address.
 
-        Return the last one's phone. By default, they make a majority together with Lea.
+        people: by default, those who make a majority together with Lea.
+        on_phone: whether the first of them agrees on her phone. The others sign directly.
         """
         phone.wait_for_url(re.compile("/[mp]/"))
         address, commune = phone.url, self.get_commune(people[0])
-        council = "/v1/councils/" + re.search(r"/c/(\w+)", address)[1]
-        epoch = commune.hall.ask("GET", council)["epoch"]
-        label = "I agree" if "/m/" in address else "Yes, I agree"
-        for who in people:
-            phone = self.open(who, self.get_commune(who).phones.url + address[address.index("/c/") :])
+        council, item = split_address(address)
+        epoch = commune.hall.ask("GET", f"/v1/councils/{council}")["epoch"]
+        if on_phone:
+            label = "I agree" if "/m/" in address else "Yes, I agree"
+            phone = self.open(people[0], commune.phones.url + address[address.index("/c/") :])
             press_button(phone, label)
             wait_until_done(phone, label)
-        commune.until(lambda: commune.hall.ask("GET", council)["epoch"] > epoch)
-        return phone
+        self.put_away()
+        sign_assents(commune.hall, council, item, people[1:] if on_phone else people)
+        commune.until(lambda: commune.hall.ask("GET", f"/v1/councils/{council}")["epoch"] > epoch)
+        return address
+
+    def vote_alike(self, phone: Page, people: Sequence[Person]) -> None:
+        """Let `people` sign the vote that was just sent on `phone`, which is the first in its ballot."""
+        self.put_away()
+        repeat_vote(self.hill.hall, *split_address(phone.url), people)
+
+    def endorse(self, people: Sequence[Person]) -> None:
+        """Let `people` sign a yes to the latest open question of Valley."""
+        self.put_away()
+        questions = (one for one in self.hill.asked("Valley") if one.state == "asked")
+        question = max(questions, key=lambda one: one.deadline)
+        for who in people:
+            commune = self.get_commune(who)
+            sign_answers(commune.hall, commune.find_council(), question.council, question.ballot, [who])
 
     def count(self, phone: Page) -> BallotAnswer:
         """Let time pass until the ballot of Hill that `phone` shows is counted, and return it."""
@@ -119,12 +138,13 @@ class CoOp:
         """Found Valley with Dock on the phones, unless it exists. Hill's node counts for it. Return Dock."""
         if self.dock is None:
             self.dock = self.start(found_commune("Dock", *DOCKERS, **CHARTER))
+            self.put_away()
             lea, invitation = found_on_phone(self.hill)
             start = lea.url
-            for who in TWO_THIRDS[1:]:
-                agree_on_phone(self.open(who), seen=True, about="Valley")
-            propose_joining(self.dock, invitation)
-            says_yes(self.dock, NIA, seen=True)
+            put_phone_away(lea)
+            self.hill.agree_to_join(*TWO_THIRDS[1:])
+            put_phone_away(propose_joining(self.dock, invitation))
+            self.dock.agree_to_join(NIA)
             expect(self.open(LEA, start).get_by_text("2 communes join")).to_be_visible()
             press_button(lea, "Start with these communes")
             expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()

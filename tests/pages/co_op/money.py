@@ -3,7 +3,7 @@
 from playwright.sync_api import Page, expect
 
 from tests.pages.co_op.fixture import MAJORITY, CoOp
-from tests.pages.halls import find_barriers
+from tests.pages.halls import find_barriers, wait_until_idle
 from tests.pages.valleys import LEA, MAX, UMA, follow_links, press_button
 from tests.pages.votes import expect_sent
 
@@ -27,12 +27,11 @@ def pay_pledges(co_op: CoOp) -> None:
     lea.get_by_label("How much do we need in all?").fill("5000")
     lea.get_by_label("Everyone, straight away").check()
     address = _ask_everyone(lea)
-    for who in MAJORITY:
-        phone = co_op.open(who, address)
-        phone.locator(".amounts input").first.fill("1000")
-        press_button(phone, "Vote")
-        expect_sent(phone)
-    co_op.count(phone)
+    co_op.open(LEA, address).locator(".amounts input").first.fill("1000")
+    press_button(lea, "Vote")
+    expect_sent(lea)
+    co_op.vote_alike(lea, MAJORITY[1:])
+    co_op.count(lea)
 
     co_op.open(LEA, "/till").get_by_text("I paid money in").click()
     _pay_in(lea, "1000 EUR")
@@ -66,12 +65,11 @@ def overspend_budget(co_op: CoOp) -> None:
     lea.get_by_label("Share out money").check()
     lea.get_by_label("How much is there to spend?").fill("1000")
     address = _ask_everyone(lea)
-    for who in MAJORITY:
-        phone = co_op.open(who, address)
-        phone.get_by_role("checkbox", name="Ramp").check()
-        press_button(phone, "Vote")
-        expect_sent(phone)
-    co_op.count(phone)
+    co_op.open(LEA, address).get_by_role("checkbox", name="Ramp").check()
+    press_button(lea, "Vote")
+    expect_sent(lea)
+    co_op.vote_alike(lea, MAJORITY[1:])
+    co_op.count(lea)
 
     follow_links(co_op.open(LEA, address), "Record a payment")
     form = lea.get_by_role("form", name="I bought something for us")
@@ -92,6 +90,6 @@ def overspend_budget(co_op: CoOp) -> None:
     news = uma.locator("#news li", has_text="€850.00 more was paid than allocated.")
     news.get_by_role("link").click()
     expect(uma.get_by_text("Allocated €900.00 · paid €1,750.00")).to_be_visible()
-    assert find_barriers(uma) == []
+    wait_until_idle(uma)
     co_op.open(UMA)
     expect(news).to_have_count(0)

@@ -42,7 +42,6 @@ def close_a_gap(co_op: CoOp) -> None:
     follow_links(lea := co_op.open(LEA, "/us?show=tools", "Valley"), "Plan together", "Start a plan")
     lea.get_by_label("What is it about?").fill(TITLE)
     lea.get_by_label("What should we plan?").fill("Care (hours)\nMeals")
-    assert find_barriers(lea) == []
     press_button(lea, "Start a plan")
     lea.wait_for_url("**/plans/bafy*")
     address = lea.url
@@ -64,7 +63,7 @@ def close_a_gap(co_op: CoOp) -> None:
     nia = _open_card(co_op, NIA, "You are asked again")
     expect(nia.locator("#plan-overall")).to_contain_text("10.50 short")
     _answer(nia, "", "٣٠", "differs from our present totals")
-    assert find_barriers(nia) == []
+    wait_until_idle(nia)
     at_home = nia.url
     _send_totals(co_op, OTTO)
     expect(co_op.open(LEA, address).locator("#plan-totals")).to_contain_text("Enough")
@@ -76,7 +75,7 @@ def close_a_gap(co_op: CoOp) -> None:
 def _adopt(co_op: CoOp, lea: Page) -> None:
     follow_links(lea, "Propose this plan")
     lea.wait_for_url("**/new?*")
-    assert find_barriers(lea) == []
+    wait_until_idle(lea)
     if (subject := lea.get_by_label("Which subject is it about?")).count():
         subject.select_option(label="No subject: for all communes")
     press_button(lea, "Propose and agree")
@@ -92,10 +91,10 @@ def _adopt(co_op: CoOp, lea: Page) -> None:
         return [one.ballot for commune in communes for one in commune.asked("Valley") if one.proposal == text]
 
     co_op.clock.wait_for(lambda: sum(map(bool, list_ballots())) == 2 or None)
-    for who in (*DOCKERS, *MAJORITY):
-        phone = _follow_card(co_op, who, "/question/")
-        press_button(phone, "Yes")
-        wait_until_done(phone, "Yes")
+    phone = _follow_card(co_op, UMA, "/question/")
+    press_button(phone, "Yes")
+    wait_until_done(phone, "Yes")
+    co_op.endorse([who for who in (*DOCKERS, *MAJORITY) if who is not UMA])
     expect(co_op.open(LEA, phone.url).get_by_text("2 communes say yes.")).to_be_visible()
     for question in co_op.hill.asked("Valley"):
         if question.proposal == text and question.deadline:

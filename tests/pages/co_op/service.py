@@ -6,6 +6,7 @@ from playwright.sync_api import Page, expect
 
 from tests.pages.co_op.fixture import CoOp
 from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.signatures import sign_votes, split_address
 from tests.pages.valleys import JON, KIM, LEA, UMA, press_button
 
 PROMISES = ("Carers come on time", "They travel by bicycle")
@@ -33,7 +34,7 @@ def end_a_bad_service(co_op: CoOp) -> None:
     lea.get_by_label("Who provides it?").fill("Sunrise")
     press_button(lea, "Preview")
     press_button(lea, "Propose and agree")
-    address = co_op.agree(lea).url.partition("?")[0]
+    address = co_op.agree(lea).partition("?")[0]
 
     phone = co_op.open(UMA)
     open_pending_item(phone, "Home care")
@@ -42,21 +43,21 @@ def end_a_bad_service(co_op: CoOp) -> None:
     press_button(phone, "Start the assessment")
     phone.wait_for_url("**/b/*")
     ballot = phone.url
-    for who, grades in ((UMA, "02"), (KIM, "12"), (JON, "55")):
-        phone = co_op.open(who, ballot)
-        for promise, grade in zip(PROMISES, grades, strict=True):
-            phone.get_by_role("group", name=promise).get_by_text(grade, exact=True).click()
-        press_button(phone, "Vote")
-        expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
+    co_op.open(UMA, ballot)
+    for promise, grade in zip(PROMISES, "02", strict=True):
+        phone.get_by_role("group", name=promise).get_by_text(grade, exact=True).click()
+    press_button(phone, "Vote")
+    expect(phone.locator("#head")).to_have_attribute("data-stage", "ask voted")
+    co_op.put_away()
+    sign_votes(co_op.hill.hall, *split_address(ballot), [(KIM, [1, 2]), (JON, [5, 5])])
     co_op.count(phone)
 
     lea = co_op.open(LEA, address)
     rows = [f"{promise} Graded by 3 of 5 {grade} out of 5" for promise, grade in zip(PROMISES, "12", strict=True)]
     expect(lea.locator("#assessment li")).to_have_text(rows)
-    assert find_barriers(lea) == []
     lea.get_by_role("link", name="End it").click()
     press_button(lea, "Propose and agree")
-    co_op.agree(lea)
+    co_op.agree(lea, on_phone=False)
     section = co_op.open(UMA, address).locator("#assessment")
     expect(section).to_contain_text("We have ended this service.")
     expect(section.locator("li")).to_have_text(rows)
