@@ -84,6 +84,7 @@ async def exchange_frames(host: Host, peer: bytes, protocol: str, *frames: Frame
     return replies
 
 
+@pytest.mark.slow
 def test_a_stranger_only_learns_that_a_node_exists(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     """A stranger who knows a council's id and its founding operation gets the same answers as for an unknown council."""
     world, elsewhere = World(founder=ADA), World(founder=CLEO, tellers=(Teller("barn"),))

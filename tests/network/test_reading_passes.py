@@ -66,6 +66,7 @@ async def write_comment(node, tier):
     return await write_operation(node, tier.people[0], tier.id, "comment.write", body, (tier.id,), texts=("Quiet.",))
 
 
+@pytest.mark.slow
 async def test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_at_home(tmp_path):
     tiers = build_tower(5, start=read_clock() - DAY, closed=("Union",))
     home, top, delegate = tiers[0], tiers[-1], tiers[0].people[0]
@@ -90,6 +91,7 @@ async def test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_a
             assert all(top.id not in one.service.councils for one in (hall, district, region))
 
 
+@pytest.mark.slow
 async def test_stolen_laptop_stops_reading_once_it_is_revoked_at_home(tmp_path):
     home, *_, top = tiers = build_tower(4, start=read_clock() - DAY, closed=("District", "Region"))
     delegate = home.people[0]
@@ -104,6 +106,7 @@ async def test_stolen_laptop_stops_reading_once_it_is_revoked_at_home(tmp_path):
         assert [await show(laptop, one, fresh, *confirmations) for one in tellers[2:]] == ["wait", "wait"]
 
 
+@pytest.mark.slow
 async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path):
     home, *_, top = tiers = build_tower(4, start=read_clock() - DAY)
     subjects = [one.world.proposal(one.people[0], "Lawsuit", "We would settle for 40,000.") for one in tiers[1:]]

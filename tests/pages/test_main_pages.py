@@ -145,6 +145,7 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     assert not phone.evaluate(has_stored_key, "draft "), "what somebody has half written is nobody else's"
 
 
+@pytest.mark.slow
 def test_member_text_is_never_rendered_as_markup(phones: Phones) -> None:
     phone = phones.of(ADA)
     propose(phone, HOSTILE[:190], f"{HOSTILE}!")

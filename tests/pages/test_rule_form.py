@@ -1,5 +1,6 @@
 """The form that changes a rule signs the difference that it shows, and nothing that it has not shown."""
 
+import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import Phones, find_barriers
@@ -7,6 +8,7 @@ from tests.pages.other_councils import LEA
 from tests.pages.tabs import open_us_row
 
 
+@pytest.mark.slow
 def test_a_rule_is_proposed_only_with_its_difference_on_the_screen(phones: Phones) -> None:
     lea = phones.of(LEA, council="Fir Lane")
     open_us_row(lea, "How we decide")

@@ -308,6 +308,7 @@ def read_exports(tree: ast.Module) -> list[str] | None:
     return None
 
 
+@pytest.mark.slow
 def test_all_is_the_public_api() -> None:
     """The library, `cli.py` and modules that apps import list their names.
 

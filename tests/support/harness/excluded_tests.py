@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Set
+from inspect import isfunction
 from pathlib import Path
 
 import pytest
@@ -20,8 +21,8 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_pycollect_makeitem(collector: pytest.Collector, name: str, obj: object) -> list[pytest.Item] | None:
-    marks = {mark.name for mark in getattr(obj, "pytestmark", ())} if name.startswith("test_") else set()
+def pytest_pycollect_makeitem(collector: pytest.Collector, obj: object) -> list[pytest.Item] | None:
+    marks = {mark.name for mark in getattr(obj, "pytestmark", ())} if isfunction(obj) else set()
     return [] if marks and marks & _list_excluded_marks(collector.config) else None
 
 

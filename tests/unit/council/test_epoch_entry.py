@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import get_args
 
 import msgspec
+import pytest
 
 from protocol.council.epoch.effects import build_member_entry
 from protocol.council.epoch_entry import EntryCause, EntryKind, EpochEntry
@@ -51,6 +52,7 @@ def test_the_type_has_exactly_the_kinds_and_fields_of_the_vectors():
         assert set.intersection(*map(set, found)) - shared == declared.__required_keys__, kind
 
 
+@pytest.mark.slow
 def test_mypy_refuses_exactly_the_wrong_fields(tmp_path):
     command = [sys.executable, "-m", "mypy", "--strict", "--config-file=", "--no-site-packages"]
     command += ["--follow-imports=silent", f"--cache-dir={tmp_path}", "-c", PROGRAM]

@@ -131,6 +131,7 @@ def status_texts(language: Language) -> list[str]:
     return sentences + [status.button_label(deed, language) for deed in status.ACTION_LABELS]
 
 
+@pytest.mark.slow
 def test_every_status_text_is_translatable(tmp_path: Path) -> None:
     sentences = status_texts(TranslatedLanguage(write_catalogue(tmp_path), UTC))
     assert [text for text in sentences if untranslated_words(text) or "«" not in text] == []

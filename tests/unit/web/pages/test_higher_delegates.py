@@ -218,6 +218,7 @@ async def test_ending_terms_are_on_her_own_page_and_are_renewed_from_below(tmp_p
         assert (status, plan["until"]) == (200, end + 100 * DAY)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", [(0, 1, 2), (2, 1, 0)])
 async def test_lost_phone_is_reported_in_each_tier_until_its_key_is_replaced(tmp_path, order):
     tiers = build_tower(4)
