@@ -52,4 +52,5 @@ class ReloadTurns:
 
 
 def _is_page(start: Any) -> bool:
-    return start["status"] == 200 and dict(start["headers"]).get(b"content-type", b"").startswith(b"text/html")
+    headers: dict[bytes, bytes] = dict(start["headers"])
+    return start["status"] == 200 and headers.get(b"content-type", b"").startswith(b"text/html")
