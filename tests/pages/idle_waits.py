@@ -5,9 +5,11 @@ Only time in which none of the test's processes is running or waiting for a proc
 
 import asyncio
 import contextlib
+import re
 import threading
 from collections.abc import Callable, Coroutine, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -16,14 +18,17 @@ from playwright.sync_api import Error, Frame, Locator, LocatorAssertions, Page, 
 
 from tests.support.harness.busy_threads import is_any_thread_busy, list_own_processes
 
-__all__ = ["READ_PAGE", "NothingLeftToDo", "fail_idle_waits", "idle_limit", "watch"]
+__all__ = ["NETWORK_LIMIT", "READ_PAGE", "NothingLeftToDo", "fail_idle_waits", "idle_limit", "watch"]
 
 READ_PAGE = "() => `${location.href}\\n${document.body?.innerText.replace(/\\n+/g, '\\n').slice(0, 4000)}`"
 _STEP = 0.2  # seconds between two looks at the processes
 _FIRST_STEPS = 4
 """Most waits end within this many steps, and are not worth a look."""
-_limit = 12.0
-"""The idle seconds after which a wait ends. Nodes and pages pause for up to five, such as before they reconnect."""
+_LONE_LIMIT = 15.0
+"""The idle seconds after which a wait ends. A teller confirms votes every ten, and a page reconnects after five."""
+NETWORK_LIMIT = 45.0
+"""The same while a test runs several nodes. What one of them has missed, it fetches within half a minute."""
+_own_limit: float | None = None
 
 
 class NothingLeftToDo(AssertionError):  # The name is the first thing that a developer reads.
@@ -31,7 +36,7 @@ class NothingLeftToDo(AssertionError):  # The name is the first thing that a dev
 
     def __init__(self, awaited: object, page_text: str) -> None:
         super().__init__(
-            f"Browsers and nodes were idle for {_limit:g} s while the test waited for {awaited}.\n"
+            f"Browsers and nodes were idle while the test waited for {awaited}.\n"
             "If it waits for a longer timer, use `idle_limit`.\n"
             f"The page said: {page_text}"
         )
@@ -44,10 +49,7 @@ class Wait:
     end: Callable[[], object]
     steps: int = 0
     idle_steps: int = 0
-
-    @property
-    def is_hopeless(self) -> bool:
-        return self.idle_steps * _STEP >= _limit
+    is_hopeless: bool = False
 
 
 _waits: set[Wait] = set()
@@ -56,7 +58,7 @@ _waits: set[Wait] = set()
 @contextlib.contextmanager
 def idle_limit(seconds: float) -> Iterator[None]:
     """Let each wait in this block or decorated test be idle for this long, since it waits for a real timer."""
-    with mock.patch(f"{__name__}._limit", seconds):
+    with mock.patch(f"{__name__}._own_limit", seconds):
         yield
 
 
@@ -132,7 +134,7 @@ async def _run_until_idle(call: Coroutine[Any, Any, Any]) -> tuple[bool, Any]:
 async def _read_page(subject: Any) -> str:
     frame = getattr(subject, "_frame", subject)
     try:
-        return await asyncio.wait_for(frame.evaluate(READ_PAGE), _limit + 10)
+        return await asyncio.wait_for(frame.evaluate(READ_PAGE), 30)
     except (Error, TimeoutError) as error:  # A page whose request is held back, or that shows a dialog, cannot answer.
         return f"{frame.url}\n(It could not be read: {error!r})"
 
@@ -143,8 +145,18 @@ def _count_idle_steps(stop: threading.Event) -> None:
         for wait in waits:
             wait.steps += 1
         slow = [wait for wait in waits if wait.steps > _FIRST_STEPS]
-        if slow and not is_any_thread_busy() and not is_any_thread_busy(list_own_processes()):
-            for wait in slow:
-                wait.idle_steps += 1
-                if wait.is_hopeless:
-                    wait.end()
+        if not slow or is_any_thread_busy() or is_any_thread_busy(processes := list(list_own_processes())):
+            continue
+        limit = _own_limit or (NETWORK_LIMIT if sum(map(_is_node, processes)) > 1 else _LONE_LIMIT)
+        for wait in slow:
+            wait.idle_steps += 1
+            if wait.idle_steps * _STEP >= limit:
+                wait.is_hopeless = True
+                wait.end()
+
+
+def _is_node(process: int) -> bool:
+    try:
+        return re.search(rb"node\W+run", Path(f"/proc/{process}/cmdline").read_bytes()) is not None
+    except OSError:  # It has ended.
+        return False
