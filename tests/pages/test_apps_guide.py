@@ -15,6 +15,7 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, FrameLocator, Page, expect
 
 from tests.pages.halls import PATIENCE, SIZE
+from tests.warm_moot import PreloadedMoot
 
 GUIDES = Path(__file__).parents[2] / "docs/guides"
 EXAMPLES = GUIDES.parents[1] / "node/features/app/examples"
@@ -129,19 +130,15 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
 
 
 @pytest.mark.usefixtures("installed_chromium")
-def test_example_test_in_the_guide_passes_and_can_fail(tmp_path: Path) -> None:
+def test_example_test_in_the_guide_passes_and_can_fail(tmp_path: Path, real_time_moot: PreloadedMoot) -> None:
     guide = (GUIDES / "apps.md").read_text()
     recipe = re.search(r"```python\n(.*?)```", guide, re.DOTALL)
     assert recipe is not None
     browser = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     script = recipe[1].replace(".launch()", f".launch(executable_path={browser!r}, args=['--no-sandbox'])")
     shutil.copy(EXAMPLES / "cakes.html", tmp_path)
-    moot = tmp_path / "moot"
-    moot.write_text(f'#!/bin/sh\nexec "{sys.executable}" -P -m cli "$@"\n')
-    moot.chmod(0o755)
-    environment = {
-        "PATH": f"{tmp_path}:{os.environ['PATH']}", "PYTHONPATH": str(GUIDES.parents[1]), "HOME": str(tmp_path)
-    }  # fmt: skip
+    path = f"{real_time_moot.folder}:{os.environ['PATH']}"
+    environment = {"PATH": path, "PYTHONPATH": str(GUIDES.parents[1]), "HOME": str(tmp_path)}
     for text, code in (
         (script, 0),
         (script.replace("Plum cake, by Ben", "Pie").replace("visible()", "visible(timeout=1)"), 1),

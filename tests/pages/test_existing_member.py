@@ -11,12 +11,18 @@ from tests.pages.test_first_council import ANA, open_browsers
 from tests.support.councils.small_councils import Person
 from tests.support.files.recovery_words import reveals_key
 from tests.support.pages.local_browser import Browser as Here
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 
 
-def test_a_member_adds_and_offers_her_laptop_without_sending_her_words(browser: Browser, tmp_path: Path) -> None:
-    with open_browsers(browser, tmp_path / "hall") as hall, open_browsers(browser, tmp_path / "laptop") as own:
+def test_a_member_adds_and_offers_her_laptop_without_sending_her_words(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
+    with (
+        open_browsers(browser, tmp_path / "hall", real_time_moot) as hall,
+        open_browsers(browser, tmp_path / "laptop", real_time_moot) as own,
+    ):
         assert Here(int(hall.url.rpartition(":")[2])).begins(ANA).status == 200
         phone, laptop, requests = hall.of(ANA, council="Mill Street"), own.new(), []
         laptop.on("request", lambda request: requests.append(request))

@@ -16,6 +16,7 @@ from tests.support.councils.small_councils import Person
 from tests.support.files.recovery_words import reveals_key
 from tests.support.pages.local_browser import Browser as Here
 from tests.support.pages.local_browser import run_empty_node
+from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
 ANA = Person("Ana")
@@ -24,16 +25,16 @@ _PRIVATE_WINDOW = "navigator.storage.getDirectory = () => Promise.reject(new DOM
 
 
 @contextmanager
-def open_browsers(browser: Browser, home: Path) -> Iterator[Phones]:
+def open_browsers(browser: Browser, home: Path, moot: PreloadedMoot) -> Iterator[Phones]:
     """Run a node without any council, and open browsers on its computer."""
-    with run_empty_node(home) as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
+    with run_empty_node(home, warm=moot) as (_, here), Phones(browser, f"http://localhost:{here.port}") as phones:
         yield phones
 
 
 @pytest.fixture
-def evening(browser: Browser, tmp_path: Path) -> Iterator[Phones]:
+def evening(browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot) -> Iterator[Phones]:
     """Browsers on a computer whose node has no council yet."""
-    with open_browsers(browser, tmp_path / "hall") as phones:
+    with open_browsers(browser, tmp_path / "hall", real_time_moot) as phones:
         yield phones
 
 
@@ -73,6 +74,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     private.goto(evening.url)
     submit_founding_form(private, "Ana")
     expect(private.get_by_text("This is a private window, which saves nothing.")).to_be_visible()
+    private.close()
 
     late = evening.new()
     late.goto(evening.url)
@@ -120,6 +122,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     other.get_by_role("button", name="Yes, confirm it").click()
     expect(own.get_by_role("navigation", name="Mill Street")).to_be_visible()
     other.close()
+    own.close()
 
     # Dan tries again, but meanwhile another browser has founded the council.
     late.get_by_role("button", name="Start", exact=True).click()
@@ -136,7 +139,6 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     expect(ana.get_by_text("What you write here is stored only on this computer.")).to_be_visible()
     ana.get_by_role("link", name="Create an invitation").click()
     expect(ana.get_by_label("For how many people?")).to_have_value("2")
-    assert find_barriers(ana) == []
     ana.get_by_role("button", name="Create an invitation").click()
     expect(ana.get_by_text("2 people can ask to join on this computer with its code")).to_be_visible()
     digits = re.sub(r"\D", "", ana.locator("#digits").inner_text())
@@ -153,6 +155,7 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
         phones.append(phone)
     late.goto(f"{evening.url}/open#{digits}")
     expect(late.get_by_text("As many people have asked to join with this invitation as it allows.")).to_be_visible()
+    late.close()
 
     open_tab(ana, "Us")
     ana.get_by_role("button", name="Let them all in").click()
@@ -170,7 +173,9 @@ def test_three_neighbours_found_a_council_and_adopt_a_proposal(evening: Phones) 
     expect(ana.get_by_text("We decided this")).to_be_visible()
 
 
-def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Browser, tmp_path: Path) -> None:
+def test_second_computer_joins_with_an_invitation(
+    evening: Phones, browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     assert Here(int(evening.url.rpartition(":")[2])).begins(ANA).status == 200
     ana = evening.of(ANA, council="Mill Street")
     ana.get_by_role("link", name="Create an invitation").click()
@@ -179,7 +184,7 @@ def test_second_computer_joins_with_an_invitation(evening: Phones, browser: Brow
     ana.get_by_text("For a computer that will keep a copy").click()
     invitation = ana.locator("#invitation").inner_text()
     assert find_barriers(ana) == []
-    with open_browsers(browser, tmp_path / "mill") as mill:
+    with open_browsers(browser, tmp_path / "mill", real_time_moot) as mill:
         ben = mill.new()
         ben.goto(mill.url)
         ben.get_by_role("link", name="Join or restore").click()

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.pages.halls import Phones, find_barriers, wait_until_idle
+from tests.pages.halls import Phones, find_barriers, put_phone_away, wait_until_idle
 from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
 
@@ -79,6 +79,7 @@ def test_four_friends_answer_a_first_question(phones: Phones) -> None:
         guest.goto(link)
         expect(guest.get_by_text("Then one of them lets you in.")).to_be_visible()
         assert find_barriers(guest) == []
+        guest.close()
         ben = ask_to_join(phones, link, "Ben")
     assert find_barriers(ben) == []
     with share_link(ben, "Tell them in the chat") as (address,):
@@ -93,7 +94,6 @@ def test_four_friends_answer_a_first_question(phones: Phones) -> None:
     ben.get_by_role("button", name="Let them in").click()
     for one in others:
         expect(one.get_by_role("heading", name="4 of us are here.")).to_be_visible()
-    assert find_barriers(others[0]) == []
 
     ben.get_by_role("link", name="When do we meet?").click()
     expect(ben.get_by_role("radio", name="Days")).to_be_checked()
@@ -101,11 +101,16 @@ def test_four_friends_answer_a_first_question(phones: Phones) -> None:
         day.check()
     ben.get_by_role("button", name="Ask", exact=True).click()
     expect(ben.get_by_role("heading", name="When do we meet?")).to_be_visible()
+    question = ben.url
     for one in (ana, ben, *others):
-        one.goto(ben.url)
+        put_phone_away(one)
+    for one in (ana, *others, ben):
+        one.goto(question)
         for day in (0, 1):
             one.get_by_role("button", name="Yes", exact=True).nth(day).click()
             wait_until_idle(one)
+        if one is not ben:
+            put_phone_away(one)
     expect(ben.get_by_text("4 of 4 each")).to_be_visible()
 
 

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.halls import Phones, wait_until_idle
+from tests.pages.halls import Phones, put_phone_away, wait_until_idle
 from tests.pages.test_first_evening import ask_to_join, create_phone, share_link, start_group
 from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
@@ -28,6 +28,7 @@ def rewrite(page: Page, proposal: str, text: str) -> None:
     page.get_by_label("The text").fill(text)
     sign_text(page)
     expect(page.get_by_role("heading", name="You agree.")).to_be_visible()
+    put_phone_away(page)
 
 
 def open_to_guests(ana: Page, ben: Page, home: str) -> None:
@@ -36,6 +37,7 @@ def open_to_guests(ana: Page, ben: Page, home: str) -> None:
     ana.get_by_label("Anyone can read what we write").check()
     press(ana, "Propose and agree")
     expect(ana.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+    put_phone_away(ana)
     ben.goto(ana.url)
     press(ben, "I agree")
     expect(ben.get_by_text("We decided this")).to_be_visible()
@@ -47,7 +49,7 @@ def test_a_rewrite_never_takes_the_place_of_the_text(
     host = HostHome(tmp_path / "host")
     with host.running(real_time_moot):
         (start,) = re.findall(r"/start/\w+", host.moot("gate", "link").out)
-        with Phones(browser, f"https://{DOMAIN}:{host.port}{start}") as phones:
+        with Phones(browser, f"https://{DOMAIN}:{host.port}{start}", copies=0) as phones:
             ana = start_group(phones, "Garden")
             with share_link(ana, "Send the link") as (link,):
                 ben, cleo = (ask_to_join(phones, link, name) for name in ("Ben", "Cleo"))
@@ -61,6 +63,8 @@ def test_a_rewrite_never_takes_the_place_of_the_text(
             expect(ana.get_by_role("heading", name="Plot fee")).to_be_visible()
             proposal = ana.url
 
+            for page in (ana, ben):
+                put_phone_away(page)
             rewrite(cleo, proposal, "The fee rises to 400 euros.")
             ben.goto(proposal)
             expect(ben.locator("#head")).to_contain_text("Ana proposes a rule")

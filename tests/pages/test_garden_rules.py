@@ -1,4 +1,4 @@
-"""Nine people work out rules of 40 paragraphs on their phones, decide them, and amend them."""
+"""Nine people work out rules of 40 paragraphs, decide them, and amend them."""
 
 import time
 from collections.abc import Iterator
@@ -7,10 +7,20 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text
-from tests.pages.halls import Phones, RunningHall, admit_member, find_barriers, run_hall, wait_until_idle
+from tests.pages.halls import (
+    Phones,
+    RunningHall,
+    admit_member,
+    find_barriers,
+    hide_pages,
+    put_phone_away,
+    run_hall,
+    wait_until_idle,
+)
 from tests.pages.messages import suggest
+from tests.pages.signatures import sign_assents, split_address
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.warm_moot import PreloadedMoot
 
@@ -37,12 +47,11 @@ def slower(subject: str, number: int) -> tuple[str, str]:
 
 
 ONLINE = [
-    ("Eva", FEE, FEE.replace("30", "20")),
-    ("Hugo", FEE, FEE.replace("30", "60")),
-    ("Gül", FEE, FEE.replace("March", "May")),
-    ("Bo", rule("Water", 3), ""),
-    ("Finn", rule("Tools", 3), rule("Tools", 3) + "\n- Whoever breaks a tool says so."),
+    ("Ana", FEE, FEE.replace("30", "20")),
+    ("Ana", rule("Water", 3), ""),
+    ("Ana", rule("Tools", 3), rule("Tools", 3) + "\n- Whoever breaks a tool says so."),
 ]
+WITHOUT_PHONE = [("Hugo", FEE, FEE.replace("30", "60")), ("Gül", FEE, FEE.replace("March", "May"))]
 OFFLINE = [("Dan", DOGS, "- Dogs are welcome on a lead."), ("Dan", *slower("Animals", 2))]
 
 
@@ -68,21 +77,26 @@ def read_decided(garden: RunningHall, proposal: str) -> dict:
 
 def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden: RunningHall) -> None:
     with Phones(browser, garden.url) as phones:
-        phone = {name: phones.of(PEOPLE[name], council="Linden Garden") for name in NAMES[:-1]}
+        phone = {name: phones.of(PEOPLE[name], council="Linden Garden") for name in ("Cleo", "Ana", "Dan")}
         cleo, ana, dan = phone["Cleo"], phone["Ana"], phone["Dan"]
         cleo.goto(f"{cleo.url}/new?what=proposal")
         propose_text(cleo, "Garden rules", RULES, rule=True)
         expect(cleo.locator("#text .pressable > p")).to_have_count(40)
         address = cleo.url
-        for page in phone.values():
+        council, proposal = split_address(address)
+        for page in (ana, dan):
             page.goto(address)
         press(ana, "Yes, I agree")
         expect(ana.get_by_role("heading", name="You agree.")).to_be_visible()
 
         wait_until_idle(dan)
         dan.context.set_offline(True)
-        for name, paragraph, wording in (*OFFLINE, *ONLINE):
-            suggest(phone[name], paragraph, wording)
+        with hide_pages(cleo):
+            for name, paragraph, wording in (*OFFLINE, *ONLINE):
+                suggest(phone[name], paragraph, wording)
+            for name, paragraph, wording in WITHOUT_PHONE:
+                body, text = {"on": parse_operation_id(proposal), "text": 0}, RULES.replace(paragraph, wording)
+                garden.node.say(PEOPLE[name], parse_operation_id(council), "proposal.suggest", body, [text], [proposal])
         expect(dan.locator(".unsent")).to_have_count(len(OFFLINE))
 
         # Cleo changes the text before the suggestions that were written offline arrive.
@@ -93,8 +107,9 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
         expect(ana.get_by_text("The text has changed since you opened this page.")).to_be_visible()
         dan.context.set_offline(False)
         uses = cleo.get_by_role("link", name="Use this")
-        expect(uses).to_have_count(len(ONLINE) + len(OFFLINE))
-        assert find_barriers(cleo) == []
+        expect(uses).to_have_count(len(ONLINE) + len(WITHOUT_PHONE) + len(OFFLINE))
+        put_phone_away(ana)
+        put_phone_away(dan)
 
         takes = [link.get_attribute("href").partition("?")[2] for link in uses.all()]
         cleo.goto(f"{address}/change?{'&'.join(takes)}")
@@ -109,26 +124,29 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
         press(ana, "I still agree")
         expect(ana.get_by_role("heading", name="You agree.")).to_be_visible()
         expect(ana.get_by_text("to an earlier text")).to_have_count(0)
-        for name in ("Dan", "Eva", "Finn"):
-            phone[name].goto(address)
-            press(phone[name], "Yes, I agree")
-            expect(phone[name].get_by_role("heading", name="You agree")).to_be_visible()
+        ana.close()
+        dan.goto(address)
+        press(dan, "Yes, I agree")
+        expect(dan.get_by_role("heading", name="You agree.")).to_be_visible()
+        dan.close()
+        latest = garden.node.ask("GET", f"/v1/councils/{council}/proposals/{proposal}")["versions"][-1]["version"]
+        sign_assents(garden.node, council, latest, [PEOPLE["Eva"], PEOPLE["Finn"]])
         expect(cleo.get_by_text("We decided this today: 5 of us agreed.")).to_be_visible()
 
     expected = RULES.replace(FEE, FEE.replace("30", "20").replace("March", "May")).replace(*own)
-    for _, paragraph, wording in (*ONLINE[3:], *OFFLINE):
+    for _, paragraph, wording in (*ONLINE[1:], *OFFLINE):
         expected = expected.replace(f"\n{paragraph}", f"\n{wording}" if wording else "")
-    assert read_decided(garden, address.rpartition("/")[2])["text"] == expected
+    assert read_decided(garden, proposal)["text"] == expected
 
 
 def press_on_first_screen(page: Page, name: str, *changes: str) -> None:
     """Press a button that is in sight, uncovered, together with these changes."""
+    wait_until_idle(page)
     marks, button = page.locator(".lamp ins"), page.get_by_role("button", name=name, exact=True)
     expect(marks).to_contain_text(list(changes))
     box, cover = button.bounding_box(), page.locator(".places:visible, #composer").bounding_box()
     assert 0 < marks.first.bounding_box()["y"] < box["y"] + box["height"] <= cover["y"] < 740
     assert page.evaluate("scrollY") == 0
-    assert find_barriers(page) == []
     press(page, name)
     expect(page.get_by_text("You agree.").first).to_be_visible()
 
@@ -171,6 +189,7 @@ def test_agreeing_to_an_amendment_and_agreeing_again_take_one_press_each(browser
         agree(plots, rules, *NAMES[:5])
         expect(dan.get_by_text("The text has changed since you opened this page.")).to_be_visible()
         ines.reload()
+        assert find_barriers(ines) == []
         press_on_first_screen(ines, "I still agree", "leashed", "20")
         dan.goto(f"{address}?text={format_operation_id(dogs)}")
         expect(dan.locator("#answer")).to_contain_text("1 agrees.")

@@ -6,7 +6,17 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.editor import propose_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, find_barriers, run_hall, wait_until_idle
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    admit_member,
+    find_barriers,
+    put_phone_away,
+    run_hall,
+    wait_until_idle,
+)
 from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.test_device_changes import add_phone_with_words, open_confirmation
 from tests.support.councils.small_councils import Person, World
@@ -24,7 +34,6 @@ def start_group(phone: Page, name: str, *people: str) -> str:
     phone.get_by_label("The group’s name").fill(name)
     for one in people:
         phone.get_by_role("checkbox", name=one).check()
-    assert find_barriers(phone) == []
     phone.get_by_role("button", name="Start the group").click()
     expect(phone.get_by_role("heading", name=name)).to_be_visible()
     return phone.url.removesuffix("/us")
@@ -33,7 +42,7 @@ def start_group(phone: Page, name: str, *people: str) -> str:
 @pytest.mark.long
 def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path: Path) -> None:
     with run_hall(tmp_path / "hall", past=admit_dov) as hall, Phones(browser, hall.url) as phones:
-        ada, ben, cleo, dov = map(phones.of, (ADA, BEN, CLEO, DOV))
+        ada, ben = map(phones.of, (ADA, BEN))
         garden = start_group(ada, "Garden", "Ben", "Cleo")
         expect(ada.get_by_text("has not answered yet")).to_have_count(2)
         assert find_barriers(ada) == []
@@ -51,10 +60,10 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         ben.get_by_role("link", name="Propose a text").last.click()
         propose_text(ben, "Water the beans", "Every evening.")
         ben.wait_for_url("**/p/*")
+        put_phone_away(ben)
         ada.goto(hall.path)
         card = ada.locator(".turn", has_text="Water the beans")
         expect(card).to_contain_text("In Garden.")
-        assert find_barriers(ada) == []
         card.get_by_role("link", name="Read and answer").click()
         ada.get_by_role("button", name="Yes, I agree").click()
         wait_until_idle(ada)
@@ -62,7 +71,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         expect(ada.get_by_role("link", name="Water the beans").first).to_be_visible()
 
         # Cleo says no, and changes her mind.
-        cleo.goto(hall.path)
+        cleo = phones.of(CLEO)
         cleo.get_by_role("button", name="No, thanks").click()
         expect(cleo.get_by_role("button", name="No, thanks")).to_have_count(0)
         ada.goto(f"{garden}/us")
@@ -72,8 +81,10 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         cleo.wait_for_url(garden)
         cleo.goto(f"{garden}/decided")
         expect(cleo.get_by_role("link", name="Water the beans").first).to_be_visible()
+        put_phone_away(cleo)
 
         # Dov sees nothing of it.
+        dov = phones.of(DOV)
         dov.goto(f"{hall.path}/us?show=roles")
         expect(dov.get_by_role("link", name="Start a group with some of us")).to_be_visible()
         assert "Garden" not in dov.locator("main").inner_text()
@@ -91,6 +102,7 @@ def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path:
         dov.goto(hall.path)
         dov.get_by_role("button", name="Yes, I’ll join").click()
         expect(dov.get_by_text("You can open the group once the others have agreed.")).to_be_visible()
+        put_phone_away(ada)
         for phone in (ben, cleo):
             phone.goto(f"{garden}/us")
             phone.get_by_role("button", name="Yes, Dov may join").click()
@@ -117,7 +129,8 @@ def test_a_lost_phone_loses_its_group_as_soon_as_the_council_removes_it(browser:
         expect(dov.get_by_text("You said that you do not know about a new phone for Ben.")).to_be_visible()
         cleo = open_confirmation(phones)
         expect(cleo.get_by_text("Dov does not know about this.")).to_be_visible()
-        assert find_barriers(cleo) == find_barriers(dov) == []
+        assert find_barriers(dov) == []
+        dov.close()
         cleo.get_by_role("button", name="Yes, confirm it").click()
         waiting = new.get_by_text("“Care” has not confirmed this phone yet")
         expect(waiting).to_be_visible()

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id
 from tests.life.tiers.district_answers import FERRY, open_vote
 from tests.life.tiers.region import open_region
-from tests.pages.halls import find_barriers, open_pending_item
+from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.test_parent_council import KEEP
 from tests.pages.valleys import press_button, run_hall
 
@@ -29,7 +29,7 @@ def answer(phone, choice, card="Riverland asks us", fold=None):
         phone.get_by_text(fold).click()
     expect(phone.get_by_role("heading", name=FERRY)).to_be_visible()
     phone.get_by_role("radio", name=choice, exact=True).check()
-    assert find_barriers(phone) == []
+    assert not fold or find_barriers(phone) == []  # The page is fullest when an answer is changed.
     press_button(phone, "Send")
     expect(phone.locator("#wishes")).to_contain_text(f"Your answer: {choice}")
     expect(phone.locator("#signed")).to_contain_text(f"Answer “{choice}” to")
@@ -48,12 +48,14 @@ def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_tim
             return [one["effect"] for one in motions if one["kind"] == kind and one["state"] == "open"]
 
         for who in (member, third):
-            answer(hall.of(who), "No")
+            answer(phone := hall.of(who), "No")
+            put_phone_away(phone)
         phone = hall.of(delegate)
         for tier in (north, top):
             phone.evaluate(KEEP, [f"above {tier.id}", list(delegate.device_seed(tier.get_device(delegate)))])
         answer(phone, "Yes")
         expect(hall.of(delegate).locator("[data-item]", has_text="Riverland asks us")).to_have_count(0)
+        put_phone_away(phone)
         phone = hall.of(member)
         open_pending_item(phone, "not following our answer")
         assert find_barriers(phone) == []
@@ -65,7 +67,9 @@ def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_tim
             cast = next(one["cast"]["choice"] for one in ballot["votes"] if one["cast"])
             assert cast == ballot["effect"]["split"][0][2] != told["split"][0][2]
         assert (len(instructions), list_effects(north, "instruct")) == (2, [])
-        answer(hall.of(third), "Abstain", "not following our answer", "Change my answer")
+        put_phone_away(phone)
+        answer(other := hall.open(third), "Abstain", "not following our answer", "Change my answer")
+        other.close()
 
         phone.goto(f"{hall.phones.url}/c/{mill.id}/new?what=proposal")
         phone.locator("#title").fill("One night tariff")

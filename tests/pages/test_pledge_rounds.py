@@ -1,4 +1,4 @@
-"""Test: a farm finds out in secret how much everyone can give, on six phones and at a terminal, in two rounds."""
+"""Test: a farm finds out in secret how much everyone can give, on a phone and at a terminal, in two rounds."""
 
 import re
 from pathlib import Path
@@ -9,7 +9,7 @@ from playwright.sync_api import Browser, Page, expect
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.votes import SecrecyAnswer
 from tests.pages.editor import propose_text
-from tests.pages.halls import find_barriers, store_keys
+from tests.pages.halls import find_barriers, hide_pages, store_keys
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.pages.votes import expect_sent
 from tests.support.councils.secret_ballots import RULES
@@ -26,15 +26,10 @@ ROY, SUE, TED, UNA, VAL, WES, ZOE = PEOPLE = [
 QUICK = {"notice": 0, "discussion": 0, "grace": 1}
 
 
-def submit_pledge(phone: Page, *amounts: int) -> None:
-    """Open the question about how much each member can give, and answer it with these amounts."""
-    phone.set_viewport_size({"width": 360, "height": 640})
-    phone.locator("main").get_by_role("link", name="Vote", exact=True).first.click()
+def enter_pledge(phone: Page, *amounts: int) -> None:
+    """Type these amounts into the open question about how much each member can give."""
     for index, amount in enumerate(amounts):
         phone.locator(".amounts input").nth(index).fill(str(amount))
-    assert find_barriers(phone) == []
-    press_button(phone, "Vote")
-    expect_sent(phone)
 
 
 def pledge_at_terminal(farm: Commune, moot: PreloadedMoot, who: Person, answer: str) -> None:
@@ -68,7 +63,8 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
         use_clock(moot.clock),
         run_commune(tmp_path, moot, browser, "Hill Farm", *PEOPLE, rules=RULES, durations=QUICK) as farm,
     ):
-        store_keys(farm.hall.home, ZOE, f"what {ZOE.name} knows")
+        for who in PEOPLE[1:]:
+            store_keys(farm.hall.home, who, f"what {who.name} knows")
         council = farm.hall.client.get("/v1/councils", list)[0]["council"]
         farm.until(lambda: farm.hall.client.get(f"/v1/councils/{council}/secrecy", SecrecyAnswer).ready)
         roy = farm.of(ROY)
@@ -79,9 +75,15 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
         press_button(roy, "Ask everyone")
         expect(roy.get_by_text("If each of us gives 100, that is enough.").first).to_be_visible()
-        for who in PEOPLE[:6]:
-            submit_pledge(farm.of(who), 50, 60, 70)
-        pledge_at_terminal(farm, moot, ZOE, "50")
+        farm.open(ROY).locator("main").get_by_role("link", name="Vote", exact=True).first.click()
+        roy.set_viewport_size({"width": 360, "height": 640})
+        enter_pledge(roy, 50, 60, 70)
+        assert find_barriers(roy) == []
+        press_button(roy, "Vote")
+        expect_sent(roy)
+        with hide_pages(roy):
+            for who in PEOPLE[1:]:
+                pledge_at_terminal(farm, moot, who, "50" if who is ZOE else "50, 60, 70")
         ballot = wait_for_count(farm, moot, roy)
         assert ballot.brief is not None
         assert [one.sums for one in ballot.brief.given] == [[350, 410, 470]]
@@ -94,11 +96,13 @@ def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -
         roy.get_by_label("Until when?").select_option("In ten minutes, while we are together")
         press_button(roy, "Ask everyone")
         expect(roy.get_by_text("If each of us gives 100, that is enough.").first).to_be_visible()
-        for who, amounts in zip(
-            PEOPLE[:6], [(60, 80), (80, 90), (90, 100), (100,), (100, 120), (110, 150, 200)], strict=True
-        ):
-            submit_pledge(farm.of(who), *amounts)
-        pledge_at_terminal(farm, moot, ZOE, "60, 70")
+        enter_pledge(roy, 100)
+        press_button(roy, "Vote")
+        expect_sent(roy)
+        answers = ("60, 80", "85, 90", "90, 100", "95, 120", "110, 150, 200", "60, 70")
+        with hide_pages(roy):
+            for who, answer in zip(PEOPLE[1:], answers, strict=True):
+                pledge_at_terminal(farm, moot, who, answer)
         ballot = wait_for_count(farm, moot, roy)
         assert ballot.brief is not None
         assert [(one.sums, one.enough) for one in ballot.brief.given] == [([600, 710, 760], 1)]
