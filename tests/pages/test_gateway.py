@@ -173,6 +173,8 @@ def use_invitation(phones: Phones) -> str:
     kofi.get_by_label("The code").fill(digits)
     kofi.get_by_role("button", name="Continue").click()
     expect(kofi.get_by_label("Your name")).to_be_visible()
+    finn.close()
+    kofi.close()
     return digits
 
 
