@@ -146,6 +146,7 @@ def test_a_text_is_discussed_first_whichever_proposal_the_ballot_names(found):
     assert street.council.box.ballots[street.open(dov, PLAIN, text, effect=effect)].accepted()
 
 
+@pytest.mark.slow
 @pytest.mark.versions(*(f"folkmoot/{number}" for number in range(1, 7)))
 def test_delegates_cannot_escape_their_councils_in_a_hidden_ballot(rules):
     valley = FederationBallot()

@@ -153,6 +153,7 @@ def test_a_text_for_all_is_not_repealed_by_asking_the_councils_of_one_matter(fou
     assert valley.world.council.head.in_force(proposal).matter == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "why"),
     [(2, "too few of the present members were asked"), (3, "too few of the present members took part, or agreed")],

@@ -55,6 +55,7 @@ ELECTIONS = {  # office, holders, rule, candidates, seats, votes, holders afterw
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ELECTIONS)
 def test_a_winner_takes_office_only_if_enough_votes_are_for_her(name):
     office, holders, rule, candidates, seats, votes, expected, dropped = ELECTIONS[name]

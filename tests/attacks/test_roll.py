@@ -322,6 +322,7 @@ def test_a_council_below_its_minimum_size_is_forming_again() -> None:
     assert len(world.council.head.members) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("who", ["Ben", "Cyd"])
 def test_absent_members_are_counted_once_they_assent(who: str, rules: Rules) -> None:
     world, people = found_with_members("Ben", "Cyd", "Dov", "Eva")

@@ -52,6 +52,7 @@ def test_same_start_number_gives_the_same_inputs() -> None:
     assert len(set(inputs)) > 100
 
 
+@pytest.mark.slow
 def test_fault_is_found_and_reported() -> None:
     """Test the fuzzer itself with a decoder that trusts a length in its input."""
     result = run(TARGETS[0], 10, 1)

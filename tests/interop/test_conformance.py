@@ -79,6 +79,7 @@ def test_client_that_verifies_no_signatures_fails_the_check() -> None:
     assert first_chapter.split()[-1] == str(sum(one.chapter == 1 for one in questions))  # not answered
 
 
+@pytest.mark.slow
 def test_command_that_cannot_be_run_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
     assert main([]) == 2
     assert main(["no-such-command-anywhere"]) == 2
@@ -105,6 +106,7 @@ def test_rules_select_the_questions_that_need_no_other_version(capsys: pytest.Ca
         assert kept in output
 
 
+@pytest.mark.slow
 def test_checklist_names_the_rule_that_each_operation_breaks(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["--list", "--chapter", "4"]) == 0
     output = capsys.readouterr().out

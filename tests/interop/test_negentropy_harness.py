@@ -73,6 +73,7 @@ def test_newer_peer_gets_our_version_and_can_fall_back(tmp_path: Path) -> None:
         assert harness.hear() == f"msg,6100000201{'ee' * 32}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("frame_limits", [(None, None), (0, 0), (4096, 20_000)])
 def test_two_harnesses_find_the_difference(tmp_path: Path, frame_limits: tuple[int | None, int | None]) -> None:
     with run_harness(tmp_path, frame_limits[0]) as one, run_harness(tmp_path, frame_limits[1]) as other:

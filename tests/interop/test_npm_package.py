@@ -81,6 +81,7 @@ def test_fields_have_the_names_of_the_specification(tmp_path: Path) -> None:
     assert "for" in fields["proxy.cast"]
 
 
+@pytest.mark.slow
 def test_package_matches_the_vectors(tmp_path: Path) -> None:
     (tmp_path / "node_modules").mkdir()
     assemble(tmp_path / "node_modules" / "folkmoot")

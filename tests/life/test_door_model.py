@@ -45,6 +45,7 @@ def test_a_ballot_outlasts_a_change_of_tellers():
     assert c.here() == ["Ada", "Ben", "Cyd"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answer", [True, False])
 @pytest.mark.parametrize(
     ("check", "verdict"),
@@ -63,6 +64,7 @@ def test_the_law_notices_a_check_that_always_gives_one_answer(monkeypatch, check
     assert (verdict if answer else "an honest decision is lost") in fault
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answer", "parents"), [(0, 1), (1, 0)])
 def test_a_decision_of_the_valley_waits_for_the_answer_of_the_commune(answer, parents):
     answers = "; ".join(f"{name} tell 1 {answer}" for name in ("Ada", "Ben", "Cyd"))

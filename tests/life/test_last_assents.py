@@ -89,6 +89,7 @@ def test_answer_that_did_not_decide_has_its_fate() -> None:
     assert read_line(story) == ("instructed", f"{story.c.council.charter.name} decided 'Yes'. That counts instead.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["office", "endorse"])
 def test_parallel_operations_of_others_cannot_renew_the_request(kind: str) -> None:
     story = cross(kind)

@@ -16,6 +16,7 @@ from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 pytestmark = pytest.mark.trio
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "place", "there", "gone"),
     [
@@ -61,6 +62,7 @@ async def test_a_member_who_rejoins_with_her_recovery_words_keeps_her_debts(tmp_
         assert "Ben owes you €15.00." in plain_page_text(await hall.page(c.people["Ada"].person, "/money"))
 
 
+@pytest.mark.slow
 async def test_special_characters_at_the_start_of_a_text_are_shown(tmp_path: Path) -> None:
     c, pages = (
         commune_after("Ada propose; Ben propose - 1; Cyd remark 1 2; Dov remark 1 3; Dov pay - 1; Ada remark 1"),

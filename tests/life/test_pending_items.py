@@ -100,6 +100,7 @@ An empty kind means that the person finds none.
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("steps", "told"), TOLD.values(), ids=TOLD)
 def test_only_the_right_members_are_asked(steps: str, told: dict[str, str]) -> None:
     c = commune_after(steps, above=True)

@@ -9,6 +9,7 @@ OVERTAKEN = "Ada rules - 1; Ben rules - 5; Dov agree 2; Ben agree 1; Cyd agree 1
 OVERLAP = "Ada rules - 4; Ben rules - 5; Ben agree 1; Cyd agree 1"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rules", ["folkmoot/2", "folkmoot/7"])
 @pytest.mark.parametrize(
     "story",

@@ -175,6 +175,7 @@ async def test_only_a_long_ballot_waits_for_a_peer_that_was_away_throughout(tmp_
         assert await village.close_at(village.deadline)
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_teller_that_starts_or_wakes_counts_only_if_it_has_synced_by_the_deadline(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -113,6 +113,7 @@ def test_five_nodes_decide_after_a_partition_and_a_killed_node(tmp_path: Path, w
     assert not list((tmp_path / "homes").glob("*/run.json"))
 
 
+@pytest.mark.slow
 def test_demo_refuses_a_folder_that_is_not_empty(tmp_path: Path) -> None:
     (tmp_path / "mine.txt").write_text("mine")
     done = run_moot("demo", "--keep", str(tmp_path), home=tmp_path / "own", program=[sys.executable, "-m", "cli"])

@@ -120,6 +120,7 @@ async def test_250_simultaneous_phones_are_all_forwarded(home: Path, caplog: pyt
         assert caplog.messages == [], "nothing tells when somebody was there"
 
 
+@pytest.mark.slow
 async def test_unknown_name_gets_a_tls_error_and_offline_hall_a_closed_connection(home: Path) -> None:
     """A name that no web server has is refused with a TLS error.
 

@@ -123,6 +123,7 @@ async def test_connection_error_during_shutdown_is_not_raised() -> None:
         await trio.testing.wait_all_tasks_blocked()
 
 
+@pytest.mark.slow
 async def test_peer_that_does_not_read_does_not_delay_shutdown() -> None:
     ping = struct.pack(YAMUX_HEADER_FORMAT, 0, TYPE_PING, FLAG_SYN, 0, 1) * 5000
 

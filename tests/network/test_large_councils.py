@@ -126,6 +126,7 @@ async def list_by_place(node: Node, village: BenchCouncil) -> list[int]:
     return [numbers[peer] for peer in keeper.plan.neighbours]
 
 
+@pytest.mark.slow
 async def test_survey_renews_known_rules_and_visit_ends_only_after_a_sync(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -68,6 +68,7 @@ class LiveMeeting:
             await room.changed.wait()
 
 
+@pytest.mark.slow
 async def test_raised_hand_appears_on_the_other_nodes(tmp_path: Path) -> None:
     world = World(founder=ADA, charter=small_charter())
     for who in (BEN, CLEO):

@@ -132,6 +132,7 @@ async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path
         assert await show(hall, region, borrowed) == "replaced"
 
 
+@pytest.mark.slow
 async def test_delegate_is_told_who_has_to_upgrade(tmp_path):
     home, district, _ = tiers = build_tower(3, start=read_clock() - DAY, closed=("Region",))
     async with run_tellers(tmp_path, tiers) as tellers, run_laptop(tmp_path, home, 0, *tellers) as laptop:
@@ -143,6 +144,7 @@ async def test_delegate_is_told_who_has_to_upgrade(tmp_path):
         assert not tellers[1].peer_connections.list_blocked_peers()
 
 
+@pytest.mark.slow
 async def test_new_pass_wakes_a_resting_witness(tmp_path):
     home, district, _ = tiers = build_tower(3, start=read_clock() - DAY, closed=("Region",))
     async with run_tellers(tmp_path, tiers) as (_, witness, _), run_laptop(tmp_path, home, 0, witness) as laptop:

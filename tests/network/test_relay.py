@@ -59,6 +59,7 @@ async def wait_for_peer(node: Node, peer: bytes) -> None:
             await changed.wait()
 
 
+@pytest.mark.slow
 async def test_nodes_behind_routers_connect_through_the_hall_and_sync_without_its_log(tmp_path: Path) -> None:
     world = build_council()
     with trio.fail_after(GUARD):
@@ -206,6 +207,7 @@ async def test_node_asks_the_relay_about_all_offline_members_in_one_message(tmp_
             assert set(requests) == {encode(["there"])}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "question", [b"garbage", encode(["through"]), encode(["through", b"short"]), encode(["past", ADA.node])]
 )

@@ -291,6 +291,7 @@ async def test_former_keepers_lose_their_reserved_places_at_the_gate(tmp_path):
                 await gate.peers_changed.wait()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("damaged", [b"test:x", b"test\xff"])
 async def test_node_starts_without_a_saved_name_that_is_damaged(tmp_path, world, damaged):
     async with (

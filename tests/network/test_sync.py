@@ -503,6 +503,7 @@ async def test_quiet_peers_are_asked_less_and_less_often(tmp_path: Path) -> None
             assert rounds(hall, ada, school) == [1, 2, 4, 8, 16]
 
 
+@pytest.mark.slow
 async def test_idle_tellers_sync_every_four_minutes_and_busy_ones_in_every_round(tmp_path: Path) -> None:
     tellers = (HALL, Teller("school"), Teller("barn"))
     world = World(founder=ADA, charter=small_charter(tellers="3-absence"), tellers=tellers)

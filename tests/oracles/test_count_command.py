@@ -86,6 +86,7 @@ def test_schulze_ranking_is_the_published_one(file: Path, unranked: str, count: 
         assert [sorted(tier) for tier in tiers] == [sorted(tier.split(" = ")) for tier in ranking.split(" > ")]
 
 
+@pytest.mark.slow
 @needs_budgets
 @pytest.mark.parametrize("utility", ["cost", "cardinality"])
 @pytest.mark.parametrize("file", BUDGETS, ids=lambda path: path.stem)

@@ -10,6 +10,7 @@ from protocol.errors import Malformed
 IDS = st.binary(min_size=32, max_size=32)
 
 
+@pytest.mark.slow
 @given(IDS, st.none() | IDS)
 def test_request_survives_encoding(council, id):
     assert decode_request(encode_request(council, id)) == (council, id)

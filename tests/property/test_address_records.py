@@ -30,11 +30,13 @@ ADDRESSES = st.lists(st.builds("{}/tcp/{}".format, HOSTS, st.integers(0, 70_000)
 RECORDS = st.builds(sign_record, KEYS, COUNTERS, ADDRESSES.map(select_public_addresses))
 
 
+@pytest.mark.slow
 @given(RECORDS)
 def test_record_is_read_back(record):
     assert [parse_record(data) for data in parse_frame(encode_records([record]))] == [record]
 
 
+@pytest.mark.slow
 @given(st.dictionaries(KEYS, COUNTERS))
 def test_counters_are_read_back(counters):
     assert parse_frame(encode_known(counters)) == counters

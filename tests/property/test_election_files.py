@@ -126,6 +126,7 @@ def test_truncated_file_is_read_or_refused(name: str) -> None:
         read_and_count(reader, sample[:end].split("\n"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SAMPLES)
 @given(text=st.text(letters, max_size=60))
 def test_any_text_is_read_or_refused(name: str, text: str) -> None:

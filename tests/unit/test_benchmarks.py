@@ -37,12 +37,14 @@ def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_pat
     assert "the first after a comment" in "".join(years._lines(result, result))
 
 
+@pytest.mark.slow
 def test_the_councils_of_benchmarks_have_the_rules_of_new_councils_and_all_their_members():
     councils = [Commune(1, 0.001).council, BenchCouncil(3).council, secret._SimulatedCouncil(4).council]
     assert {one.charter.behaviour.version for one in councils} == {NEWEST_RULES}
     assert [len(one.head.members) for one in councils] == [45, 3, 4]
 
 
+@pytest.mark.slow
 def test_the_house_rules_of_years_have_the_stated_size():
     """One more comment is on the talk that follows them."""
     council = Commune(1, 0.001).council

@@ -25,6 +25,7 @@ ROOT = Path(__file__).parents[2]
 UV = Path(sys.executable).with_name("uv")
 
 
+@pytest.mark.slow
 def test_every_installed_library_has_its_pinned_version() -> None:
     pinned, packaged = (dict(re.findall(r"(?m)^(\S+)[<=]=(\S+)", file.read_text())) for file in (CONSTRAINTS, PINNED))
     assert packaged.items() < pinned.items()

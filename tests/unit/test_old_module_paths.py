@@ -7,6 +7,7 @@ import pytest
 from protocol._former_names import MOVED, RENAMED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("old", MOVED)
 def test_old_path_gives_the_module_at_its_new_path(old: str) -> None:
     module = import_module(f"protocol.{old}")

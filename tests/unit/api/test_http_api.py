@@ -152,6 +152,7 @@ def test_schema_is_complete_and_self_contained(here: RunningNode) -> None:
     assert b"//" not in page.replace(b"<!doctype html>", b"")
 
 
+@pytest.mark.slow
 def test_schema_has_readable_names_and_complete_arrays(here: RunningNode) -> None:
     arrays: list[dict[str, Any]] = []
 
@@ -663,12 +664,14 @@ def check_closed_streams_are_cleaned_up(here: RunningNode, host: str, path: str,
     gc.collect()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("brief", ["true", "false"])
 def test_disconnected_client_leaves_no_subscription(here: RunningNode, brief: str) -> None:
     headers = {"authorization": f"Bearer {read_token(here.home.config.token_path)}"}
     check_closed_streams_are_cleaned_up(here, f"{HOST}:{here.port}", f"/v1/events?brief={brief}", headers)
 
 
+@pytest.mark.slow
 def test_closed_hall_page_leaves_no_subscription(here: RunningNode, ana: Member, council: str) -> None:
     url = ana.client.get("/v1/hall", HallAnswer).url
     host, headers = url.removeprefix("http://"), {"origin": url, "content-type": "application/json"}

@@ -77,6 +77,7 @@ def test_a_bundle_is_written_to_a_file_and_read_back(places: MemberPair, tmp_pat
     assert ben.moot("bundle", "read", stick, "--json").json["known"] == whole["operations"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["op", "txt"])
 def test_an_operation_signed_offline_can_be_submitted_elsewhere(
     places: MemberPair, tmp_path: Path, ending: str
@@ -102,6 +103,7 @@ def test_an_operation_signed_offline_can_be_submitted_elsewhere(
     assert ana.moot("submit", "-", stdin=text).out.endswith("already here.\n")
 
 
+@pytest.mark.slow
 def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
     places: MemberPair, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -135,6 +137,7 @@ def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
     assert "or later if it took days to reach the counting computer" in result.err
 
 
+@pytest.mark.slow
 def test_operation_can_be_saved_as_a_qr_code(places: MemberPair, tmp_path: Path) -> None:
     """An operation can be saved as a QR code. `moot submit` explains how to scan the picture."""
     places.ben.sign("propose", "A fence", "--text", "Of wire.")
@@ -170,6 +173,7 @@ def test_unrelated_node_refuses_a_bundle(places: MemberPair, tmp_path: Path) -> 
     assert "Take the file to a member's computer" in done.err
 
 
+@pytest.mark.slow
 def test_an_invited_person_can_get_the_council_on_a_stick(places: MemberPair, tmp_path: Path) -> None:
     """None of the nodes that the invitation code names can be reached, so the person gets the council's log as a file."""
     ana, ben = places
@@ -195,6 +199,7 @@ def test_an_invited_person_can_get_the_council_on_a_stick(places: MemberPair, tm
         assert "Of slate." in dan.home.moot("show", "A roof").out
 
 
+@pytest.mark.slow
 def test_a_person_with_a_ticket_can_join_offline_by_files(places: MemberPair, tmp_path: Path) -> None:
     """The nodes cannot reach one another: the request to join, an agreement to it and the log are all carried as files."""
     ana, ben = places

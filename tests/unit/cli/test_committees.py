@@ -91,6 +91,7 @@ def test_impossible_requests_are_refused(hall: Hall) -> None:
         assert reason in done.err
 
 
+@pytest.mark.slow
 def test_council_can_overrule_change_and_dissolve_a_committee(hall: Hall, gravel: str) -> None:
     hall.sign("cleo", "committee", "overrule", gravel, "--reason", "Too dear.")
     decide(hall, "ben")
@@ -128,6 +129,7 @@ def test_council_can_overrule_change_and_dissolve_a_committee(hall: Hall, gravel
         assert words in epochs
 
 
+@pytest.mark.slow
 def test_a_committees_text_cannot_control_a_readers_terminal(hall: Hall, tmp_path: Path) -> None:
     hall.sign("ana", "committee", "form", "Bells", "ana", "--remit", "Ring\a and \x9b2J clear.")
     decide(hall, "ben")

@@ -37,6 +37,7 @@ def test_voiding_a_vote_needs_confirmation(hall: Hall) -> None:
     hall.sign("ben", "ballot", "cast", "A bench?", "yes", "-c", "Mill")
 
 
+@pytest.mark.slow
 def test_removing_a_tellers_owner_explains_how_to_replace_the_teller(hall: Hall) -> None:
     (node,) = hall.look("device", "list", "--json", *MILL).json["nodes"]
     hall.sign("ben", "node", "revoke", node, *WAIT, *MILL)

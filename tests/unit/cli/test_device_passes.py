@@ -92,6 +92,7 @@ def test_another_member_can_enrol_a_new_computer_with_the_old_key(mill: RunningN
         check_new_computer_syncs(new.home, mill.home)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("keeps_node", [False, True])
 def test_a_stolen_device_is_revoked_with_its_node(mill: RunningNode, tmp_path: Path, keeps_node: bool) -> None:
     ben = ("--as", "ben")
@@ -148,6 +149,7 @@ def test_unlisted_node_reports_why_it_is_waiting(mill: RunningNode, tmp_path: Pa
         check_new_computer_syncs(new.home, mill.home)
 
 
+@pytest.mark.slow
 def test_printed_recovery_words_can_be_typed_in_their_rows(tmp_path: Path) -> None:
     """The paper shows the 24 recovery words in numbered rows.
 

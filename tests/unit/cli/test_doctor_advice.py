@@ -89,6 +89,7 @@ def test_the_doctor_lists_members_who_can_vote(here: RunningNode) -> None:
     assert advice.startswith("moot ballot cast ")
 
 
+@pytest.mark.slow
 def test_a_few_applicants_are_named_and_the_others_counted(here: RunningNode) -> None:
     home = here.home
     ticket = home.sign("--as", "ana", "invite", "--uses", "5", "--json").json["ticket"]
@@ -195,6 +196,7 @@ def test_doctor_ends_by_saying_that_a_council_cannot_decide(tmp_path: Path) -> N
         assert home.moot("doctor").out.endswith("Decisions are on hold: see 'decisions' above.\n")
 
 
+@pytest.mark.slow
 def test_doctor_reports_a_decision_until_the_tellers_sign_it(tmp_path: Path) -> None:
     world = World(clock=1_700_000_000_000)
     world.move(world.founder, {"kind": "office", "office": "cook", "members": [world.council.id]})

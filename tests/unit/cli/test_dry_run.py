@@ -43,6 +43,7 @@ def take_snapshot(home: Home) -> object:
     return signed, sorted(path for path in home.path.rglob("*") if path.suffix not in (".db-wal", ".db-shm"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "kinds", "shown"),
     [

@@ -118,6 +118,7 @@ def test_forming_council_says_how_many_members_it_needs(home: Home) -> None:
     assert home.sign("absent").out == "You are away from Mill as soon as it has enough members to decide.\n"
 
 
+@pytest.mark.slow
 def test_erased_or_adopted_texts_cannot_be_erased_again(mill: Home) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.", "--move")
     mill.moot("show", "A bench", "--wait", "adopted", "--seconds", PATIENCE)
@@ -214,6 +215,7 @@ def test_a_restored_teller_reports_it_and_can_be_allowed_to_sign(tmp_path: Path)
         node.home.sign("absent", *WAIT)
 
 
+@pytest.mark.slow
 def test_withdrawn_proposals_cannot_be_amended_or_adopted(mill: Home, tmp_path: Path) -> None:
     mill.sign("propose", "A bench", "--text", "Of larch.", "--move")
     mill.moot("show", "A bench", "--wait", "adopted", "--seconds", PATIENCE)

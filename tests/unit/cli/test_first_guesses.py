@@ -122,6 +122,7 @@ def test_a_founder_is_asked_about_the_last_word_and_verifies_all_councils(tmp_pa
         assert "Valley:" in shown
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [

@@ -111,6 +111,7 @@ def test_people_are_reminded_of_what_they_can_assent_to(hall: Home) -> None:
     assert hall.moot("--as", "ana", "remind").out == "No vote is open.\n"
 
 
+@pytest.mark.slow
 def test_the_subject_of_a_motion_is_informed_and_not_asked_to_assent(hall: Home) -> None:
     hall.sign("--as", "ana", "admit", "ben", *WAIT)
     hall.sign("--as", "ana", "admit", "cleo")

@@ -121,6 +121,7 @@ def test_a_wrong_passphrase_is_reported_and_nothing_is_signed(hall: Hall) -> Non
     assert hall.look("show", "--json").json["proposals"] == []
 
 
+@pytest.mark.slow
 def test_a_text_is_proposed_amended_discussed_and_adopted(hall: Hall) -> None:
     done = hall.sign("ana", "propose", "Heat  the hall", "--text", "We buy a stove.")
     assert done.out.startswith("You proposed 'Heat the hall'.\n")
@@ -179,6 +180,7 @@ def test_two_concurrent_versions_have_to_be_distinguished(hall: Hall) -> None:
     assert hall.sign("ana", "assent", two["version"], "--json").json["yes"] == 1
 
 
+@pytest.mark.slow
 def test_unknown_and_ambiguous_names_are_reported(hall: Hall) -> None:
     """If a title matches several proposals, the `moot` command lists them. If it matches none, it says so."""
     hall.sign("ana", "propose", "Stove", "--text", "x")
@@ -256,6 +258,7 @@ def test_used_and_mistyped_tickets_are_refused(hall: Hall) -> None:
     assert "This invitation has already been used. Ask the person who gave it to you for a new one." in done.err
 
 
+@pytest.mark.slow
 def test_absence_and_removal_change_who_decides(hall: Hall) -> None:
     """Absence, leaving and removal each change who is a member, or how many must agree to a motion."""
     done = hall.sign("ben", "absent", *WAIT)
@@ -282,6 +285,7 @@ def test_absence_and_removal_change_who_decides(hall: Hall) -> None:
     assert (done.code, "ben is not a member of Mill" in done.err) == (1, True)
 
 
+@pytest.mark.slow
 def test_present_members_cannot_decide_alone_about_absent_ones(hall: Hall) -> None:
     """Under the newest version of the council's rules, this is impossible; under version 1 it needs an explicit option."""
     let_cleo_in(hall)
@@ -313,6 +317,7 @@ def test_member_who_leaves_is_no_longer_on_the_roll(hall: Hall) -> None:
     assert [member["name"] for member in hall.look("council", "roll", "--json").json["members"]] == ["ana"]
 
 
+@pytest.mark.slow
 def test_the_charter_is_changed(hall: Hall) -> None:
     done = hall.moot("ana", "motion", "charter")
     assert (done.code, "with at least one option" in done.err) == (2, True)
@@ -388,6 +393,7 @@ def test_tellers_are_changed_by_valid_offers_only(hall: Hall) -> None:
     assert (done.code, "typing error" in done.err) == (1, True)
 
 
+@pytest.mark.slow
 def test_authors_erase_their_own_texts_and_the_council_erases_any(hall: Hall) -> None:
     comment = hall.sign(
         "ana",
@@ -468,6 +474,7 @@ def test_other_peoples_text_cannot_control_the_terminal(hall: Hall) -> None:
     assert "a[U+001B]]0;title[U+0007]b" in shown
 
 
+@pytest.mark.slow
 def test_files_are_attached_to_a_proposal_and_kept_by_amendments(
     hall: Hall, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
@@ -550,6 +557,7 @@ def test_a_device_is_enrolled_and_revoked(hall: Hall) -> None:
     assert (done.code, "does not list this device" in done.err) == (1, True)
 
 
+@pytest.mark.slow
 def test_a_member_who_lost_her_key_gets_a_new_one(hall: Hall) -> None:
     membership = hall.look("device", "list", "ben", "--json").json["membership"]
     hall.home.person("ben-again")
@@ -692,6 +700,7 @@ def test_choosing_a_branch_is_refused_if_there_is_no_other(hall: Hall) -> None:
     assert (done.code, "None of the other branches" in done.err) == (1, True)
 
 
+@pytest.mark.slow
 def test_tellers_that_are_gone_are_replaced_by_the_members(
     hall: Hall, tmp_path_factory: pytest.TempPathFactory
 ) -> None:

@@ -272,6 +272,7 @@ def test_peers_are_added_blocked_and_forgotten(here: RunningNode, tmp_path: Path
         assert home.moot("node", "peers", "forget", "12D3").code == 1
 
 
+@pytest.mark.slow
 def test_the_halls_node_is_the_teller_of_a_council_founded_elsewhere(here: RunningNode, tmp_path: Path) -> None:
     home = here.home
     home.person("ana")

@@ -42,6 +42,7 @@ def test_an_election_fills_an_office(hall: Hall, tmp_path: Path) -> None:
     assert "Chosen: ben" in hall.look("certificate", "verify", str(proof)).out
 
 
+@pytest.mark.slow
 def test_by_default_a_candidate_needs_more_yes_than_no(hall: Hall) -> None:
     motion = hall.sign("ana", "motion", "office", "Board", "ana", "--json").json
     hall.sign("ben", "assent", motion["motion"], *WAIT)
@@ -60,6 +61,7 @@ def test_by_default_a_candidate_needs_more_yes_than_no(hall: Hall) -> None:
     hall.sign("ben", "assent", motion["motion"], *WAIT)
 
 
+@pytest.mark.slow
 def test_typed_names_and_minutes_follow_the_real_candidates(hall: Hall, tmp_path: Path, monkeypatch) -> None:
     def swap_labels(question, **fields):
         return OpenBallot(question=replace(question, options=question.options[::-1]), **fields)
@@ -81,6 +83,7 @@ def test_typed_names_and_minutes_follow_the_real_candidates(hall: Hall, tmp_path
     hall.sign("ben", "assent", hall.sign("ana", "motion", "office", "Baker", "--json").json["motion"], *WAIT)
 
 
+@pytest.mark.slow
 def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
     hall.sign("ana", "motion", "office", "Keys", "cleo", "ana")
     motion = hall.look("motion", "list", "--json").json["motions"][0]
@@ -100,6 +103,7 @@ def test_motion_fills_and_vacates_an_office(hall: Hall) -> None:
     assert "Keys" not in get_office_holders(hall)
 
 
+@pytest.mark.slow
 def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> None:
     lot = ("--rule", "sortition", "--seats", "2", "--everybody", "--elect", "Jury", "--in", "5m")
     quotas = ("--setting", "classes=a,b,b", "--setting", "shares=a:1/2,b:1/2")
@@ -127,6 +131,7 @@ def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> Non
     assert f"Drawn: {', '.join(drawn)}." in hall.look("certificate", "verify", str(proof)).out
 
 
+@pytest.mark.slow
 def test_a_class_ballot_must_pass_in_every_class(hall: Hall, tmp_path: Path) -> None:
     classes = ("--class", "workers=ana", "--class", "users")
     ballot = hall.open("ana", "A night shift?", *classes, "--in", "5m")
@@ -152,6 +157,7 @@ def test_a_class_ballot_must_pass_in_every_class(hall: Hall, tmp_path: Path) -> 
         assert "workers" in said
 
 
+@pytest.mark.slow
 def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
     """Once the charter gives each class of members its share of the votes, ballots use these shares and cannot set
     others.
@@ -209,6 +215,7 @@ def test_impossible_requests_are_refused_before_signing(hall: Hall, words: tuple
     assert hall.look("council", "show", "--json").json["operations"] == before
 
 
+@pytest.mark.slow
 def test_the_charter_can_restrict_who_opens_ballots(hall: Hall) -> None:
     motion = hall.sign("ana", "motion", "charter", "--openers", "Chair", "--json").json
     hall.sign("ben", "assent", motion["motion"], *WAIT)

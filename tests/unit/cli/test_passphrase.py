@@ -120,6 +120,7 @@ def test_a_new_passphrase_is_asked_for_twice_and_not_echoed() -> None:
     assert shown.count("two words") == 1
 
 
+@pytest.mark.slow
 def test_a_passphrase_typed_before_the_prompt_is_asked_for_again() -> None:
     """A script may type the passphrase too early on a busy computer. Without the message it would wait for an answer
     that is lost.

@@ -67,6 +67,7 @@ def test_a_vote_on_another_device_during_the_prompt_is_changed(hall: Hall, monke
     assert (cast["choice"], cast["revision"]) == ("yes", 1)
 
 
+@pytest.mark.slow
 def test_a_dropped_vote_is_reported_with_the_reason_and_the_command_to_repeat_it(hall: Hall) -> None:
     lost = enrol_device(hall, "ben3")
     hall.open("ana", "Beech?", "--in", "5m")

@@ -2,6 +2,7 @@
 
 import ast
 
+import pytest
 from msgspec.structs import fields
 
 from node.client.signer import build_body
@@ -39,6 +40,7 @@ def test_a_record_is_attached_as_a_part() -> None:
     assert [one.reference().sort for one in attached.contents] == [PART]
 
 
+@pytest.mark.slow
 def test_commands_sign_fields_that_exist() -> None:
     """Commands give the names of an operation's fields as text, which type checkers do not check."""
     wrong = []

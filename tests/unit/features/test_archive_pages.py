@@ -295,6 +295,7 @@ async def test_hosted_archive_is_limited_by_the_servers_quota(tmp_path: Path, mo
         assert "There is no space left for an archive here." in await hall.page(ADA, "/archive/new")
 
 
+@pytest.mark.slow
 async def test_original_files_are_in_the_download_of_everything(tmp_path: Path) -> None:
     world, _ = found_with_members("Ben")
     files = [("May.md", b"# May\n\nThe **roof** leaks."), ("June.html", b"<p>It was mended.</p><script></script>")]

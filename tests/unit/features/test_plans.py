@@ -148,6 +148,7 @@ def test_liar_changes_only_his_own_figures():
     assert before.totals.people == 1
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_plan_travels_through_five_tiers(tmp_path):
     p = Planners(5)

@@ -100,6 +100,7 @@ async def test_rota_page_leads_from_the_first_task_to_shifts(tmp_path: Path) -> 
             assert "Ask others to cover" in page
 
 
+@pytest.mark.slow
 async def test_a_search_for_a_substitute_is_shown_to_members_who_can_do_it(tmp_path: Path) -> None:
     world, _ = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
     write_rota_operation(world, ADA, "task", task="Cooking", days=[0])

@@ -71,6 +71,7 @@ def test_candidates_need_more_yes_than_no_and_ties_are_reported():
         assert advise(build_question(rule), ["Van", "Roof"]).is_tied
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", [name for name, one in COUNTING_RULES.items() if one.takes in SETTINGS])
 def test_advice_is_a_valid_vote_for_everyones_favourite_in_any_order(rule):
     question, chance, takes = build_question(rule), random.Random(rule), COUNTING_RULES[rule].takes
@@ -146,6 +147,7 @@ def map_totals(totals):
     return {one.name: one.total for one in totals.options if one.total}
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_expire(tmp_path):
     vote = Vote(BUDGET)
@@ -258,6 +260,7 @@ async def test_a_member_without_a_vote_is_not_counted(tmp_path):
         assert map_member_answers(hall.node.service, us.world.council, ballot, vote.end) == {us.member(ADA): [1]}
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize("height", [3, 4])
 async def test_a_vote_above_the_third_tier_says_that_it_stays_with_the_delegates(tmp_path, height):
@@ -270,6 +273,7 @@ async def test_a_vote_above_the_third_tier_says_that_it_stays_with_the_delegates
         assert 'value="approval/1" checked' in await hall.page(vote.people[0], f"{top}/new?what=vote")
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_step(tmp_path):
     vote = Vote(APPROVAL, 3)

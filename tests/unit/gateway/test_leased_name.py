@@ -92,6 +92,7 @@ def write_signed_certificate(folder: Path) -> None:
     subprocess.run(command, check=True, capture_output=True, cwd=folder)
 
 
+@pytest.mark.slow
 def test_revoked_certificate_is_due_at_once(ours: FakeAuthority, tmp_path: Path) -> None:
     """The authority has revoked the web server's certificate. Browsers reject it, and the authority notifies no one."""
     write_signed_certificate(tmp_path)
@@ -121,6 +122,7 @@ def test_revoked_certificate_is_due_at_once(ours: FakeAuthority, tmp_path: Path)
     assert find_renewal_time(folder, NAME) > now, "the next one is another one"
 
 
+@pytest.mark.slow
 def test_an_order_names_the_certificate_that_it_replaces_unless_that_is_refused(
     ours: FakeAuthority, tmp_path: Path
 ) -> None:

@@ -47,6 +47,7 @@ def sign_next_epoch(world: World, auditor: LogAudit, **changes: object) -> Envel
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", sorted(FOLDER.glob("council-[bcflrt]*.json")), ids=lambda file: file.stem)
 def test_epochs_and_members_agree_with_the_vectors(file: Path) -> None:
     vector = json.loads(file.read_text())

@@ -294,6 +294,7 @@ def test_health_reports_a_failed_disk(tmp_path: Path, monkeypatch: pytest.Monkey
         assert "has lost an operation" in checked.err
 
 
+@pytest.mark.slow
 def test_failed_database_read_stops_the_node(tmp_path: Path) -> None:
     """A failed read for the node's API has the same result as a failed write: an error in one sentence, and the node
     stops.

@@ -114,6 +114,7 @@ def read_meanings(lines):
     return meanings
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("intro", ["W{}x:", "W{}x."])
 def test_whatever_is_not_shown_has_kept_its_words_place_and_order(intro):
     random, forms = Random(1), ["# W{}x", intro, "- W{}x", "- W{}x", "- W{}x"]

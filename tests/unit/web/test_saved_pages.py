@@ -80,6 +80,7 @@ async def test_a_long_discussion_is_saved_once_and_in_full(tmp_path: Path, monke
     assert re.findall(r"Remark \d+\.", first + second) == comments
 
 
+@pytest.mark.slow
 async def test_attached_files_are_saved(tmp_path: Path) -> None:
     world, plan = World(named=True), "%PDF-1.4 " + "plan " * 100
     world.say(ADA, "proposal.open", {"title": 0, "text": 1, "files": [2]}, texts=("A shed", "See the plan.", plan))

@@ -187,6 +187,7 @@ def test_two_open_questions_with_one_title_are_told_apart():
     assert len({word_effect(*look_up(street, parent.world), effect).title for effect in effects}) == 2
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_the_minutes_of_a_meeting_have_the_rows_on_the_page_and_on_paper(tmp_path):
     street = Street()

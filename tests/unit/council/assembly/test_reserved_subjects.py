@@ -36,6 +36,7 @@ def elect_treasurer(evening: AssemblyEvening, name: str) -> None:
     evening.run(3600)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", [AssemblyEvening, ConvenedEvening])
 def test_only_an_assembly_changes_an_assemblys_decision(kind: type[AssemblyEvening]) -> None:
     evening, why = kind(STORY), "only an assembly can change this"

@@ -71,6 +71,7 @@ def test_only_the_door_creates_permits():
     assert find_users("Permit") == {f"door.{name}" for name in USERS}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", USERS)
 def test_each_permit_is_used_only_for_its_purpose(name):
     assert find_users(name) == USERS[name]

@@ -13,6 +13,7 @@ from tests.vectors.share_rules import STORIES, build_rekey, found_owners, secret
 DAY = 86_400_000
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("build", [share_rules_vector, secret_shares_vector])
 def test_each_rule_about_shares_has_the_expected_epoch(build: Callable[[], object]) -> None:
     assert build()  # Each step asserts its effects.

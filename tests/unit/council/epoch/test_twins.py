@@ -18,6 +18,7 @@ from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_
 from tests.vectors.twin_rules import STORIES, found_five, move_apart, twin_rules_vector, twin_seats_vector
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tellers", [3, 4])
 def test_twins_are_decided_alike_with_several_tellers(tellers: int) -> None:
     cases = found_five(tellers=tellers)
@@ -26,6 +27,7 @@ def test_twins_are_decided_alike_with_several_tellers(tellers: int) -> None:
     assert copy_council(cases).digest() == cases.council.digest()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("build", [twin_rules_vector, twin_seats_vector])
 def test_each_rule_about_twins_has_the_expected_epoch(build: Callable[[], object]) -> None:
     assert build()  # Each step asserts its effects.

@@ -64,6 +64,7 @@ def test_a_text_is_returned_if_all_councils_that_were_asked_have_left() -> None:
     assert_converges(top.world)
 
 
+@pytest.mark.slow
 @NIGHTS
 def test_a_commune_seated_before_the_ballot_is_asked(awake: bool) -> None:
     top = found_federation(found_commune("mill"), found_commune("barn"), rules=["folkmoot/4"])
@@ -91,6 +92,7 @@ def test_a_suspended_commune_is_not_asked() -> None:
     assert top.count(ballot)["people"] == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answers", [True, False], ids=["with its yes", "without a description"])
 def test_a_commune_that_returned_is_asked_as_before(answers: bool) -> None:
     top = found_valley()

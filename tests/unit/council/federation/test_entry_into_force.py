@@ -56,6 +56,7 @@ def test_a_text_waits_until_enough_councils_and_people_endorse_it() -> None:
     assert top.world.council.head.referred == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answers", "people", "councils"), [([0, 1], [6, 14], [2, 3]), ([2], [8, 14], [1, 3])])
 def test_a_majority_of_only_councils_or_only_people_is_not_enough(
     answers: list[int], people: list[int], councils: list[int]

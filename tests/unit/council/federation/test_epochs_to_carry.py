@@ -190,6 +190,7 @@ def test_changes_to_a_seats_vote_are_delivered_to_the_ballot_once() -> None:
     assert list_unreported(valley) == here
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", RULES_BY_VERSION)
 def test_a_recall_alone_is_delivered_and_cancels_the_delegates_vote(version: str) -> None:
     with default_rules(version):

@@ -226,6 +226,7 @@ def get_verdict(sitting: FederationBallot) -> tuple[str, list[Any]]:
     return report.verdict, [cast.choice for cast in report.against]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("each_version")
 def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
     sitting = FederationBallot()
@@ -360,6 +361,7 @@ def test_standpoints_are_dropped_with_the_operations_that_delivered_them() -> No
     assert points.of(NOTHING) is None
 
 
+@pytest.mark.slow
 def test_some_rules_decline_a_ballot_if_a_seat_is_suspended_before_tellers_see_it(each_version: Rules) -> None:
     valley = FederationBallot()
     world = valley.parent

@@ -33,6 +33,7 @@ def is_unreported(valley):
     return bool(list(list_unreported_standpoints(valley.parent.council, valley.parent.clock)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lost_count", [1, 2, 4])
 def test_new_instruction_overrides_the_delegate_and_the_lost_one_whatever_its_number(lost_count):
     valley = FederationBallot()

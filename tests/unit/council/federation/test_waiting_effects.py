@@ -116,6 +116,7 @@ def test_an_endorsed_effect_about_a_parent_waits_for_the_join(valley, answer, ki
     assert (valley.came_of(ballot)["kind"], valley.world.council.head.pending) == (kind, {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", [(0, 1), (1, 0)])
 def test_a_delegates_vote_is_traced_to_the_endorsement_of_her_mandate(valley, order):
     land = found_federation(name="The land")

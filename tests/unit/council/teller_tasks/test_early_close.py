@@ -36,6 +36,7 @@ def has_ended(hall: BallotCouncil, ballot: bytes) -> bool:
     return bool(hall.world.council.box.ballots[ballot].certified)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("profile", "tellers"), PROFILES)
 def test_a_ballot_ends_ten_minutes_after_the_last_vote(
     profile: str, tellers: int, monkeypatch: pytest.MonkeyPatch
@@ -143,6 +144,7 @@ def test_a_teller_without_contact_waits_for_the_others(tellers: int, monkeypatch
     assert has_ended(hall, ballot)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("each_version")
 def test_a_member_with_a_lost_phone_is_waited_for() -> None:
     hall = make_council()

@@ -80,6 +80,7 @@ def test_voters_decide_only_if_the_founder_chooses_it(
     assert parse_charter(body["charter"]).ballots.quorum.needed(30) == quorum
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "country", "preset"),
     [("", "", None), ("", "de", None), ("owners", "es", "other"), ("other", "", "other")]

@@ -118,6 +118,7 @@ def test_the_administrator_can_allow_a_server_on_the_local_network() -> None:
         parse_origin("http://chat.home.arpa/hooks/x", listed)
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize("host", ["127.0.0.1", "127.1", "2130706433", "[::ffff:127.0.0.1]"])
 async def test_nothing_is_sent_to_this_computer_or_its_network(host: str, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -186,6 +186,7 @@ async def test_mistakes_in_the_form_are_explained_and_leave_nothing_behind(tmp_p
         assert (server.posted, server.sessions) == ([], {TOKEN})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("service", "status"), [("matrix", 401), ("telegram", 403), ("webhook", 404)])
 async def test_a_rejected_message_is_reported_at_once(
     tmp_path: Path, server: ChatServer, service: str, status: int

@@ -261,6 +261,7 @@ async def test_words_are_included_on_request_and_do_not_change_the_size(street: 
         assert len(street.push.came[0][2]) == size
 
 
+@pytest.mark.slow
 async def test_email_brings_messages_hourly_unless_a_phone_is_notified(street: Street) -> None:
     async with street.run(subscribe=False):
         await street.give_address()

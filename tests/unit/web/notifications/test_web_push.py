@@ -265,6 +265,7 @@ async def test_other_news_is_sent_once_a_day_in_the_phones_language(tmp_path: Pa
         assert len(await ben.hears()) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_next_message_time_lets_a_sleeping_hall_wake_in_time(tmp_path: Path, service: FakePushService) -> None:
     world = create_council()

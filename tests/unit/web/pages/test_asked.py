@@ -225,6 +225,7 @@ def region():
     return Region()
 
 
+@pytest.mark.slow
 async def test_question_from_two_tiers_up_has_the_change_first_and_each_debate_once(tmp_path, region):
     async with open_hall(tmp_path, region.mill, region.valley, region.top) as hall:
         for id in (region.relay, region.proposal):
@@ -235,6 +236,7 @@ async def test_question_from_two_tiers_up_has_the_change_first_and_each_debate_o
             assert read_part(page, "debate").count("Smoke.") == 1
 
 
+@pytest.mark.slow
 async def test_only_a_members_node_gets_the_tellers_report(tmp_path, region, capsys):
     mill = region.mill
     run = partial(run_node_of, tmp_path, clock=lambda: region.top.world.clock)
@@ -253,6 +255,7 @@ async def test_only_a_members_node_gets_the_tellers_report(tmp_path, region, cap
     assert re.search(order, capsys.readouterr().out, re.DOTALL)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_parent", [True, False])
 async def test_page_shows_the_tellers_report(tmp_path, region, has_parent):
     mill, who = region.mill, region.mill.people[1]

@@ -20,6 +20,7 @@ from tests.vectors.council_histories import open_ballot
 pytestmark = pytest.mark.trio
 
 
+@pytest.mark.slow
 async def test_other_members_see_the_same_pages_as_before(tmp_path):
     home, *_, top = tiers = build_tower(3, closed=("Region",))
     she, other = home.people[:2]

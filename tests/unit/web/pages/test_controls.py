@@ -20,6 +20,7 @@ pytestmark = pytest.mark.trio
 OFFERS = (("/new", 'value="secret"'), ("/new", "/needed"), ("/till", "/needed"), ("/meetings", "assembly/rules"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("by", "warning", "note"),
     [

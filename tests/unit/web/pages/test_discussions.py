@@ -152,6 +152,7 @@ async def test_each_member_is_told_what_concerns_them(tmp_path: Path) -> None:
         assert await tell() == [["folded"], [], []]
 
 
+@pytest.mark.slow
 async def test_many_comments_mentions_or_talks_cause_one_line(tmp_path: Path) -> None:
     world = Street()
     ballot = world.vote()
@@ -228,6 +229,7 @@ async def test_talks_and_suggestions_can_be_hidden_and_erased_on_their_own_page(
             assert "555 0199" not in page
 
 
+@pytest.mark.slow
 async def test_work_for_a_discussion_does_not_grow_with_the_rest_of_the_log(tmp_path: Path) -> None:
     world = Street()
     ballot, other = world.vote(), world.talk(ADA, "Slugs")

@@ -81,6 +81,7 @@ async def test_election_is_only_counted_until_its_epoch_drops_a_winner(tmp_path,
     assert "Not proved: that this took effect." in check_files(tmp_path, [proof])[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rules", "words"),
     [

@@ -62,6 +62,7 @@ def test_election_with_another_last_option_stays_a_ranking() -> None:
     assert [opens_election(us.world.council.box.ballots[id].body) for id in ballots] == [True, False]
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     ("ticks", "words", "is_elected"),

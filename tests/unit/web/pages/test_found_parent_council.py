@@ -188,6 +188,7 @@ async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_
         assert "Hand over to the communes now?" in await hall.page(ADA)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("limited", [False, True])
 async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, limited: bool) -> None:
     terms = {"term": 31_536_000, "terms": 2, "notice": 0, "petition": ["at_least", 1, 5]}

@@ -101,6 +101,7 @@ async def test_one_press_through_several_tiers_asks_for_the_destinations_subject
     assert ('<option value="railways">' in page, '"lanes"' in page) == (True, False)
 
 
+@pytest.mark.slow
 async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_path):
     home, district, *_, top = tiers = build_tower(5)
     she, other = home.people[:2]
@@ -179,6 +180,7 @@ async def test_pages_say_that_a_chosen_delegate_waits_for_the_communes(tmp_path)
             assert "No one has offered" not in page
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("days", "is_kept"), [(100, True), (10, False)])
 async def test_substitute_shortens_a_renewal_unless_his_own_term_is_ending(tmp_path, days, is_kept):
     mill, barn, district, region = tiers = build_region(200, days)
@@ -193,6 +195,7 @@ async def test_substitute_shortens_a_renewal_unless_his_own_term_is_ending(tmp_p
     assert len(district.enact(renewal.data())["delegates"]) == 1 + is_kept
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("days", "can_stand_in"), [(200, True), (50, False)])
 async def test_delegate_stands_in_only_if_her_own_term_is_long_enough(tmp_path, days, can_stand_in):
     mill, barn, district, region = tiers = build_region(days, 100)
@@ -203,6 +206,7 @@ async def test_delegate_stands_in_only_if_her_own_term_is_long_enough(tmp_path, 
         assert (await pages.asks(mill.people[0], get_path(region)))[0] == 403
 
 
+@pytest.mark.slow
 async def test_ending_terms_are_on_her_own_page_and_are_renewed_from_below(tmp_path):
     home, district, region, _ = tiers = build_tower(4)
     she, end = home.people[0], get_end(home, district)
@@ -248,6 +252,7 @@ async def test_lost_phone_is_reported_in_each_tier_until_its_key_is_replaced(tmp
         assert await list_reported() == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_same_parent", [True, False])
 async def test_one_card_asks_about_joining_and_the_delegate_there(tmp_path, is_same_parent):
     home, district, region = tiers = build_tower(3)

@@ -31,6 +31,7 @@ async def read_cards(home: Path, commune: Commune, name: str) -> list[str]:
     return cards
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "address"),
     [

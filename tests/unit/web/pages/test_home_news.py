@@ -40,6 +40,7 @@ async def test_returning_member_learns_what_changed_until_it_is_opened(tmp_path)
         assert await cleo.news() == [talked]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("choice", ["yes", "no"])
 async def test_vote_is_listed_with_its_change_only_if_it_passed(tmp_path, choice):
     world = Street(charter=small_charter(durations={"notice": 0, "discussion": 0}))

@@ -22,6 +22,7 @@ from tests.vectors.council_histories import decide
 OMAR, NINA, LENA, *_, INES, HUGO = PEOPLE
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("active", "away", "state", "spare"),
     [(10, 0, "fine", 2), (9, 0, "narrow", 1), (8, 0, "narrow", 0), (7, 0, "short", -1), (6, 0, "locked", -2),

@@ -48,6 +48,7 @@ def get_offer(garden):
     return decode(data, len(data))
 
 
+@pytest.mark.slow
 async def test_supporters_are_asked_again_until_the_merge_is_decided(garden):
     world, first = garden.world, overtake(garden.world)
     assert [AGAIN in await read(garden, who) for who in (ANA, BEN, JO, DAN)] == [True, True, False, False]

@@ -61,6 +61,7 @@ CASES: Sequence[tuple[str, str, Sequence[str], Any, Mapping[str, Any], Sequence[
 )  # fmt: skip
 
 
+@pytest.mark.slow
 async def test_each_result_page_explains_its_outcome(tmp_path: Path) -> None:
     world = World(named=True)
     for who in (BEN, CLEO):

@@ -49,6 +49,7 @@ async def test_settings_have_under_60_words_and_no_screen_is_stored(tmp_path):
             assert "not listed" in await pages.page(BEN, f"/me?show=computer&id={id}")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("size", "shown"), [(9, 9), (10, 8)])
 async def test_us_has_two_lines_of_faces_with_the_readers_among_them(tmp_path, size, shown):
     others = [Person(f"Zoe {number}") for number in range(size - 1)]

@@ -81,6 +81,7 @@ async def test_the_founder_compares_codes_and_can_leave_a_namesake_out(tmp_path:
         assert START in await hall.page(LEA, "/" + re.search('href="([^"]+)" aria-label="Include Hill"', page)[1])
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 @pytest.mark.parametrize(
     ("offers", "connected", "tellers", "sentences"),
@@ -106,6 +107,7 @@ async def test_the_page_says_who_will_count(tmp_path, monkeypatch, offers, conne
         assert (await hall.press(LEA, "/start", encode([])))[1]["message"].startswith("Nothing was started")
 
 
+@pytest.mark.slow
 @pytest.mark.trio
 async def test_the_founder_is_warned_if_too_many_communes_share_a_server(tmp_path: Path) -> None:
     valley = found_valley(endorsement=MORE_THAN_HALF)
