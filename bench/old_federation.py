@@ -45,23 +45,24 @@ _VIEWS: Final = 8
 def run(quick: bool) -> dict[str, Any]:
     """Return the `operations` of three tiers and the CPU seconds of their `pages`, after `one` year and after `ten`.
 
-    `communes` has the results of `measure_size` in CPU seconds, by the number of communes.
+    `communes` has the CPU seconds of each page during two votes, by the number of communes.
 
-    quick: create a few weeks of a small federation, and leave out `communes`.
+    quick: create a few weeks of a small federation, and compare two small sizes.
     """
+    views = 1 if quick else _VIEWS
     ages = zip(("one", "ten"), create_logs((2, 4) if quick else (52, 520), small=quick), strict=True)
     with TemporaryDirectory() as folder:
         result: dict[str, Any] = {
             age: {
                 "operations": sum(map(len, logs)),
-                "pages": trio.run(measure_pages, Path(folder, age), logs, _time_view, 1 if quick else _VIEWS),
+                "pages": trio.run(measure_pages, Path(folder, age), logs, _time_view, views),
             }
             for age, logs in ages
         }
-        if not quick:
-            result["communes"] = {
-                str(size): trio.run(measure_size, Path(folder, str(size)), size, _time_view, _VIEWS) for size in _SIZES
-            }
+        result["communes"] = {
+            str(size): trio.run(measure_size, Path(folder, str(size)), size, _time_view, views)
+            for size in ((2, 3) if quick else _SIZES)
+        }
     return result
 
 
@@ -72,11 +73,10 @@ def table(result: dict[str, Any]) -> str:
         lines.append(f"{age['operations']:,} operations; ms after a new epoch, after a comment, and with nothing new:")
         for page, times in age["pages"].items():
             lines.append(f"  {page:28}" + "".join(f"{1000 * seconds:6.0f}" for seconds in times))
-    if "communes" in result:
-        (few, small), (many, large) = result["communes"].items()
-        lines.append(f"ms after a commune's answer, with {few} and with {many} communes, and the ratio:")
-        for page, seconds in small.items():
-            lines.append(f"  {page:28}{1000 * seconds:6.0f}{1000 * large[page]:6.0f}{large[page] / seconds:6.1f}")
+    (few, small), (many, large) = result["communes"].items()
+    lines.append(f"ms after a commune's answer, with {few} and with {many} communes, and the ratio:")
+    for page, seconds in small.items():
+        lines.append(f"  {page:28}{1000 * seconds:6.0f}{1000 * large[page]:6.0f}{large[page] / seconds:6.1f}")
     return "\n".join(lines)
 
 
