@@ -61,7 +61,10 @@ def run(quick: bool) -> dict[str, Any]:
         for place in range(3, phones):
             admit_member(world, people[place], people[: place // 2 + 1])
 
-    with TemporaryDirectory() as folder, run_hall(Path(folder) / "home", past=admit_everyone) as hall:
+    with (
+        TemporaryDirectory() as folder,
+        run_hall(Path(folder) / "home", past=admit_everyone, max_members=phones) as hall,
+    ):
         members = [_Member(who, sign_in_headers(hall, who)) for who in people]
         time.sleep(1 if quick else 5)  # Let the node finish its startup work.
         alone = _measure_cpu_share(hall, seconds)
