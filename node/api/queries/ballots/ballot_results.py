@@ -395,6 +395,16 @@ def list_pledge_totals(ballot: Ballot) -> list[PledgeTotal]:
     return sum_pledges(get_ballot_question(ballot.body, ballot.charter), _get_record_fields(certified).get("result"))
 
 
+def read_choice(ballot: Ballot, cast: CastVote) -> Any:
+    """Return what a vote says. None in a secret ballot, and in a hidden one until it has a result.
+
+    Each close reveals hidden votes in the log, but others may vote after it.
+    """
+    if not ballot.body.hidden:
+        return cast.choice
+    return None if ballot.final is None else ballot.opened.get(cast.id)
+
+
 def list_votes_by_member(ballot: Ballot) -> dict[Membership, list[Any]]:
     """Map each member to their counted choice, for ballots whose choices are lists, such as a grade for each option.
 

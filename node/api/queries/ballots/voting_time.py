@@ -1,0 +1,65 @@
+"""Work out from deadlines and closes whether the tellers still take votes. Views ask `find_standing` instead."""
+
+from node.api.queries.ballots.revoked_devices import list_revoked_devices
+from node.councils.visitor_view import CouncilSource
+from node.federation.endorsement_ballots import list_answer_chain
+from protocol.council.council import Council
+from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, has_every_answer, may_end_early
+from protocol.council.teller_tasks.proposed_closes import allows_late_attendance
+from protocol.council.voting.ballot import Ballot
+
+
+def has_stopped(ballot: Ballot) -> bool:
+    """Return whether so many tellers have closed that a new vote could be left out, however honest the others are.
+
+    `determine_outcome` counts a vote that more than f of q closes list, so that takes q - f closes. Those that did not
+    attend can only lead to an extension, unless too few tellers are left to list the vote.
+    """
+    if ballot.final is not None:
+        return True
+    profile, closes = ballot.profile, ballot.current.closes.values()
+    closed = {close.teller for close in closes}
+    attended = {close.teller for close in closes if close.attended or not profile.f}
+    return len(attended) >= profile.q - profile.f or profile.n - len(closed) <= profile.f
+
+
+def risks_lapse(ballot: Ballot) -> bool:
+    """Return whether a ballot is in its last extension, in which one new vote could leave it without any result.
+
+    A teller that sleeps through the end only attends if it has missed no vote. In an assembly, all are in the room.
+    """
+    attempt = ballot.current
+    is_exempt = ballot.endorsing or ballot.drawn or ballot.assembly is not None
+    return allows_late_attendance(ballot, attempt) and attempt.number >= attempt.durations.extensions and not is_exempt
+
+
+def may_be_extended(ballot: Ballot) -> bool:
+    """Return whether the current attempt can still end in an extension that takes votes."""
+    attempt, f = ballot.current, ballot.profile.f
+    extensions = attempt.durations.extensions
+    if attempt.lasting and not f:
+        extensions = min(1, extensions)
+    attended = {close.teller for close in attempt.closes.values() if close.attended}
+    return ballot.final is None and attempt.number < extensions and len(attended) <= 2 * f
+
+
+def find_answer_limit(service: CouncilSource, ballot: Ballot) -> int | None:
+    """Return until when an answer in an endorsement counts, ms. None if it or a vote that it leads to has stopped."""
+    chain, now = list_answer_chain(service.councils, ballot), service.earliest_clock()
+    if not chain or any(map(has_stopped, chain)):
+        return None
+    limit = min(one.get_end(one.current, now) for one in chain)
+    return limit if now < limit else None
+
+
+def is_ending_early(council: Council, ballot: Ballot) -> bool:
+    """Return whether everyone has answered, so that the tellers will close before the deadline.
+
+    The log cannot tell when: each teller counts ten minutes from the last vote's arrival, and only while it is on.
+    """
+    votes = ballot.list_votes() if may_end_early(ballot) else ()
+    if len(votes) < max(1, len(ballot.roll)):
+        return False
+    if not has_every_answer(council, ballot, list_revoked_devices(council, ballot).keys()):
+        return False
+    return max(map(council.time_of, votes)) + VOTE_CHANGE_PERIOD < ballot.current.deadline
