@@ -37,7 +37,7 @@ TERMINAL_TEXTS: Final = {
     "This vote was not opened: our communes can only answer if everyone sees the votes straight away. Ask again without hiding them.": "This vote was not opened: our member councils can only answer if everyone sees the votes straight away. Ask again without hiding them.",
     "This vote was not opened: our communes were already being asked about this. They answer in the other vote.": "This vote was not opened: our member councils were already being asked about this. They answer in the other vote.",
     "This vote was not opened: the counting computers could not confirm that it matches the federation’s question. Pass that question on again.": "This vote was not opened: the counting computers could not confirm that it matches the common council’s question. Pass that question on again.",
-    "Voting is over. The server is waiting for its administrator.": "Voting is over. The hall’s computer is waiting for its administrator.",
+    "The server is waiting for its administrator.": "The hall’s computer is waiting for its administrator.",
     "We decided this, but it is not in force: too few of our communes agreed.": "We decided this, but it is not in force: too few of our member councils agreed.",
     "Where communes have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose.": "Where member councils have the last word on texts, they also have it on members, rules and counting computers. Their delegates only propose.",
     "You asked to cancel this vote": "You asked to withdraw this vote",

@@ -129,7 +129,7 @@ def check_move_rules(hall: Hall, operation: Operation) -> None:
         raise Refused("group-unasked", "The groups have to be asked before the council leaves this server.")
     groups = get_groups_status(hall.local)
     is_ours = (move := find_planned_move(hall.service)) is not None and move.council == council.id
-    if list_open_votes(council) or (is_ours and groups.has_votes):
+    if list_open_votes(hall.service, council) or (is_ours and groups.has_votes):
         raise Refused("moving-votes", "Another computer can only take over once all votes have ended.")
     if is_ours and groups.until is not None:
         raise Refused(

@@ -66,7 +66,7 @@ REFUSAL_MESSAGES: Final = {
     ),
     "ballot": PAGE_OUTDATED,
     "answer-late": gettext_noop("There is too little time left for the delegates to vote on an answer."),
-    "ballot-closed": gettext_noop("This vote is over, so you can no longer vote."),
+    "ballot-closed": gettext_noop("This vote takes no answers now. Its page says why."),
     "ballot-committee": gettext_noop("Only members of that committee can ask it questions."),
     "ballot-forming": gettext_noop("There are too few of you to vote yet: more people have to join first."),
     "ballot-petition": gettext_noop(

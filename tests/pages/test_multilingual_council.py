@@ -116,7 +116,7 @@ def test_six_people_ask_vote_and_get_the_result_in_one_evening(
         expect_sent(gul)
         put_phone_away(gul)
         ana.goto(vote)
-        expect(ana.get_by_text("All of us have voted.")).to_be_visible()
+        expect(ana.get_by_text("Everyone has voted. It ends")).to_be_visible()
 
         # Ten minutes later the vote is decided, days before its deadline.
         node.end(signal.SIGTERM)

@@ -21,6 +21,7 @@ from node.api.pending.feature import (
     MemberSet,
     PendingItem,
 )
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.ballots.text_votes import MAX_VOTE_WAIT_MS, find_deciding_vote, list_open_votes
 from node.api.queries.discussion.alternatives import Wording, list_bases
 from node.api.queries.discussion.amendments import Carried
@@ -33,6 +34,7 @@ from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.record import GoverningOperation
+from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
 _CHANGED_SINCE_COMMENT: Final = gettext_noop("%(name)s changed the text after you commented on it. Do you agree now?")
@@ -208,7 +210,7 @@ def _build_item(
     council, asked, best = snapshot.council, wordings[0], wordings[0].best
     is_final, is_in_force = _is_final(council, proposal), proposal.id in council.head.adopted
     ballot, answered = statuses.find_ballot(proposal, asked), _list_answered(snapshot, asked)
-    if ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline - MAX_VOTE_WAIT_MS):
+    if ballot is not None and not _ends_soon(snapshot, ballot):
         ballot = None
     offered = [] if is_final else [one for one in wordings if not _is_in_vote(snapshot, one)]
     can = {
@@ -241,7 +243,7 @@ def _build_item(
         needed=statuses.get_needed(asked),
         idle=best is not None and best.idle,
     )
-    if _is_in_vote(snapshot, asked) or (ballot is not None and not snapshot.has_vote_ended(ballot.current.deadline)):
+    if _is_in_vote(snapshot, asked) or ballot is not None:
         return item._replace(is_optional=True)  # Everyone is asked to vote instead.
     if is_final or (best is not None and best.met):
         return item._replace(
@@ -270,11 +272,16 @@ def _build_item(
     )
 
 
+def _ends_soon(snapshot: CouncilSnapshot, ballot: Ballot) -> bool:
+    """Return whether members can be expected to wait for a running ballot. The snapshot expires when that changes."""
+    end = find_standing(snapshot.service, snapshot.council, ballot).end
+    return snapshot.has_vote_ended(end - MAX_VOTE_WAIT_MS) and not snapshot.has_vote_ended(end)
+
+
 def _is_in_vote(snapshot: CouncilSnapshot, wording: Wording) -> bool:
     """Return whether a vote takes the place of agreeing to a wording. The snapshot expires when that changes."""
     for ballot in list_open_votes(snapshot.service, snapshot.council, wording.version.id):
-        snapshot.has_vote_ended(ballot.current.deadline - MAX_VOTE_WAIT_MS)
-        snapshot.has_vote_ended(ballot.current.deadline)
+        _ends_soon(snapshot, ballot)
     return find_deciding_vote(snapshot.service, snapshot.council, wording.version.id) is not None
 
 

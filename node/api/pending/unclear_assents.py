@@ -10,10 +10,14 @@ from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.api.queries.ballots.ballot_states import find_standing
+from node.api.pending.notice_expiry import NoticeExpiry
+from node.api.pending.vote_notes import list_vote_notes
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.federation.binding_decisions import get_endorsement_title
 from node.api.queries.motions.assent_fate import AssentFate, find_assent_fate
-from node.api.queries.motions.assent_history import RECENT_MS, get_effect, list_changed_answers
+from node.api.queries.motions.assent_history import get_effect, list_changed_answers
 from node.api.queries.motions.assent_lines import describe_assent_fate
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas.pending import TurnAnswer
@@ -23,7 +27,7 @@ from node.parsing.ballot_question import describe_answer_format
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Admit, Adopt
 from protocol.council.operations.seats import Instruct
-from protocol.ids import Membership, format_operation_id
+from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 
 def _list_fates(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, AssentFate, str]]:
@@ -46,16 +50,23 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     council = snapshot.council
-    for _, found, words in _list_fates(snapshot):
+    for member, found, words in _list_fates(snapshot):
         links = [] if found.is_open or found.decided is None else council.branch.links[found.decided.epoch :]
-        is_old = bool(links) and snapshot.has_passed(council.time_of(links[0].operation) + RECENT_MS)
+        is_old = bool(links) and NoticeExpiry(snapshot, member).has_expired(
+            council.time_of(links[0].operation), [links[0].operation, *(one.id for one in found.last)]
+        )
         if not (found.is_asked or is_old):
             item = _describe_question(snapshot, found.last[0].motion)[1]
             yield AnswerNote(item.id, item.title, words, item.page, found.is_open)
 
 
 def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> list[TurnAnswer]:
-    """List a member's notes in the form of inbox items, for terminals and programs."""
+    """List a member's notes in the form of inbox items, for terminals and programs.
+
+    Notes on running ballots are left out, since the ballots' own answers say more.
+    """
+    snapshot = CouncilSnapshot(service, council, me=Membership(me))
+    ended = [note for note in list_vote_notes(snapshot) if parse_operation_id(note.id) not in council.box.running]
     return [
         TurnAnswer(
             kind="assent-note",
@@ -77,7 +88,7 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
             command=f"moot show {note.id}",
             section="news",
         )
-        for note in _list_notes(CouncilSnapshot(service, council, me=Membership(me)))
+        for note in (*_list_notes(snapshot), *ended)
     ]
 
 
@@ -89,8 +100,8 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
         find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
     )
     if isinstance(effect, Instruct) and parent is not None and (ballot := parent.box.ballots.get(effect.ballot)):
-        id, deadline = format_operation_id(ballot.id), ballot.current.deadline
-        item = PendingItem(id, until=None if snapshot.has_passed(deadline) else deadline, page=f"question/{id}")
+        id, end = format_operation_id(ballot.id), find_standing(service, parent, ballot).end
+        item = PendingItem(id, until=None if snapshot.has_passed(end) else end, page=f"question/{id}")
         if ballot.endorsing:
             return "endorse-again", item._replace(title=get_endorsement_title(service, parent, ballot))
         how = describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll))

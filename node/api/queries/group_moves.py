@@ -9,12 +9,12 @@ from typing import Final, NamedTuple
 import msgspec
 
 from node.api.context import NodeContext
+from node.api.queries.ballots.ballot_states import is_undecided
 from node.councils.council_service import CouncilService
 from node.councils.visitor_view import CouncilSource
 from node.p2p import group_move
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.lost_keys import lacks_keys
 from protocol.ids import Membership, format_operation_id
 
 _ANSWER_MS: Final = 7 * 86_400_000
@@ -116,18 +116,17 @@ def get_groups_status(local: NodeContext) -> MoveBlockers:
     is_waiting = any(not local.network.had_copy(group.id, move.node) for group in moving) or any(
         not has_answered(service, move, group, member) for group in groups for member in group.head.members
     )
-    return MoveBlockers(
-        move.until if is_waiting and service.clock() < move.until else None, any(map(list_open_votes, moving))
-    )
+    has_votes = any(list_open_votes(service, group) for group in moving)
+    return MoveBlockers(move.until if is_waiting and service.clock() < move.until else None, has_votes)
 
 
-def list_open_votes(council: Council) -> list[Ballot]:
+def list_open_votes(service: CouncilSource, council: Council) -> list[Ballot]:
     """List the ballots whose result the tellers (the counting computers) still have to sign.
 
-    A council cannot move to another computer while it has any. Declined and withdrawn ballots are left out, since they
+    A council cannot move to another computer while it has any. Ballots that have failed are left out, since they
     decide nothing and may never get a signed result.
     """
-    return [one for one in council.box.running.values() if not (one.refused() or one.withdrawn() or lacks_keys(one))]
+    return [one for one in council.box.running.values() if is_undecided(service, council, one)]
 
 
 def skips_groups(service: CouncilSource, council: Council, tellers: set[bytes]) -> bool:

@@ -2,6 +2,7 @@
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import find_counted_votes
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.ballots.withdrawals import find_shown_refusal
 from node.api.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.api.queries.motions.redundant_actions import find_no_change_reason, find_redundant_reason
@@ -32,7 +33,7 @@ def reason_without_effect(service: CouncilSource, council: Council, id: bytes) -
         )
     ballot = council.box.ballots.get(operation.body["ballot"]) if operation.kind == "ballot.cast" else None
     if ballot is not None:
-        return _describe_uncounted_vote(ballot, id, service.clock())
+        return _describe_uncounted_vote(service, council, ballot, id)
     if operation.kind == "motion.assent" and _is_spent_assent(council, id, operation.body["motion"]):
         return "The same thing had already been decided, so this agreement is not counted."
     return find_redundant_reason(council, id) or find_no_change_reason(council, operation)
@@ -66,10 +67,10 @@ def _describe_former_delegate(service: CouncilSource, council: Council, device: 
     return None
 
 
-def _describe_uncounted_vote(ballot: Ballot, cast: bytes, now: int) -> str | None:
+def _describe_uncounted_vote(service: CouncilSource, council: Council, ballot: Ballot, cast: bytes) -> str | None:
     counted = find_counted_votes(ballot)
     if counted is None:
-        is_late = now >= ballot.current.deadline and not ballot.seen.get(cast)
+        is_late = service.earliest_clock() >= find_standing(service, council, ballot).end and not ballot.seen.get(cast)
         return (
             "The ballot is over. This vote only counts if a teller received it before the deadline."
             if is_late

@@ -8,6 +8,7 @@ from weakref import WeakKeyDictionary
 from node.api.messages.discussion.attachments import attachment_text, content_state, load_title, proposal_title
 from node.api.messages.json_data import effect_data, format_ids, to_json_value
 from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballot_states import is_undecided
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.discussion.suggestions import is_base_erased
 from node.api.queries.federation.councils_above import find_item_above
@@ -185,16 +186,16 @@ def resolve_operation(
                     title=find_title(service, council, id),
                     author=names.person(council.membership_of(id), envelope.operation.author).name,
                     time=envelope.operation.time,
-                    open=_is_open(council, id),
+                    open=_is_open(service, council, id),
                 )
             )
     return results
 
 
-def _is_open(council: Council, id: bytes) -> bool:
+def _is_open(service: CouncilSource, council: Council, id: bytes) -> bool:
     """Return whether a proposal or a ballot can still be decided."""
     if id in council.box.ballots:
-        return id in council.box.running and not council.box.ballots[id].withdrawn()
+        return is_undecided(service, council, council.box.ballots[id])
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
     return proposal is not None and not council.withdrawn(proposal.id) and proposal.id not in council.head.adopted
 

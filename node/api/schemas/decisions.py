@@ -394,7 +394,7 @@ class StandingAnswer(Answer, frozen=True):
     ballot: str | None
     """The open ballot about the proposal's text; null if there is none."""
     until: int | None
-    """The time at which the ballot in `ballot` ends."""
+    """The time at which the ballot in `ballot` ends at the latest, unless it is extended."""
     settled: int | None
     """The time at which the proposal was adopted or withdrawn; null if it is open."""
     decided: int | None
@@ -414,6 +414,13 @@ class StandingAnswer(Answer, frozen=True):
     """The classes of members in which more than half still have to agree. `needed` is then a minimum."""
     draft: bool = False
     """Whether it is a draft, about which no one is asked yet. Any motion, ballot or agenda item ends that."""
+    all_answered: bool = False
+    """True if everyone has voted in `ballot`, so that it ends ten minutes after the last vote."""
+
+    @property
+    def end(self) -> int | None:
+        """`until`, under the name that ballots use."""
+        return self.until
 
 
 class ProposalLine(Answer, frozen=True):

@@ -20,6 +20,7 @@ from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
+    format_end,
     format_time_left,
     indent,
     one_line,
@@ -30,7 +31,6 @@ from node.cli.terminal.formatting import (
 )
 from node.cli.terminal.selection import pick_council
 from node.client import Client
-from node.parsing.durations import ZONED_TIME_FORMAT, format_local_time
 
 
 @click.command("remind", short_help="Show who has not voted yet, and draft a reminder for them.")
@@ -119,11 +119,7 @@ def _list_votable_ballots(client: Client, line: CouncilLine) -> list[str]:
 
     ballots = client.get(f"/v1/councils/{line.council}/ballots", list[BallotLine])
     # No one votes if lots are drawn.
-    return [
-        ballot.ballot
-        for ballot in ballots
-        if ballot.state in ("waiting", "open") and not ballot.drawn and not ballot.void
-    ]
+    return [ballot.ballot for ballot in ballots if ballot.takes_votes and not ballot.drawn]
 
 
 def _build_reminder(
@@ -180,8 +176,8 @@ def _format_message(
         council_names = ", ".join(one_line(name, 30) for name in undelegated)
         instructions += f". No delegate can vote for {council_names}, so its members decide its vote: moot mandate instruct {short_id(answer.ballot)} {answer.question.how}"
     return (
-        f"{voting_body} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} until "
-        f"{format_local_time(answer.deadline, ZONED_TIME_FORMAT)} ({format_time_left(answer.deadline)}). Still to vote: {listed}. {instructions}"
+        f"{voting_body} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} "
+        f"{format_end(answer)}. Still to vote: {listed}. {instructions}"
     )
 
 

@@ -46,7 +46,7 @@ def command(caller: CommandContext, on: str, text: str | None, file: str | None,
     subject = picked.id
     if picked.kind in BALLOT_KINDS:
         ballot = signer.client.get(f"{signer.path}/ballots/{subject}", BallotAnswer)
-        if ballot.state not in ("waiting", "open"):
+        if not ballot.takes_votes:
             raise Refused(
                 "ballot-over",
                 f"The vote {quoted_title(ballot.title)} is over, so no one would read this before voting.",

@@ -20,6 +20,8 @@ from node.texts.paragraphs import normalize_line_breaks
 if TYPE_CHECKING:
     import msgspec
 
+    from node.api.messages.ballots.ballot_ends import Ending
+
 _T = TypeVar("_T")
 _ID_PREFIX = "bafyrei"
 _SHORT_ID_LENGTH = 15
@@ -337,6 +339,13 @@ def format_time_left(deadline: int) -> str:
 
     remaining_ms = deadline - now_ms()
     return f"in {format_duration(remaining_ms / 1000)}" if remaining_ms > 0 else "over"
+
+
+def format_end(it: "Ending") -> str:
+    """Format how long a ballot takes answers: `until 2027-01-07 02:40 UTC (in 7 days)`, or until an early end."""
+    if it.all_answered:
+        return "until ten minutes after the last answer"
+    return "" if it.end is None else f"until {format_deadline(it.end)} ({format_time_left(it.end)})"
 
 
 def now_ms() -> int:

@@ -131,9 +131,11 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     council, ballot = visit.council, ballots[0]
     answered = queries.list_answered(council, ballot)
     line = build_ballot_line(visit.service, council, visit.names, ballot)
-    ends, language = ballot.get_end(ballot.current, visit.service.earliest_clock()), visit.names.language
+    ends, language = line.end, visit.names.language
     question = build_shown_question(visit.names, ballot)
-    setting = FateSetting(question, ends, line.counting, is_extended=line.missed is not None)
+    setting = FateSetting(
+        question, ends, line.counting, is_extended=line.missed is not None, all_answered=line.all_answered
+    )
     facts = BallotFacts(visit.service, council, ballot)
 
     def represent(member: Membership) -> RepresentedVoter:

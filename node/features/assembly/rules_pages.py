@@ -89,7 +89,7 @@ def _read_rules(query: Mapping[str, str], language: Language) -> SuggestedRules:
 
 
 def _build_charter(visit: Visit, query: Mapping[str, str]) -> dict[str, Any]:
-    data, head, language = build_base_charter(visit.council), visit.council.head, visit.names.language
+    data, head, language = build_base_charter(visit.service, visit.council), visit.council.head, visit.names.language
     if head.seats:
         raise Refused(
             "charter",

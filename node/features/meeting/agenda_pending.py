@@ -3,12 +3,14 @@
 from collections.abc import Iterator
 from typing import Final, Literal
 
+from node.api.messages.ballots.ballot_ends import describe_until
 from node.api.messages.discussion.attachments import title_text
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import Reader
 from node.api.messages.status import SHARES_NOTE
 from node.api.pending.feature import PendingItem
 from node.api.pending.registry import list_pending_items
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
@@ -87,8 +89,8 @@ def _build_point(
         about, author = format_operation_id(version.id), names.person(version.author)
         page = f"p/{item.id}?text={about}"
     if kind == "vote":
-        assert item.until is not None
-        status = language.gettext("You can vote %(until)s.", until=language.until(item.until, reader.now))
+        until = describe_until(find_standing(service, council, council.box.ballots[id]), language, reader.now)
+        status = language.gettext("You can vote %(until)s.", until=until)
     elif kind == "again":
         status = language.gettext("We wanted to look at this again. Is it still right?")
     elif item.needed is not None and (item.agree or 0) >= item.needed and not item.idle:

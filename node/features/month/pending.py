@@ -5,6 +5,7 @@ from typing import Final
 
 from node.api.pending import hooks
 from node.api.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.features.month.queries import find_ballot_without_list
 from node.i18n.languages import gettext_noop
@@ -15,7 +16,8 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     ballot = find_ballot_without_list(snapshot.council, snapshot.day)
     if ballot is not None:
         # The person who asked for the hours creates the list, or anyone if they have left.
-        request = ActionRequest("list", snapshot.members & {ballot.opener} or snapshot.members, ballot.current.deadline)
+        end = find_standing(snapshot.service, snapshot.council, ballot).end
+        request = ActionRequest("list", snapshot.members & {ballot.opener} or snapshot.members, end)
         title = find_ballot_title(snapshot.service, snapshot.council, ballot)
         yield PendingItem(format_operation_id(ballot.id), (request,), title, can={"rota.list": snapshot.members})
 

@@ -18,6 +18,7 @@ from node.api.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.api.queries.ballots.ballot_states import find_standing
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.messages import DUPLICATES_WARNING
@@ -52,7 +53,8 @@ def _list_contribution_items(snapshot: CouncilSnapshot, treasurers: MemberSet) -
     unit = find_usual_currency(snapshot.council)
     can = {"book.entry": treasurers}
     for pledge in list_pledges(snapshot.service, snapshot.council, snapshot.names, unit):
-        deadline = snapshot.council.box.ballots[parse_operation_id(pledge.ballot)].current.deadline
+        ballot = snapshot.council.box.ballots[parse_operation_id(pledge.ballot)]
+        deadline = find_standing(snapshot.service, snapshot.council, ballot).end
         # Without any money in the accounts, the round may have been about hours. The page still offers it.
         requests = (
             (ActionRequest("promised", treasurers, deadline),)

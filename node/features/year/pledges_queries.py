@@ -67,7 +67,7 @@ def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, u
     }
     pledges = list[tuple[int, PledgeRound]]()
     for ballot in rounds:
-        if ballot.id in billed or ballot.withdrawn():
+        if ballot.id in billed:
             continue
         title = find_ballot_title(service, council, ballot) or ""
         for index, totals in enumerate(list_pledge_totals(ballot)):

@@ -2,6 +2,7 @@
 
 from typing import Final, NamedTuple
 
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.web.open_rescue import RESCUE_MS, find_past_rescue
 from node.web.rescue_exchange import list_lapsing
@@ -39,7 +40,7 @@ def is_asked_again(visit: Visit, ballot: Ballot) -> bool:
     title = find_ballot_title(service, council, ballot)
     return any(
         other.epoch >= council.head.replaced
-        and not other.refused()
+        and not find_standing(service, council, other).never_opened
         and other.body.effect == ballot.body.effect
         and find_ballot_title(service, council, other) == title
         for other in council.box.ballots.values()

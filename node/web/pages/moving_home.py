@@ -53,7 +53,7 @@ def show_move(visit: VisitDependency, computer: FromQuery[str] = "") -> Response
         "us",
         allowed=bool(room.move),
         is_successor=find_predecessor(visit.service, council) is not None,
-        votes=[find_ballot_title(visit.service, council, ballot) for ballot in list_open_votes(council)],
+        votes=[find_ballot_title(visit.service, council, ballot) for ballot in list_open_votes(visit.service, council)],
         others=[" ".join(other.charter.name.split()) for other in others],
         bring=_TAKEOVER_URL + quote(format_move_text(_build_move(visit, room.move))),
         answer=computer,

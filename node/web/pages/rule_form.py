@@ -39,7 +39,7 @@ def show_rule_form(visit: VisitDependency, rule: FromQuery[str] = "", name: From
 
     rule, name: a field of the charter, and the name of the majority to which it belongs, if any.
     """
-    base, language = parse_charter(build_base_charter(visit.council)), visit.names.language
+    base, language = parse_charter(build_base_charter(visit.service, visit.council)), visit.names.language
     page = find_change_page(visit, (rule, name)) if (rule, name) in list_rules(visit.council, base) else ""
     if not page.startswith("rules/change"):
         return Redirect(f"{visit.path}/{page or 'rules'}")
@@ -63,7 +63,11 @@ def render_linked_change(visit: Visit) -> Response[str]:
 
 
 def _read_linked_change(visit: Visit) -> dict[str, Any]:
-    data, query, language = build_base_charter(visit.council), visit.browser.query_params, visit.names.language
+    data, query, language = (
+        build_base_charter(visit.service, visit.council),
+        visit.browser.query_params,
+        visit.names.language,
+    )
     if query.get("voters") == "decide" and is_choice_suitable(visit.council.coming().charter):
         data = let_voters_decide(data)
     for key, text in ((key, text) for key, text in query.items() if text):

@@ -15,6 +15,7 @@ from node.api.messages.motions.lone_quorum import describe_quorum_of_one
 from node.api.messages.motions.motion_details import preview_assent_count
 from node.api.messages.people import PeopleNames
 from node.api.queries import councils
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.federation.seats import is_common_council
 from node.councils.founding_rules import is_founding_charter
 from node.councils.minimum_size import MAX_MEMBERS, MIN_MEMBERS, compute_minimum_size
@@ -124,14 +125,14 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
         if entry.invitation == format_operation_id(code.invitation)
     )
     charter = council.coming().charter
-    vote = find_rules_vote(council, charter) if is_founding_charter(charter) else None
+    vote = find_rules_vote(hall.service, council, charter) if is_founding_charter(charter) else None
     return render_public_page(
         hall,
         request,
         "join.html",
         invitation_code=hall.cookies.get_entered_code(request),
         founding=is_founding_charter(charter),
-        rules_vote=None if vote is None else vote.get_end(vote.current, hall.local.clock()),
+        rules_vote=None if vote is None else find_standing(hall.service, council, vote).end,
         line=councils.build_council_line(hall.service, council),
         letter=code,
         quorum_of_one=describe_quorum_of_one(charter, hall.get_language(request)),

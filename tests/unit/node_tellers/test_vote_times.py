@@ -131,7 +131,7 @@ async def test_a_member_whose_clock_is_ahead_can_vote_and_is_informed(tmp_path: 
     ada = next(iter(ballot.roll))
     node.now += 120 * MINUTE
     assert node.teller.clocks.describe_own_offset() is None
-    with pytest.raises(Refused, match="This vote is over"):
+    with pytest.raises(Refused, match="This vote takes no answers now"):
         ballots.build_vote_draft(node.service, council, ballot, ada, "yes")
     node.teller.handle_clock_offset(MILL.node, -120 * MINUTE)
     assert "is 2 hours ahead of those of most nodes that it is connected to" in (

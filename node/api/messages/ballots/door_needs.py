@@ -20,9 +20,7 @@ from protocol.tellers.secret_votes import MIN_VOTES
 
 
 def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> list[str]:
-    """List what a running ballot needs besides its own terms, or why it cannot take effect. Empty for other ballots."""
-    if ballot.certified or ballot.declined() or ballot.withdrawn():
-        return []
+    """List what a running ballot needs besides its own terms, or why it cannot take effect."""
     state, effect = council.coming(), read_effect(ballot.body.effect)
     if not _meets_door(state, ballot, effect):
         return []

@@ -278,7 +278,7 @@ def _list_voters(ballot: Ballot) -> Iterator[Membership]:
 def is_decision_in_force(council: Council, ballot: Ballot) -> bool:
     """Return whether a ballot approved something, and an epoch has applied the decision."""
     certified = find_certificate(ballot)
-    if certified is None or ballot.withdrawn() or not _is_adopted(ballot, _get_record_fields(certified)):
+    if certified is None or not _is_adopted(ballot, _get_record_fields(certified)):
         return False
     processed = find_epoch_effect(council, ballot)
     if processed is None:
@@ -298,7 +298,7 @@ def has_lapsed(council: Council, ballot: Ballot) -> bool:
 
 def is_voted_down(ballot: Ballot) -> bool:
     """Return whether a ballot rejected its question: enough members voted, but too few were in favour."""
-    certified = None if ballot.withdrawn() else find_certificate(ballot)
+    certified = find_certificate(ballot)
     if certified is None:
         return False
     fields = _get_record_fields(certified)

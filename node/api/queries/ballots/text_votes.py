@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import find_counted_votes, has_lapsed, is_voted_down
-from node.api.queries.ballots.ballot_states import is_open
+from node.api.queries.ballots.ballot_states import find_standing, is_open
 from node.api.queries.ballots.ballot_texts import list_ballot_versions
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.discussion.alternatives import is_same_wording
@@ -60,7 +60,7 @@ def list_open_votes(service: CouncilSource, council: Council, id: bytes) -> list
     """List the open ballots that would adopt the wording of the version `id`, the one that ends first at the start."""
     ballots = _list_ballots(council, _list_voted_copies(service, council, id))
     running = [one for one in ballots if one.adopts and is_open(service, council, one)]
-    return sorted(running, key=lambda one: (one.current.deadline, one.id))
+    return sorted(running, key=lambda one: (find_standing(service, council, one).end, one.id))
 
 
 def find_deciding_vote(service: CouncilSource, council: Council, id: bytes) -> Ballot | None:
@@ -70,7 +70,8 @@ def find_deciding_vote(service: CouncilSource, council: Council, id: bytes) -> B
     """
     for ballot in list_open_votes(service, council, id):
         voters = sum(member.has_vote for member in council.head.members.values())
-        if ballot.current.deadline - MAX_VOTE_WAIT_MS <= service.earliest_clock() and 2 * len(ballot.roll) > voters:
+        end = find_standing(service, council, ballot).end
+        if end - MAX_VOTE_WAIT_MS <= service.earliest_clock() and 2 * len(ballot.roll) > voters:
             return ballot
     return None
 

@@ -1,11 +1,11 @@
 """Work out from deadlines and closes whether the tellers still take votes. Views ask `find_standing` instead."""
 
 from node.api.queries.ballots.revoked_devices import list_revoked_devices
+from node.councils.attendance import is_count_delayed
 from node.councils.visitor_view import CouncilSource
 from node.federation.endorsement_ballots import list_answer_chain
 from protocol.council.council import Council
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, has_every_answer, may_end_early
-from protocol.council.teller_tasks.proposed_closes import allows_late_attendance
 from protocol.council.voting.ballot import Ballot
 
 
@@ -24,23 +24,39 @@ def has_stopped(ballot: Ballot) -> bool:
 
 
 def risks_lapse(ballot: Ballot) -> bool:
-    """Return whether a ballot is in its last extension, in which one new vote could leave it without any result.
-
-    A teller that sleeps through the end only attends if it has missed no vote. In an assembly, all are in the room.
-    """
-    attempt = ballot.current
-    is_exempt = ballot.endorsing or ballot.drawn or ballot.assembly is not None
-    return allows_late_attendance(ballot, attempt) and attempt.number >= attempt.durations.extensions and not is_exempt
+    """Return whether a ballot is in its last extension, in which one new vote could leave it without any result."""
+    return bool(ballot.profile.f) and ballot.current.number > _count_open_extensions(ballot)
 
 
 def may_be_extended(ballot: Ballot) -> bool:
     """Return whether the current attempt can still end in an extension that takes votes."""
-    attempt, f = ballot.current, ballot.profile.f
+    attended = {close.teller for close in ballot.current.closes.values() if close.attended}
+    return ballot.current.number < _count_open_extensions(ballot) and len(attended) <= 2 * ballot.profile.f
+
+
+def _count_open_extensions(ballot: Ballot) -> int:
+    """Return how many extensions of a ballot can take votes.
+
+    A teller that sleeps through an extension's end only attends if it has missed no vote, and without it the last one
+    lapses. That is no risk if f is 0, since the ballot is then counted anyway, or if all voters are in one room.
+    """
+    attempt = ballot.current
     extensions = attempt.durations.extensions
-    if attempt.lasting and not f:
-        extensions = min(1, extensions)
-    attended = {close.teller for close in attempt.closes.values() if close.attended}
-    return ballot.final is None and attempt.number < extensions and len(attended) <= 2 * f
+    if not attempt.lasting:
+        return extensions
+    if not ballot.profile.f:
+        return min(1, extensions)
+    return extensions if ballot.drawn or ballot.assembly is not None else max(0, extensions - 1)
+
+
+def is_result_far(ballot: Ballot, now: int) -> bool:
+    """Return whether a ballot that takes no more votes is not about to get a result."""
+    closes = ballot.current.closes.values()
+    if may_be_extended(ballot) and not all(close.attended for close in closes):
+        return True
+    # The remaining tellers may only close at the deadline.
+    lacks_closes = now < ballot.current.deadline and len({close.teller for close in closes}) < ballot.profile.q
+    return lacks_closes or is_count_delayed(ballot, now)
 
 
 def find_answer_limit(service: CouncilSource, ballot: Ballot) -> int | None:

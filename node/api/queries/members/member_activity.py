@@ -10,6 +10,7 @@ from node.api.messages.discussion.attachments import signed_at
 from node.api.messages.discussion.comment_texts import comment_text
 from node.api.messages.members.contact_details import parse_contact_details
 from node.api.messages.motions.objections import parse_objection
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.discussion.comments import get_comment_subject, is_withdrawn_question
 from node.api.queries.discussion.hidden_comments import is_hidden
 from node.api.queries.operations import find_title
@@ -50,7 +51,7 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
     times |= {
         ballot.id: signed_at(service, council, ballot.id)
         for ballot in ballots.values()
-        if ballot.opener == membership and not ballot.withdrawn() and not ballot.refused()
+        if ballot.opener == membership and find_standing(service, council, ballot).phase != "failed"
     }
     started = sorted(((time, id) for id, time in times.items()), reverse=True)
     remarks = ((talk.remarks[id].time, id) for id in reversed(talk.since(0)) if talk.remarks[id].author == membership)

@@ -95,9 +95,10 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
         return  # Members can agree to an instruction before its ballot has reached their node.
     names = PeopleNames(service, council)
     answer, name = build_ballot_answer(service, parent, ballot, voter=NO_VOTER), names.council(parent.id)
-    if answer.state not in ("waiting", "open"):
+    if not answer.takes_votes:
         raise Refused(
-            "ballot-closed", f"That vote of {name} has ended, so it is too late to decide on your council's vote."
+            "ballot-closed",
+            f"That vote of {name} takes no more answers, so it is too late to decide on your council's vote.",
         )
     if answer.hidden:
         raise Refused(

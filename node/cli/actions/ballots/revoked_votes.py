@@ -40,7 +40,7 @@ def list_votes_by_device(signer: Signer, device: str) -> list[RevokedVote]:
     """
     votes = []
     for line in list_running_ballots(signer.client, signer.council.council):
-        if line.state in ("waiting", "open") and not line.drawn:
+        if line.takes_votes and not line.drawn:
             answer = signer.client.get(f"{signer.path}/ballots/{line.ballot}", BallotAnswer)
             vote = next((vote for vote in answer.votes if vote.voter.membership == signer.me.membership), None)
             if vote is not None and vote.cast is not None and vote.cast.device == device:

@@ -42,7 +42,5 @@ def show_affected_by_ballot(answer: BallotAnswer, reader: Reader) -> None:
         if answer.deed is not None:
             print_lines(clean_text(describe_assignment(answer.deed, reader)))
     elif answer.asks_touch:
-        show_strongly_affected(
-            answer.touched, reader, short_id(answer.ballot) if answer.state in ("waiting", "open") else None
-        )
+        show_strongly_affected(answer.touched, reader, short_id(answer.ballot) if answer.takes_votes else None)
         print_lines("")

@@ -12,7 +12,7 @@ from node.api.schemas.votes import CastAnswer
 from node.cli.actions.ballots.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
-from node.cli.terminal.formatting import clean_text, format_deadline, one_line, print_notes
+from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, one_line, print_notes
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import command_argument
 from node.client import Client
@@ -72,8 +72,8 @@ def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> 
                 f"Not confirmed: {name}'s {vote} on “{title}” in {one_line(line.name)}.",
                 f"  It is signed, but {_describe_receipts(ballot, cast)}.",
                 f"  It has to arrive by {format_deadline(ballot.deadline)}."
-                if ballot.state != "closed"
-                else "  Voting has ended. It counts only if it arrived in time.",
+                if ballot.takes_votes or (ballot.delayed and now_ms() < ballot.deadline)
+                else "  The time is up. It counts only if it arrived in time, or if the vote is extended.",
                 *(["  Otherwise, an earlier vote may count instead."] if cast.revision else []),
                 "  This computer sends nothing until you type: moot node start"
                 if is_stopped
@@ -87,7 +87,7 @@ def _list_doubtful_votes(
     """Yield `(ballot, voter's name, listed vote, last answer)` from the ballots that have no result yet."""
     only_voter = next(iter(local_members)) if len(local_members) == 1 else None
     for line in list_running_ballots(client, council) if local_members else ():
-        if line.void is not None or not line.voted:
+        if not line.is_undecided or not line.voted:
             continue
         ballot = client.get(f"/v1/councils/{council}/ballots/{line.ballot}", BallotAnswer, voter=only_voter)
         for vote in ballot.votes:

@@ -262,7 +262,7 @@ def _wait_for_vote_state(
             if progress.state == "failed":
                 raise Refused(progress.rule or "failed", clean_text(progress.words))
             return None
-        has_ended = answer.state in ("certified", "declined") or answer.void is not None
+        has_ended = not answer.is_undecided
         return (own_cast.stands, answer) if own_cast.seen >= tellers or has_ended else None
 
     def announce() -> None:

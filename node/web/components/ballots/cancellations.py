@@ -29,7 +29,7 @@ class Cancellation(NamedTuple):
 def build_cancellation(visit: Visit, ballot: Ballot) -> Cancellation | None:
     """Return the requests to cancel a ballot. None if it is not running, or if the reader has no say in that."""
     line = build_ballot_line(visit.service, visit.council, visit.names, ballot)
-    counts = count_withdrawers(ballot, visit.me) if line.state == "open" and line.void is None else None
+    counts = count_withdrawers(ballot, visit.me) if line.phase == "open" else None
     if counts is None:
         return None
     opener = get_writer(visit.council, ballot.id)

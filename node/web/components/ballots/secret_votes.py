@@ -100,7 +100,7 @@ def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyO
 def _build_offer(visit: Visit) -> RulesOffer:
     council, language = visit.council, get_reader(visit).language
     charter = council.coming().charter
-    base = build_base_charter(council)
+    base = build_base_charter(visit.service, council)
     rules = [*charter.rules, SECRET_RULES]
     effect = CharterChange(parse_charter({**base, "rules": rules}).data(), charter.digest())
     stops, old = check_programs(visit, rules)

@@ -56,7 +56,7 @@ def render_rule_form(
     remarks: sentences that help to choose.
     """
     council, present = visit.council, visit.council.coming().charter
-    base = build_base_charter(council)
+    base = build_base_charter(visit.service, council)
     try:
         data = read()
         outcome = (

@@ -2,6 +2,7 @@
 
 from node.api.queries.group_moves import list_open_votes
 from protocol.codec import encode
+from tests.life.commune import MemoryService
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.unit.council.teller_tasks.test_opening_secret_votes import PLAIN, falsify_next_operation
 from tests.unit.council.voting.test_secret_withdrawal import hold_withdrawn_ballot
@@ -17,4 +18,4 @@ def test_withdrawn_secret_vote_does_not_block_a_move() -> None:
     lane.run(3000)
     running = lane.open(PLAIN)
     assert ballot.id in lane.council.box.running, "a dishonest teller listed its votes, so it gets no result"
-    assert list_open_votes(lane.council) == [running]
+    assert list_open_votes(MemoryService(lane.world), lane.council) == [running]

@@ -6,7 +6,7 @@ import pytest
 
 from protocol.council.epoch.transition import revocation_message
 from protocol.council.operations import kinds
-from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks
+from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks, has_every_answer
 from protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import copy_council
 from tests.support.councils.small_councils import Person
@@ -157,6 +157,9 @@ def test_a_member_with_a_lost_phone_is_waited_for() -> None:
     hall.world.say(ADA, "device.revoke", {"membership": cyd, "device": CYD.device(), "grant": grant})
     hall.until(hall.now + 15 * MINUTE)
     assert not has_ended(hall, ballot)
+    council = hall.world.council
+    assert has_every_answer(council, council.box.ballots[ballot], set())
+    assert not has_every_answer(council, council.box.ballots[ballot], {(cyd, CYD.device())})
 
 
 @pytest.mark.usefixtures("each_version")

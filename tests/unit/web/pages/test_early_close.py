@@ -35,13 +35,14 @@ async def test_the_page_announces_an_early_end_from_the_start_until_the_count(tm
         cast_in_ballot(world, ballot, CYD, "no")
         await hall.hears()
         page = await hall.page(BEN, path)
-        assert "All of us have voted." in plain_page_text(page)
+        assert "Everyone has voted. It ends ten minutes after the last vote" in plain_page_text(page)
+        assert not re.search(r"[Uu]ntil \d", plain_page_text(page)), "no time is promised"
         assert 'data-act="vote"' in page
         run_tellers(world, teller, 0, "teller.certify")
         world.epoch()
         await hall.hears()
         page = plain_page_text(await hall.page(BEN, path))
-        assert "All of us have voted." not in page
+        assert "Everyone has voted." not in page
         assert "Approved, 2 to 1." in page
         assert f"Counted on {Language().date(world.clock, 0)} by" in page, "a day before its deadline"
         form = await hall.page(BEN, "/new?what=vote")
