@@ -2,7 +2,9 @@
 
 from collections.abc import Iterator
 
+from tests.life.commune import MemoryService
 from tests.support.councils.arrival_orders import check_arrival_orders
+from tests.support.councils.honest_voters import draft_vote
 
 from .councils import endorse_all
 from .events import lose_phone
@@ -51,7 +53,8 @@ def check_majority(scene: Scene) -> Iterator[str]:
                 scene.run_tellers(log)
                 no = [actor._replace(device=actor.device + 1) for actor in no]
             for actor in yes + no:
-                cast(scene, log, ballot, actor, choices[actor in yes])
+                if draft_vote(MemoryService(log), log.council, log.council.box.ballots[ballot], actor.member, None):
+                    cast(scene, log, ballot, actor, choices[actor in yes])
             if not head.seats:
                 scene.run_tellers(log, scene.random.choice([0, lasts, lasts]), until="teller.close")
                 lose_phone(scene, no)

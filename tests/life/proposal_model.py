@@ -148,7 +148,7 @@ def is_in_vote(c, version):
     """Return whether most members are asked to vote on a version's words within a month, instead of agreeing."""
     return any(
         is_open(c.shelf, c.council, one)
-        and one.current.deadline - c.shelf.clock() <= 31 * DAY
+        and one.get_end(one.current, c.shelf.clock()) - c.shelf.clock() <= 31 * DAY
         and 2 * len(one.roll) > sum(member.has_vote for member in c.council.head.members.values())
         for one in _list_votes_on(c, version)
     )

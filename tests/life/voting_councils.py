@@ -13,7 +13,7 @@ from tests.life.ballots import open_vote
 from tests.life.commune import Actor, Commune, ParentFederation
 from tests.life.life_events import second_phone
 from tests.life.quick_questions import wonder
-from tests.support.councils.real_charters import EarlyWitness
+from tests.support.councils.real_charters import TimedWitness
 from tests.support.councils.secret_ballots import MemoryKeys
 from tests.support.councils.small_councils import Teller
 
@@ -36,8 +36,8 @@ class VotingCouncil(Commune):
         return self.federation.seats[0] if self.federation and name == "Ben" else super().member(name)
 
     def _list_tellers(self, *, is_connected: bool = True) -> list[TellerTasks]:
-        awake = self.computers[self.asleep :]
-        return [TellerTasks(self.council, one.seed, EarlyWitness(), keys=self.keys.get(one.name)) for one in awake]
+        awake, witness = self.computers[self.asleep :], TimedWitness(self.world)
+        return [TellerTasks(self.council, one.seed, witness, keys=self.keys.get(one.name)) for one in awake]
 
 
 def begin_voting(setting: str) -> tuple[VotingCouncil, dict[str, bytes]]:

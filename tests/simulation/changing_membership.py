@@ -18,6 +18,7 @@ from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
 from tests.support.councils.changing_rolls import RULES, assert_verifiable, make_rejoin_request
 from tests.support.councils.council_replicas import Computers
+from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.small_councils import Person, Teller
 
@@ -120,13 +121,10 @@ class _Evening:
         if not running:
             return
         ballot, choice = self.chance.choice(running), self.chance.choice(("yes", "no"))
-        own_casts = self.council.box.ballots[ballot].latest(self.membership(name))
-        body: dict[str, Any] = {"ballot": ballot, "revision": 0, "choice": choice}
-        if own_casts:
-            body |= {"revision": own_casts[0].revision + 1, "replaces": own_casts[0].id}
-        cast = self.say(name, "ballot.cast", body, ballot, *(one.id for one in own_casts[:1]))
-        assert cast not in self.council.without_effect
-        self.votes[ballot][name] = choice
+        resident = self.all[name]
+        if cast := try_vote(self.net, "ada", resident.person, ballot, choice, resident.phone):
+            assert cast not in self.council.without_effect
+            self.votes[ballot][name] = choice
 
     def leave(self, name: str) -> None:
         if len(self.living()) > 3:

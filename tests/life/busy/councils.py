@@ -11,7 +11,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
-from tests.support.councils.real_charters import HOUR, EarlyWitness, build_setup_charter
+from tests.support.councils.real_charters import HOUR, TimedWitness, build_setup_charter
 from tests.support.councils.restored_councils import carry_all, replace_teller
 from tests.support.councils.small_councils import Person, Teller, World, attachment, template_charter
 from tests.support.federations.federations import build_mandate, decide, submit_application
@@ -33,7 +33,7 @@ class BusyCouncil:
         self._start_teller()
 
     def _start_teller(self) -> None:
-        self._tellers = [TellerTasks(self.council, self.world.teller.seed, EarlyWitness())]
+        self._tellers = [TellerTasks(self.council, self.world.teller.seed, TimedWitness(self.world))]
 
     def get_device(self, who: Person) -> int:
         return self.devices.get(who.key, 0)

@@ -7,7 +7,9 @@ from typing import Any
 from node.councils.submission_result import Accepted
 from protocol.ids import parse_operation_id
 from tests.life.busy.councils import BusyCouncil, BusyFederation
+from tests.life.commune import MemoryService
 from tests.life.page_elements import Element, parse_page
+from tests.support.councils.honest_voters import draft_vote
 from tests.support.councils.small_councils import Person, wire
 from tests.support.pages.page_client import PageClient
 
@@ -101,6 +103,11 @@ def open_planned_ballot(council: BusyCouncil, who: Person, body: dict[str, Any],
 
 
 def vote(council: BusyCouncil, people: Sequence[Person], ballot: bytes) -> None:
-    """Let these people vote yes."""
+    """Let these people vote yes, if the node takes their votes."""
+    state, service = council.council, MemoryService(council.world)
     for who in people:
-        sign(council, who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, ballot)
+        device = who.device(council.get_device(who))
+        voter = next((id for id, member in state.head.members.items() if device in member.devices), b"")
+        if draft := draft_vote(service, state, state.box.ballots[ballot], voter, "yes"):
+            body, needs = draft
+            sign(council, who, "ballot.cast", body, *needs)

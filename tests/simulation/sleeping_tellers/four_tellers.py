@@ -6,16 +6,19 @@ The exit code is 1 if a result leaves out what it must not.
 import argparse
 import sys
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from random import Random
 from statistics import median
 from typing import NamedTuple
 
+from node.api.queries.ballots.voting_time import risks_lapse
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
+from tests.support.councils.council_replicas import Program
+from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.sleeping_councils import Liar, ValleyVote, Vote
-from tests.support.councils.small_councils import Teller
+from tests.support.councils.small_councils import Person, Teller
 from tests.support.harness.libsodium_cache import cache_libsodium
 
 HOUR, DAY = 3_600_000, 86_400_000
@@ -53,6 +56,8 @@ class Result(NamedTuple):
     uncounted: how many timely votes or decisions of communes the result leaves out.
     lost: those of them that a quorum confirmed or, for decisions, that two honest tellers had in time.
     round: the highest in the tellers' agreement.
+    late: how many votes were cast after the first deadline.
+    refused: how often a member was turned away because it was the last extension.
     """
 
     outcome: str
@@ -60,6 +65,8 @@ class Result(NamedTuple):
     lost: int
     uncounted: int
     round: int
+    late: int = 0
+    refused: int = 0
 
 
 def _plan_hours(net: Vote, habit: str, random: Random, start: int, days: int) -> list[tuple[float, str, bool]]:
@@ -85,9 +92,18 @@ def _play(net: Vote, switches, acts, is_over: Callable[[], bool]) -> None:
         act()
 
 
-def _list_open(net: Vote) -> list[str]:
-    """Return the computers that are on, and at which the ballot takes votes."""
+def _list_in_time(net: Vote) -> list[str]:
+    """Return the computers that are on, and at which the ballot's deadline has not passed."""
     return [name for name, copy in net.copies.items() if net[name].on and net.now < copy.current.deadline]
+
+
+def _vote_anywhere(net: Vote, who: Person, names: Iterable[str]) -> list[bytes]:
+    """Vote yes at the first of these computers that takes the vote. Return its id in a list, which is otherwise empty."""
+    for name in names:
+        # Only this program's queries can be asked.
+        if net[name].program == Program() and (vote := try_vote(net, name, who, net.id, "yes")):
+            return [vote]
+    return []
 
 
 def _build_result(net: Vote, lost: int, uncounted: int) -> Result:
@@ -99,6 +115,12 @@ def _build_result(net: Vote, lost: int, uncounted: int) -> Result:
         uncounted,
         max(number for attempt in ballot.instances for number in (0, *attempt.agreement.prevotes)),
     )
+
+
+def _check_votes(net: Vote, votes: list[bytes]) -> Result:
+    missing = set(votes) - (net.ballot.listed() or set())
+    receipts = [{teller for copy in net.copies.values() for teller in copy.seen.get(id, ())} for id in missing]
+    return _build_result(net, sum(len(signers) >= net.ballot.profile.q for signers in receipts), len(missing))
 
 
 def hold_vote(habit: str, seed: int, tellers: int = 4, days: int = 60, *, lies: bool = False, **more) -> Result:
@@ -118,17 +140,41 @@ def hold_vote(habit: str, seed: int, tellers: int = 4, days: int = 60, *, lies: 
     net.run(60)
 
     def vote(who, names):
-        votes.extend(net.cast(name, who, net.id, "yes") for name in names[:1])
+        votes.extend(_vote_anywhere(net, who, names))
 
     deadline, switches = net.ballot.body.deadline, _plan_hours(net, habit, random, start, days)
     ends = [(at, name) for at, name, is_on in switches if not is_on and at < deadline]
     ends += [(deadline, name) for name in net.all if net[name].on]
     acts = [(at - 30_000, partial(vote, people[3], [name])) for at, name in sorted(ends)[-1:]]
-    acts.append((deadline + random.uniform(0, 2) * DAY, lambda: vote(people[4], _list_open(net))))
+    acts.append((deadline + random.uniform(0, 2) * DAY, partial(vote, people[4], net.all)))
     _play(net, switches, acts, lambda: net.ballot.final is not None)
-    missing = set(votes) - (net.ballot.listed() or set())
-    receipts = [{teller for copy in net.copies.values() for teller in copy.seen.get(id, ())} for id in missing]
-    return _build_result(net, sum(len(signers) >= net.ballot.profile.q for signers in receipts), len(missing))
+    return _check_votes(net, votes)
+
+
+def hold_vote_with_latecomers(habit: str, seed: int, tellers: int = 4, *, lies: bool = False) -> Result:
+    """Six of eleven vote while all tellers are on. After the deadline, one more tries to vote on each evening."""
+    random, halls = Random(f"{habit} {seed}"), tuple(Teller(f"hall {n}") for n in range(tellers))
+    world, people = found_with_members(*(f"Member {n}" for n in range(10)), halls=halls)
+    net = Vote(world, *["carrier"] * (habit == "carried"))
+    if lies:
+        Liar(net["t0"], attended=seed % 2 == 0)
+    start = net.now + HOUR
+    net.id = net.ask("t0", people[0], round((73 + (HABITS[habit][0] or 20)) * 3600))
+    net.run(5)
+    votes = [net.cast("t0", who, net.id, "yes") for who in people[:6]]
+    net.run(60)
+    refusals = []
+
+    def vote():
+        if len(votes) == len(people):
+            return
+        cast = _vote_anywhere(net, people[len(votes)], net.all)
+        votes.extend(cast)
+        refusals.append(not cast and any(risks_lapse(net.copies[name]) for name in _list_in_time(net)))
+
+    evenings = [(start + day * DAY + random.uniform(18, 22) * HOUR, vote) for day in range(4, 40)]
+    _play(net, _plan_hours(net, habit, random, start, 40), evenings, lambda: net.ballot.final is not None)
+    return _check_votes(net, votes)._replace(late=len(votes) - 6, refused=sum(refusals))
 
 
 def hold_federal_vote(
@@ -153,7 +199,7 @@ def hold_federal_vote(
     carried = []
 
     def overrule():
-        if not carried and (names := _list_open(net)) and net.now < net.ballot.current.deadline - 120_000:
+        if not carried and (names := _list_in_time(net)) and net.now < net.ballot.current.deadline - 120_000:
             carried.append(net.decide(2, random.choice(["recall", "no"]), random.choice(names)))
 
     def is_over():
@@ -174,11 +220,12 @@ def hold_federal_vote(
 def summarize(results: list[Result]) -> str:
     outcomes, counted = Counter(one.outcome for one in results), [one for one in results if one.outcome not in FAILED]
     hours = [one.hours for one in counted] or [0]
+    late, refused = sum(one.late for one in results), sum(one.refused for one in results)
     return (
         f"{', '.join(f'{outcome} {outcomes[outcome]:2}' for outcome in FAILED)}; "
         f"hours: median {median(hours):.0f}, most {max(hours):.0f}; round {max(one.round for one in results)}; "
         f"left out: {sum(one.uncounted for one in counted)}, confirmed {sum(one.lost for one in counted)}"
-    )
+    ) + (f"; late votes: {late} cast, {refused} refused" if late or refused else "")
 
 
 def main() -> int:
@@ -187,9 +234,13 @@ def main() -> int:
         parser.add_argument(name, type=int)
     parser.add_argument("habits", nargs="*", help=", ".join(HABITS))
     parser.add_argument("--lies", action="store_true", help="let one teller leave out votes")
-    parser.add_argument("--margin", type=int, help="vote in a federation, for so many seconds more than its notice")
+    story = parser.add_mutually_exclusive_group()
+    story.add_argument("--margin", type=int, help="vote in a federation, for so many seconds more than its notice")
+    story.add_argument("--latecomers", action="store_true", help="let one more member try to vote on each evening")
     options, exit_code = parser.parse_args(), 0
-    hold = hold_vote if options.margin is None else partial(hold_federal_vote, margin=options.margin)
+    hold = hold_vote_with_latecomers if options.latecomers else hold_vote
+    if options.margin is not None:
+        hold = partial(hold_federal_vote, margin=options.margin)
     for habit in options.habits or HABITS:
         results = [hold(habit, options.seed + n, options.tellers, lies=options.lies) for n in range(options.count)]
         sys.stdout.write(f"{habit:10} {summarize(results)}\n")

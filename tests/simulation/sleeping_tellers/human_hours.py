@@ -16,6 +16,7 @@ from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.simulation.simulation import InvariantViolation
 from tests.support.councils.council_replicas import Computers
+from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.harness.libsodium_cache import cache_libsodium
 
@@ -102,20 +103,21 @@ class WeekSimulation:
         return Counter(self._check(id, casts) for id, casts in self.votes.items())
 
     def _use_computer(self, name: str, *, asks: bool) -> None:
-        """Let people use a computer: some of them vote, and perhaps one opens a new ballot.
+        """Let people use a computer: some of them vote, and perhaps one opens a new ballot. The third can end early.
 
         name: that of the computer. asks: whether they may open one.
         """
         chance = self.chance
         if asks and len(self.votes) < 3 and chance.random() < 0.5:
-            self.votes[self.net.ask(name, chance.choice(self.people), chance.randrange(12, 120) * 3600)] = {}
+            opener = chance.choice(self.people)
+            id = self.net.ask(name, opener, chance.randrange(12, 120) * 3600)
+            self.votes[id] = {}
+            if len(self.votes) == 3:
+                self.net.say(name, opener, "ballot.early", {"ballot": id}, id)
         for id, casts in self.votes.items():
-            ballot = self.net[name].council.box.ballots.get(id)
-            if ballot is None:  # this computer has not received it yet
-                continue
-            if ballot.accepted() and not ballot.current.closes and self.net.now < ballot.current.deadline:
-                for who in self._list_voters(casts):
-                    casts[who.name] = self.net.cast(name, who, id, chance.choice(("yes", "no")))
+            for who in self._list_voters(casts):
+                if vote := try_vote(self.net, name, who, id, chance.choice(("yes", "no"))):
+                    casts[who.name] = vote
 
     def _list_voters(self, casts: dict[str, bytes]) -> Iterator[Person]:
         return (who for who in self.people if who.name not in casts and self.chance.random() < 0.6)

@@ -17,6 +17,7 @@ from protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
 from tests.simulation.simulation import InvariantViolation
 from tests.support.councils.council_replicas import Computers, Program
+from tests.support.councils.honest_voters import try_vote
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.harness.libsodium_cache import cache_libsodium
 
@@ -83,15 +84,12 @@ class NightSimulation:
             self.votes.append(OpenedBallot(ballot))
 
     def cast(self, at: str) -> None:
-        """Let some members who have not voted yet do so at the computer `at`, if the ballot is still open there."""
+        """Let some members who have not voted yet do so at the computer `at`, if it takes their votes."""
         asked = self.chance.choice(self.votes)
-        ballot = self.net[at].council.box.ballots.get(asked.id)
         for who in self.chance.sample(self.here, self.chance.randrange(1, len(self.here) + 1)):
-            if ballot is None or who.name in asked.said or self.ids[who.key] not in ballot.roll:
-                continue
-            if ballot.accepted() and self.net.now < ballot.current.deadline and not ballot.current.closes:
-                choice = self.chance.choice(("yes", "no"))
-                asked.said[who.name] = self.net.cast(at, who, asked.id, choice), choice
+            choice = self.chance.choice(("yes", "no"))
+            if who.name not in asked.said and (vote := try_vote(self.net, at, who, asked.id, choice)):
+                asked.said[who.name] = vote, choice
 
     def tellers(self, at: str) -> None:
         """Write a motion at the computer `at` to replace some or all of the tellers."""

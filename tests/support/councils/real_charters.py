@@ -6,10 +6,11 @@ from typing import Any
 from node.councils.founding_rules import create_founding_charter
 from node.councils.minimum_size import compute_minimum_size
 from protocol.council.charter import NEWEST_RULES, Charter, create_charter
+from protocol.council.teller_tasks.early_close import may_end_early
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld, membership
-from tests.support.councils.small_councils import Person, Teller
+from tests.support.councils.small_councils import Person, Teller, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, run_tellers
 
 HOUR, DAY = 3_600_000, 86_400_000
@@ -25,6 +26,20 @@ class EarlyWitness(PunctualWitness):
 
     def received(self, operation: bytes) -> int | None:
         return 1
+
+
+class TimedWitness(EarlyWitness):
+    """Receives the answers in a ballot that may end early when they are signed, so that the end takes ten minutes."""
+
+    def __init__(self, world: World) -> None:
+        self._world = world
+
+    def received(self, operation: bytes) -> int | None:
+        council = self._world.council
+        for ballot in filter(may_end_early, council.box.running.values()):
+            if operation in (ballot.standpoints.told if ballot.endorsing else ballot.casts):
+                return min(council.time_of(operation), self._world.clock)  # A phone's clock can be ahead.
+        return super().received(operation)
 
 
 def build_setup_charter(people: int = 6, **changes: Any) -> Charter:
