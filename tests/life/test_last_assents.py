@@ -66,14 +66,14 @@ async def test_now_and_the_page_ask_until_he_answers_once(tmp_path: Path, kind: 
         ("endorse", "We decided 'Yes', and your 'Yes' helped to decide it. Your 'No' does not count."),
     ],
 )  # fmt: skip
-def test_old_yes_that_decides_on_arrival_is_reported_for_two_weeks(kind: str, words: str) -> None:
+def test_old_yes_that_decides_on_arrival_is_reported_for_months_while_she_is_away(kind: str, words: str) -> None:
     story = cross(kind)
     for who in ("Ada", "Cyd") if story.is_above else ("Cyd",):
         story.answer(who, "yes")
     story.switch(1)
     assert story.check() == "told"
     assert read_line(story) == ("crossed", f"You also answered on another device. {words}")
-    for days, notes in ((13, 1), (15, 0)):
+    for days, notes in ((89, 1), (91, 0)):
         with story.c.at(story.c.world.clock + days * DAY):
             assert len(list_answer_notes(story.c.shelf, story.c.council, story.me)) == notes
 

@@ -5,12 +5,14 @@ import pytest
 from node.api.messages.ballots.fate_lines import describe_fate
 from node.api.messages.reader_context import Reader
 from node.api.pending.registry import list_answer_notes
+from node.api.pending.unclear_assents import list_assent_notes
 from node.api.queries.ballots.ballots import build_ballot_answer
 from node.api.queries.progress import build_progress
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 from protocol.log.operation import MAX_DEPS
 from tests.life.assemblies import name_proxy
 from tests.life.ballots import stop_vote
+from tests.life.commune import DAY
 from tests.life.life_events import leave
 from tests.life.two_devices import TwoDevices
 from tests.support.councils.real_charters import EarlyWitness
@@ -117,6 +119,24 @@ def test_a_confirmed_change_that_the_teller_leaves_out_is_omitted(monkeypatch):
     play.count()
     assert follow(play)[1] == "omitted"
     assert read_line(play) == "Your “No” was received, but not counted. “Yes” counts instead."
+
+
+def test_a_note_waits_until_she_has_signed_something_after_her_lost_vote_arrived():
+    play = play_steps("phone vote yes; laptop off; laptop vote no")
+    c = play.c
+    play.count()
+    c.pass_by(DAY)
+    c.say("Ben", "member.absent", {})  # Her phone cannot know of the other vote yet.
+    c.pass_by(4 * DAY)
+    play_steps("laptop on", play)
+    c.pass_by(20 * DAY)
+    (note,) = read_notes(play)
+    assert "'No' was not counted" in note
+    assert [one.words for one in list_assent_notes(c.shelf, c.council, c.member("Ben"))] == [note]
+    c.say("Ben", "member.return", {})
+    for notes in [note], []:
+        c.pass_by(2 * DAY)
+        assert read_notes(play) == notes
 
 
 def test_a_vote_in_a_cancelled_ballot_has_lapsed():

@@ -10,7 +10,6 @@ from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.messages.reader_context import capitalize
 from node.api.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
-from node.api.queries.ballots.ballot_states import find_standing
 from node.api.pending.notice_expiry import NoticeExpiry
 from node.api.pending.vote_notes import list_vote_notes
 from node.api.queries.ballots.ballot_states import find_standing

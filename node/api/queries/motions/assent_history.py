@@ -11,8 +11,8 @@ from protocol.council.council import Council
 from protocol.council.operations.kinds import Admit, Effect, Move
 from protocol.council.operations.seats import Instruct
 
-RECENT_MS: Final = 14 * 86_400_000
-"""For how long after a decision a member's inbox says that it used an answer which she had changed."""
+LONGEST_NOTICE_MS: Final = 90 * 86_400_000
+"""For how long after a decision a member's inbox can say that it did not use her last answer."""
 
 
 class SignedAnswer(NamedTuple):
@@ -116,9 +116,9 @@ def select_standing(council: Council, answers: Sequence[SignedAnswer]) -> list[S
 
 
 def _list_recent_decisions(council: Council) -> Iterator[tuple[bytes, Sequence[bytes]]]:
-    """Yield the motions that were decided shortly before the latest epoch or since, each with its counted assents."""
+    """Yield the motions that were decided in the months before the latest epoch or since, each with its counted assents."""
     links = council.branch.links
-    since = council.time_of(links[-1].operation) - RECENT_MS
+    since = council.time_of(links[-1].operation) - LONGEST_NOTICE_MS
     pending = council.pending().motions
     yield from ((id, council.count(motion).assents) for id, motion in pending.items() if council.passed(id))
     for id, (epoch, entry) in reversed(council.settled.items()):
