@@ -24,9 +24,15 @@ def test_a_vote_that_never_left_the_laptop_is_named_before_it_goes_off(tmp_path)
             laptop.sign("ballot", "cast", "A bridge?", "yes", *WAIT)
             confirmed = laptop.moot()
             assert confirmed.err == ""
+            assert "waiting for:" not in confirmed.out
         laptop.sign("ballot", "cast", "A bridge?", "no")
+        wait_until(laptop, lambda: "cannot be reached from here" in laptop.moot().out)
         waiting = laptop.moot()
-        assert (waiting.code, waiting.out) == (0, confirmed.out)
+        assert waiting.code == 0
+        assert waiting.out.startswith("Mill: Answers to a vote are not confirmed yet. They are waiting for: ")
+        assert waiting.out.endswith(confirmed.out)
+        laptop.sign("ballot", "open", "A ford?", "--in", "30d")
+        assert "A new vote is waiting for: " in laptop.moot().out
         assert WARNING in waiting.err
     finally:
         stopped = laptop.moot("node", "stop")

@@ -12,6 +12,7 @@ from node.api.queries.ballots.ballots import build_ballot_answer
 from node.api.queries.tellers.teller_waits import list_teller_waits
 from node.api.schemas.endorsements import BindingAnswer
 from node.i18n.languages import Language
+from node.p2p.peer_connections import KnownPeer
 from protocol.council.operations.kinds import parse_body
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -19,7 +20,7 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Content
 from tests.attacks.councils import found_with_members
 from tests.support.councils.four_tellers import DAY, HALLS, HOUR
-from tests.support.councils.small_councils import wire
+from tests.support.councils.small_councils import Teller, wire
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers
@@ -131,13 +132,31 @@ async def test_overdue_decision_names_connected_tellers_that_do_not_sign(tmp_pat
     world.move(ada, {"kind": "office", "office": "cook", "members": [world.council.id]})
     async with open_pages(tmp_path, world) as pages:
         connect_all(pages, monkeypatch)
-        assert "is overdue" not in await pages.page(ada)
+        assert "waiting for:" not in await pages.page(ada)
         run_tellers(world, tellers[:2], 900)
         wait, named = await read_wait(pages)
         assert (named, wait.overdue, "after a restore" in wait.advice) == ([2, 3], True, True)
         run_tellers(world, tellers, 900)
         await pages.hears()
         assert "is overdue" not in await pages.page(ada)
+
+
+@pytest.mark.parametrize(
+    ("teller", "problem", "is_told"), [("barn", "no answer", True), ("barn", None, False), ("hall", "no answer", False)]
+)
+async def test_decision_waits_at_once_if_this_node_failed_to_reach_the_teller(tmp_path, teller, problem, is_told):
+    """The pages run on the node `hall`. There is no problem until a first attempt has failed."""
+    world, (ada,) = found_with_members(halls=(Teller(teller),))
+    async with open_pages(tmp_path, world) as pages:
+        peers = [KnownPeer(world.teller.node, (), "heard", False, None, problem)]
+        pages.hall.local.network.list_known_peers = lambda: peers
+        assert "waiting for:" not in await pages.page(ada)
+        world.move(ada, {"kind": "office", "office": "cook", "members": [world.council.id]})
+        await pages.hears()
+        page = await pages.page(ada)
+        assert ("has enough agreement. It is waiting for:" in page, "cannot be reached from here" in page) == (
+            is_told,
+        ) * 2
 
 
 async def test_communes_that_answered_are_not_blamed_for_a_lapse(tmp_path):
