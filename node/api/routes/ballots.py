@@ -6,15 +6,17 @@ from msgspec.structs import replace
 
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.people import PeopleNames
+from node.api.pending.registry import get_member_actions
 from node.api.queries.ballots import ballots
 from node.api.queries.ballots.ballot_drafts import build_ballot_draft
 from node.api.queries.ballots.secret_ballots import build_secrecy_answer
 from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
-from node.api.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer
+from node.api.schemas.ballots import BallotAnswer, BallotLine, SettledAnswer, SupportAnswer, VoterAnswer
 from node.api.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
 from node.parsing.choice import read_choice
+from protocol.council.council import Council
 from protocol.council.teller_tasks.accepting_ballots import is_roll_settled
 from protocol.ids import parse_operation_id
 
@@ -44,11 +46,20 @@ def one_ballot(
     answer = ballots.build_ballot_answer(
         local.service, target, found, voter=parse_operation_id(voter) if voter else None
     )
+    if answer.phase == "open":
+        answer = replace(answer, votes=[_add_permission(local, target, answer.ballot, one) for one in answer.votes])
     accepted = sum(teller.answer == "accepted" for teller in answer.tellers)
     if answer.state != "waiting" or answer.void or accepted > answer.liars:
         return answer
     warnings = list_notice_warnings(local, target, found.notice, found.body.deadline)
     return replace(answer, warnings=[*answer.warnings, *warnings])
+
+
+def _add_permission(local: NodeDependency, council: Council, ballot: str, vote: VoterAnswer) -> VoterAnswer:
+    if vote.voter.membership is None:
+        return vote
+    actions = get_member_actions(local.service, council, ballot, parse_operation_id(vote.voter.membership))
+    return replace(vote, can_vote="ballot.cast" in actions.allowed)
 
 
 @post(f"{_BASE}/ballots/draft", status_code=200, request_max_body_size=1 << 20, sync_to_thread=False)

@@ -9,6 +9,7 @@ from node.api.messages import status
 from node.api.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
 from node.api.schemas.mandates import StandAnswer
+from node.cli.actions.ballots.answer_hints import build_ballot_hints
 from node.cli.actions.ballots.ballot_subject import filter_supports
 from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
 from node.cli.actions.ballots.ballots import (
@@ -137,6 +138,7 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
         show_ballot(
             answer,
             get_voter_reader(caller, client, answer),
+            build_ballot_hints(caller, client, answer),
             details,
             off=off,
             changes=fetch_ballot_changes(client, answer),

@@ -3,6 +3,7 @@ federation at another.
 """
 
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -103,6 +104,14 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     valley.mandate("ben")
     valley.asks("Buy the bus?")
     assert "not voted. This includes ben, who uses this computer." in valley.mill.moot("remind").out
+    assert "To vote: " in valley.look("--as", "ben", "show", "Buy the bus?", "-c", "valley")
+    # Cleo is no delegate, so she answers at home.
+    shown = valley.look("--as", "cleo", "show", "Buy the bus?", "-c", "valley")
+    assert not re.search("To vote|moot touched", shown)
+    (advice,) = re.findall("To answer as a member of Mill: moot (.*)", shown)
+    valley.sign("cleo", *advice.replace("yes | no | abstain", "no").split(), "--dry-run")
+    for council in (), ("-c", "mill"):
+        assert "moot mandate instruct" in valley.no("cleo", "vote", "Buy the bus?", "no", *council)
     valley.sign("vera", "ballot", "cast", "Buy", "yes", "-c", "valley")
     valley.sign("ben", "ballot", "cast", "Buy", "no", "-c", "valley")
     assert valley.stands("Buy the bus?") == ["ben was free to choose, and voted no"]

@@ -31,10 +31,12 @@ def show_strongly_affected(statements: Sequence[TouchAnswer], reader: Reader, la
         print_lines(f"  moot touched {label} --text TEXT")
 
 
-def show_affected_by_ballot(answer: BallotAnswer, reader: Reader) -> None:
+def show_affected_by_ballot(answer: BallotAnswer, reader: Reader, *, is_voter: bool) -> None:
     """Print what members wrote who have said that an open ballot affects them strongly.
 
     Once there is a result, print a sentence about these members' votes instead, and who carries out the decision.
+
+    is_voter: whether the reader is asked in it, and so can say the same.
     """
     if answer.result is not None:
         if summary := describe_affected_votes(answer, reader):
@@ -42,5 +44,5 @@ def show_affected_by_ballot(answer: BallotAnswer, reader: Reader) -> None:
         if answer.deed is not None:
             print_lines(clean_text(describe_assignment(answer.deed, reader)))
     elif answer.asks_touch:
-        show_strongly_affected(answer.touched, reader, short_id(answer.ballot) if answer.takes_votes else None)
+        show_strongly_affected(answer.touched, reader, short_id(answer.ballot) if is_voter else None)
         print_lines("")

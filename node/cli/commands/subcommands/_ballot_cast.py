@@ -15,8 +15,9 @@ from node.cli.actions.federation.answer_totals import fetch_totals, format_total
 from node.cli.actions.federation.delegates import describe_ignored_vote, find_instruction
 from node.cli.actions.federation.seats import get_seats
 from node.cli.actions.members.consequences import warn_of_handover
-from node.cli.actions.signing import Signer, is_node_stopped, unlock_signer
+from node.cli.actions.signing import Signer, connect_to_node, is_node_stopped, unlock_signer
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
+from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.common_options import reason_option
 from node.cli.terminal.consent import ShownEffect, Summary, get_consent
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
@@ -41,6 +42,23 @@ from node.parsing.elections import read_ticks
 from node.parsing.pledges import restore_question
 
 _PROMPT: Final = "Your vote"
+
+
+def _pick_voter_and_ballot(caller: CommandContext, query: str) -> tuple[Signer, str]:
+    """Return the signer and the ballot's id. A refusal tells a member of a council below how she answers instead."""
+    try:
+        signer = unlock_signer(caller, about=query)
+        return signer, pick_ballot(signer.client, signer.council.council, query, prefer_open=True)
+    except Refused as refused:
+        if refused.rule not in ("not-member", "no-mandate", "id-unknown"):
+            raise
+        from node.cli.actions.ballots.answer_hints import describe_answer_at_home
+
+        if (hint := describe_answer_at_home(caller, connect_to_node(caller), query)) is None:
+            raise
+        reason = "This is a question of a common council, where only delegates vote."
+        message = f"{refused.message if refused.rule == 'no-mandate' else reason} {make_pasteable(hint)}"
+        raise Refused(refused.rule, message) from None
 
 
 @click.command("cast", short_help="Cast your vote, or change it.")
@@ -96,8 +114,7 @@ def cast(
     from node.cli.actions.ballots.typed_choices import parse_typed_choice
     from node.parsing.choice import format_choice
 
-    signer = unlock_signer(caller, about=ballot)
-    id_text = pick_ballot(signer.client, signer.council.council, ballot, prefer_open=True)
+    signer, id_text = _pick_voter_and_ballot(caller, ballot)
     path = f"{signer.path}/ballots/{id_text}"
     # The node decides whether a vote can count. The choice itself stays in this process if votes are hidden.
     request = CastAsked(membership=signer.me.membership)

@@ -8,7 +8,7 @@ import pytest
 from node.api.messages.status import Reader
 from node.api.queries.ballots.ballots import build_ballot_answer, encode_certificate
 from node.api.queries.ineffective_operations import reason_without_effect
-from node.cli.actions.ballots.ballots import show_ballot
+from node.cli.actions.ballots.ballots import BallotHints, show_ballot
 from node.i18n.languages import TERMINAL_LANGUAGE
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
@@ -42,7 +42,7 @@ def locate(hall, ballot):
 
 def print_ballot(hall, ballot, capsys):
     answer = build_ballot_answer(*locate(hall, ballot))
-    show_ballot(answer, Reader(hall.world.clock, None, TERMINAL_LANGUAGE), details=True)
+    show_ballot(answer, Reader(hall.world.clock, None, TERMINAL_LANGUAGE), BallotHints(), details=True)
     return " ".join(capsys.readouterr().out.split())
 
 
