@@ -32,7 +32,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     yield from _list_shortages(snapshot, margins.values())
     for seat, link in sorted(council.head.seats.items()):
         if epochs := list_believable_epochs(council, seat):
-            if all(is_belief_proposed(council, Believe(seat, epoch)) for epoch in epochs):
+            if all(is_belief_proposed(snapshot.service, council, Believe(seat, epoch)) for epoch in epochs):
                 continue  # The motion or ballot is the pending item.
             if council.id in margins and not margins[council.id].at_best.can_decide_on(seat, believes=True):
                 continue  # The lock is the pending item.

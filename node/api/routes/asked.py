@@ -38,9 +38,15 @@ async def item_above(local: NodeDependency, council: FromPath[str], operation: F
 
 
 @get(f"{_BASE}/asked/{{operation:str}}/progress", sync_to_thread=False)
-def progress_above(local: NodeDependency, council: FromPath[str], operation: FromPath[str]) -> QuestionProgress:
-    """Return the stage of a parent council's question, with the answers of the member councils."""
-    if (answer := find_progress(local.service, local.get_council(council), parse_operation_id(operation))) is None:
+def progress_above(
+    local: NodeDependency, council: FromPath[str], operation: FromPath[str], exact: FromQuery[bool] = False
+) -> QuestionProgress:
+    """Return the stage of a parent council's question, with the answers of the member councils.
+
+    exact: whether `operation` stands for just that version of a text, which may then also be two tiers up.
+    """
+    home, id = local.get_council(council), parse_operation_id(operation)
+    if (answer := find_progress(local.service, home, id, exact=exact)) is None:
         raise Refused("unknown-operation", f"This computer knows no question {operation} that this council may read.")
     return answer
 

@@ -40,9 +40,16 @@ class QuestionProgress(Answer, frozen=True):
     needed: int
     """How many have to agree, in the stage `delegates`."""
     deadline: int | None
-    """The end of the running ballot; null if there is none."""
+    """Until when the running ballot takes answers at the latest; null if there is none."""
     endorsement: EndorsementAnswer | None
     """The member councils' answers; null until they are asked."""
+    all_answered: bool = False
+    """True if everyone has answered, so that the ballot ends ten minutes after the last answer."""
+
+    @property
+    def end(self) -> int | None:
+        """`deadline`, under the name that other answers give it."""
+        return self.deadline
 
 
 class InstructionAnswer(Answer, frozen=True):

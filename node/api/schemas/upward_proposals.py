@@ -9,6 +9,21 @@ from node.api.schemas.decisions import FileAnswer
 from node.api.schemas.people import PersonAnswer
 
 
+class LatestCopy(Answer, frozen=True):
+    """The highest copy of a text that a delegate has taken up, with any amendments on the way."""
+
+    version: str
+    """The id of its present wording."""
+    council_name: str
+    """The name of the council that has it."""
+    is_passing: bool
+    """True if that council has asked its own delegate to take it further."""
+    amended_in: str | None
+    """The name of the last council in which the wording was changed; null if it is unchanged."""
+    withdrawn: bool
+    """True if it was withdrawn there."""
+
+
 class UpwardProposalAnswer(Answer, frozen=True):
     """A text of a council, and whether its delegate has taken it up to a parent council."""
 
@@ -48,6 +63,8 @@ class UpwardProposalAnswer(Answer, frozen=True):
     """The name of the highest council that has the text, as far as the logs on this node show."""
     arrived: str | None = None
     """The id of the copy in `destination` once it is taken up there; otherwise null."""
+    latest: LatestCopy | None = None
+    """What has become of the text, as far as the logs on this node show; null if it has not been taken up."""
 
 
 class DestinationAnswer(Answer, frozen=True):

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.federation.answer_totals import describe_totals
 from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.federation.advised_choice import Advice, compute_advice, normalize_choice
 from node.api.queries.federation.councils_above import find_item_above
 from node.api.queries.federation.delegate_votes import list_delegate_votes
@@ -55,7 +56,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     question = build_shown_question(names, ballot)
     if read_pledge_question(question) is not None:
         return None
-    end, tier = ballot.current.deadline, find_tier_question(service, council, ballot.id)
+    end, tier = find_standing(service, top, ballot).end, find_tier_question(service, council, ballot.id)
 
     def map_answers(until: int) -> dict[bytes, Any]:
         by_ballot = tier.map_answers(until) if tier is not None and tier.middle is council else {}

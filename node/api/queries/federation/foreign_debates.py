@@ -12,11 +12,13 @@ from node.api.messages.motions.objections import parse_objection
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.discussions import get_writer, list_contributions
 from node.api.queries.discussion.hidden_comments import build_hiding_answer
+from node.api.queries.discussion.suggestions import read_suggested_text
 from node.api.schemas.asked import CommuneArguments, DebateAnswer, ForeignComment
 from node.councils.foreign_subjects import find_subject
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
 from protocol.council.discussion.passes import MAX_ARGUMENTS, Argument
+from protocol.council.operations.annotations import Suggest
 from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH, About
 from protocol.ids import format_operation_id
 
@@ -70,7 +72,8 @@ class SubjectReader:
         if (suggestion := council.beside.suggestion(id)) is not None:
             note = attachment_text(self._service, council, id, suggestion.note) or ""
             label = language.gettext("Suggestion")
-            return self._build(id, author, f"{label}\n\n{note}".strip(), _MAX_COMMENT_LENGTH)
+            parts = (label, note, *self._describe_suggestion(id, suggestion))
+            return self._build(id, author, "\n\n".join(filter(None, parts)), _MAX_COMMENT_LENGTH)
         text, on = comment_text(self._service, council, id), council.talk.remarks[id].on
         if (objection := parse_objection(text)) is not None:
             text = objection or language.gettext("I disagree")
@@ -79,6 +82,21 @@ class SubjectReader:
             edited=bool(list_edits(council, id)),
             reply_to=self.names.person(get_writer(council, on)).name if on in council.talk.remarks else None,
         )
+
+    def _describe_suggestion(self, id: bytes, suggestion: Suggest) -> Iterator[str]:
+        """Yield the lines that a suggestion would replace, and its own. Readers below cannot open its page."""
+        service, council, language = self._service, self.council, self.names.language
+        if (text := read_suggested_text(service, council, id)) is None:
+            return
+        base = council.talk.proposals[council.talk.proposal_of[suggestion.on]].versions[suggestion.on]
+        old = dict.fromkeys((attachment_text(service, council, base.id, base.body.text) or "").splitlines())
+        new = dict.fromkeys(text.splitlines())
+        if title := attachment_text(service, council, id, suggestion.title):
+            yield language.gettext("New title: “%(title)s”", title=title)
+        if removed := "\n".join(line for line in old if line and line not in new):
+            yield language.gettext("Old wording: “%(text)s”", text=removed)
+        if added := "\n".join(line for line in new if line and line not in old):
+            yield language.gettext("New wording: “%(text)s”", text=added)
 
     def _build(self, id: bytes, author: str, text: str | None, length: int) -> ForeignComment:
         folding = build_hiding_answer(self._service, self.council, self.names, id)

@@ -11,6 +11,7 @@ from node.api.messages.audience_language import audience_language
 from node.api.messages.discussion.attachments import format_version_label
 from node.api.messages.federation.reviews import format_statement
 from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
@@ -122,7 +123,7 @@ def _build_review(
         questions=list(_build_questions(reviewed, subject, 0 if state == "in force" else rule.questions)),
         most=rule.questions,
         time=rule.stay,
-        again=_find_second_reading(reviewed, subject, state),
+        again=_find_second_reading(service, reviewed, subject, state),
     )
 
 
@@ -172,7 +173,9 @@ def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, limit: int) -> 
         )
 
 
-def _find_second_reading(reviewed: _ReviewedCouncil, subject: bytes, state: State) -> SecondReading | None:
+def _find_second_reading(
+    service: CouncilSource, reviewed: _ReviewedCouncil, subject: bytes, state: State
+) -> SecondReading | None:
     """Return the reason, ballot and deadline of the repeated vote on a text that a reviewing council sent back.
 
     The member councils are asked again in that vote. None if there is no such vote, and will be none.
@@ -184,15 +187,16 @@ def _find_second_reading(reviewed: _ReviewedCouncil, subject: bytes, state: Stat
     epoch = council.head.stayed.get(subject)
     if epoch is None and (not reason or state == "in force"):
         return None
-    ballots = [
-        ballot
+    standings = {
+        ballot.id: find_standing(service, council, ballot)
         for ballot in council.box.ballots.values()
-        if epoch is not None and ballot.body.endorses == subject and ballot.epoch >= epoch and not ballot.refused()
-    ]
-    latest = max(ballots, key=lambda ballot: (ballot.current.deadline, ballot.id), default=None)
+        if epoch is not None and ballot.body.endorses == subject and ballot.epoch >= epoch
+    }
+    opened = (id for id, one in standings.items() if not one.never_opened)
+    latest = max(opened, key=lambda id: (standings[id].end, id), default=None)
     return SecondReading(
         why=format_statement(reason) if reason else None,
         epoch=epoch,
-        ballot=None if latest is None else format_operation_id(latest.id),
-        until=None if latest is None else latest.current.deadline,
+        ballot=None if latest is None else format_operation_id(latest),
+        until=None if latest is None else standings[latest].end,
     )

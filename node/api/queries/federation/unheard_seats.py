@@ -2,6 +2,7 @@
 
 from node.api.messages.federation.referrals import find_waiting
 from node.api.messages.phrases import format_epoch_code
+from node.api.queries.ballots.ballot_states import is_undecided
 from node.councils.lost_epochs import (
     LostEpochs,
     find_followed_epoch,
@@ -110,10 +111,10 @@ def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
     return [one for one in epochs if links[one].by_members] or epochs
 
 
-def is_belief_proposed(parent: Council, effect: Believe) -> bool:
+def is_belief_proposed(service: CouncilSource, parent: Council, effect: Believe) -> bool:
     """Return whether believing an epoch has a ballot or a supported motion, or waits for the member councils."""
     ballots = (one for one in parent.box.running.values() if read_effect(one.body.effect) == effect)
-    if any(not (one.refused() or one.declined() or one.withdrawn()) for one in ballots):
+    if any(is_undecided(service, parent, one) for one in ballots):
         return True
     motions = (motion for motion in parent.pending().motions.values() if motion.effect == effect)
     return any(parent.count(motion).yes for motion in motions) or find_waiting(parent, effect) is not None

@@ -14,7 +14,7 @@ from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import (
     clean_text,
     format_deadline,
-    format_time_left,
+    format_end,
     now_ms,
     pluralize,
     print_json,
@@ -75,9 +75,7 @@ def open_endorsement_ballot(
         return print_json(answer)
     endorsement = client.get(f"{path}/endorsements/{ballot}", EndorsementAnswer)
     councils = f"{pluralize(len(endorsement.councils), 'council')} in {clean_text(row.council_name)}"
-    print_lines(
-        f"{councils} can answer until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
-    )
+    print_lines(f"{councils} can answer {format_end(answer)}:")
     print_lines(f"  {clean_text(answer.title or '')}")
     print_lines(
         f"At least {endorsement.needed} of them, not counting {clean_text(endorsement.concerned)}, have to endorse it."

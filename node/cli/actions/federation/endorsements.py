@@ -12,14 +12,14 @@ from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from node.cli.actions.discussion.signed_texts import check_wording, confirm_missing
 from node.cli.actions.discussion.version_output import fetch_changes
-from node.cli.actions.federation.endorsement_output import explain_answers, list_relay_notes
+from node.cli.actions.federation.endorsement_output import explain_answers, format_answer_time, list_relay_notes
 from node.cli.actions.federation.instructions import instruct_seat
 from node.cli.actions.federation.mandates import find_own_council, put_to_ballot
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import clean_text, format_deadline, indent, print_lines, print_notes, short_id
+from node.cli.terminal.formatting import clean_text, format_end, indent, print_lines, print_notes, short_id
 from node.cli.terminal.selection import (
     PROPOSAL_KINDS,
     TYPEABLE_TITLE,
@@ -157,9 +157,9 @@ def pick_text_to_ask(client: Client, council: str | None, query: str) -> Endorse
         ballot = client.get(f"/v1/councils/{endorsement.council}/ballots/{endorsement.ballot}", BallotAnswer)
         if ballot.opener.membership is None:
             return endorsement  # the teller has already asked them
+        time = "" if endorsement.end is None else f" They can answer {format_end(endorsement)}."
         raise Refused(
-            "endorsement-asked",
-            f"The member councils have already been asked about {own[0].title}. They can answer until {format_deadline(own[0].deadline)}.",
+            "endorsement-asked", f"The member councils have already been asked about {endorsement.title}.{time}"
         )
     if ended := _match_texts(pending.ended, query):
         again = "" if ended[0].state == "in force" else " To ask again, the delegates have to decide it again."
@@ -203,12 +203,11 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
 
     effect = build_endorsement(row.endorsement, answer, params["why"] or "")
     endorsement, reason = row.endorsement, effect.why
-    assert endorsement.deadline is not None
     check_wording(caller, endorsement, effect.data())
     signer = unlock_signer(caller, row.council)
     if not caller.as_json:
         print_lines(
-            f"{clean_text(endorsement.asker)} asks for an answer by {format_deadline(endorsement.deadline)}: should {clean_text(endorsement.title)} come into force?"
+            f"{clean_text(endorsement.asker)} asks for an answer{format_answer_time(endorsement)}: should {clean_text(endorsement.title)} come into force?"
         )
         print_notes(explain_answers(endorsement))
     if is_at_terminal(caller) or (endorsement.kind != "adopt" and not caller.as_json):

@@ -12,9 +12,10 @@ from node.api.schemas import MotionAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, show_motion_status
 from node.cli.actions.signing import Signer
-from node.cli.terminal.formatting import clean_text, format_deadline, indent, one_line, print_lines, print_notes
+from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
 from node.cli.terminal.selection import pick_operation
 from node.client import Client
 from node.client.motions import plan_motion
@@ -123,7 +124,7 @@ def show_parent_question(mandate: MandateAnswer, ballot: BallotAnswer, changes: 
     """Print the deadline, title, text and options of a parent council's ballot in which the user's council votes."""
 
     print_lines(
-        f"{clean_text(mandate.parent_name)} asks for an answer by {format_deadline(ballot.deadline)}: {one_line(ballot.title or '(no title)', 200)}"
+        f"{clean_text(mandate.parent_name)} asks for an answer{format_answer_time(ballot)}: {one_line(ballot.title or '(no title)', 200)}"
     )
     print_lines(changes)
     if ballot.text:

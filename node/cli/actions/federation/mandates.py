@@ -9,6 +9,7 @@ from typing import Any
 import msgspec
 
 from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer
+from node.api.schemas.ballots import BallotLine
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
 from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
@@ -21,8 +22,8 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
     clean_text,
     format_deadline,
+    format_end,
     format_time,
-    format_time_left,
     now_ms,
     one_line,
     pluralize,
@@ -146,9 +147,7 @@ def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], params: di
     if signer.caller.as_json:
         return print_json(answer)
     print_lines(f"Vote opened: {one_line(title, 200)}")
-    print_lines(
-        f"{pluralize(answer.people, 'member')} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
-    )
+    print_lines(f"{pluralize(answer.people, 'member')} can vote {format_end(answer)}:")
     print_lines(make_pasteable(f"  moot ballot cast {short_id(ballot)} {answer.question.how}"))
 
 
@@ -226,6 +225,12 @@ def list_delegate_votes(client: Client, council: str | None, everything: bool) -
     return [vote for vote in unique.values() if everything or vote.ballot.deadline > oldest]
 
 
+def _format_phase(ballot: BallotLine) -> str:
+    if ballot.phase in ("waiting", "open"):
+        return format_end(ballot)
+    return "waiting for the count" if ballot.phase == "counting" else "over"
+
+
 def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
     """Print, for each ballot of a parent council, whether a member council's delegate votes as that council decided.
 
@@ -234,10 +239,7 @@ def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:
     for group in separate_groups(lines, lambda line: (line.council, line.parent)):
         prefix = start_group(f"{clean_text(group[0].council_name)} in {clean_text(group[0].parent_name)}:")
         for line in group:
-            running = line.ballot.state in ("waiting", "open")
-            print_lines(
-                f"{prefix}{one_line(line.ballot.title or '(no title)')}, {'until ' + format_deadline(line.ballot.deadline) if running else 'over'}"
-            )
+            print_lines(f"{prefix}{one_line(line.ballot.title or '(no title)')}, {_format_phase(line.ballot)}")
             for remark in line.seat.words:
                 print_lines(f"    {clean_text(remark)}")
             if line.seat.says is None:

@@ -5,7 +5,9 @@ from typing import Final
 
 from node.api.schemas.endorsements import EndorsementAnswer
 from node.api.schemas.federation_state import QuestionProgress
-from node.cli.terminal.formatting import format_deadline, one_line, pluralize, print_lines
+from node.api.schemas.upward_proposals import UpwardProposalAnswer
+from node.cli.terminal.formatting import format_end, one_line, pluralize, print_lines, short_id
+from node.cli.terminal.selection import council_argument
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
 
@@ -28,12 +30,15 @@ _ANSWERS: Final = {
 }
 
 
-def fetch_progress(client: Client, home: str, id: str) -> QuestionProgress | None:
-    """Return where a question above the council `home` stands. None in a pipe, or if the node cannot tell."""
+def fetch_progress(client: Client, home: str, id: str, *, exact: bool = False) -> QuestionProgress | None:
+    """Return where a question above the council `home` stands. None in a pipe, or if the node cannot tell.
+
+    exact: whether `id` stands for just that version.
+    """
     if not sys.stdout.isatty():
         return None
     try:
-        return client.get(f"/v1/councils/{home}/asked/{id}/progress", QuestionProgress)
+        return client.get(f"/v1/councils/{home}/asked/{id}/progress", QuestionProgress, exact=exact or None)
     except UnknownPath:  # The node is of an earlier release.
         return None
     except Refused as refused:
@@ -62,10 +67,48 @@ def show_stages(progress: QuestionProgress) -> None:
     """Print the stages, and what the present one waits for."""
     print_lines(["", f"  {format_stages(progress)}"])
     if progress.deadline is not None:
-        print_lines(f"  Open until {format_deadline(progress.deadline)}", dim=True)
+        print_lines(f"  Open {format_end(progress)}", dim=True)
     if progress.stage == "delegates":
         agreed = ", ".join(map(one_line, progress.agreed)) or "no one"
         print_lines(f"  Agreed so far: {agreed}. It takes {progress.needed}.", dim=True)
+
+
+def show_upward_course(client: Client, council: str, proposal: str) -> None:
+    """Print what has become of a proposal's versions that were sent to a council above."""
+    texts = (
+        client.get(f"/v1/councils/{council}/upward-proposals", list[UpwardProposalAnswer])
+        if sys.stdout.isatty()
+        else []
+    )
+    for text in (one for one in texts if one.proposal == proposal):
+        print_lines(["", f"Proposed to {one_line(text.destination_name)}. {describe_upward_course(text)}"])
+        if (copy := text.latest) is None:
+            continue
+        if not (copy.is_passing or copy.withdrawn) and (
+            progress := fetch_progress(client, council, copy.version, exact=True)
+        ):
+            show_stages(progress)
+        if copy.amended_in:
+            print_lines(
+                f"To read the amended text: moot show {short_id(copy.version)} -c {council_argument(client, council)}"
+            )
+
+
+def describe_upward_course(text: UpwardProposalAnswer) -> str:
+    """Say how far a text has come, such as `It was taken up to Valley, word for word.`"""
+    if (copy := text.latest) is None:
+        return (
+            "It has not been taken up yet."
+            if text.state == "waiting"
+            else "This computer cannot tell whether it was taken up."
+        )
+    there = one_line(copy.council_name)
+    if copy.withdrawn:
+        return f"It was taken up to {there}, and withdrawn there."
+    wording = "word for word" if copy.amended_in is None else f"and was amended in {one_line(copy.amended_in)}"
+    if copy.is_passing:
+        return f"It is on its way. As far as this computer knows, it has reached {there}, {wording}."
+    return f"It was taken up to {there}, {wording}."
 
 
 def show_answers(answer: EndorsementAnswer, home: str) -> None:

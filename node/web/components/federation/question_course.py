@@ -150,8 +150,10 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
 
 def _build_delegates_step(language: Language, question: FederationQuestion) -> Step:
     name, number = language.gettext("Delegates"), len(question.assents)
-    if question.stage in ("delegates", "voting"):
+    if question.stage == "delegates" or (question.stage == "voting" and question.takes_answers):
         return Step(name, language.gettext("answer now"), "current")
+    if question.stage == "voting":
+        return Step(name, language.gettext("waiting for the count"), "current")
     if question.relays is not None:
         return Step(name, language.gettext("passed on"), "done")
     if question.entry is None and question.stage != "decided":
@@ -167,9 +169,12 @@ def _build_communes_step(language: Language, question: FederationQuestion, answe
     name = language.gettext("Communes")
     if question.subject is None:
         return Step(name)
+    if question.takes_answers:
+        return Step(name, language.gettext("answer now"), "current")
+    if question.stage == "communes" and answers is not None and answers.state == "asked":
+        return Step(name, language.gettext("waiting for the count"), "current")
     if question.stage == "communes":
-        is_asked = answers is not None and answers.state == "asked"
-        return Step(name, language.gettext("answer now") if is_asked else language.gettext("are next"), "current")
+        return Step(name, language.gettext("are next"), "current")
     if answers is None or question.stage == "lapsed":
         return Step(name, language.gettext("no result"), "stopped")
     words = language.ngettext("%(number)s said yes", "%(number)s said yes", answers.endorsed, number=answers.endorsed)

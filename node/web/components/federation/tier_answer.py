@@ -3,6 +3,7 @@
 import json
 from typing import Any, NamedTuple
 
+from node.api.messages.ballots.ballot_ends import describe_until
 from node.api.messages.ballots.opener_choices import describe_counting_choices
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
@@ -26,13 +27,14 @@ class TierView(NamedTuple):
     is_delegate: whether the reader answers in the middle tier, and not in a commune.
     own: her answer in words; empty if she only voted against the others' answers; None if she has given none.
     rows: each answer that a delegate supports, how many do, and how many have to.
-    end: when the delegates' ballots end (ms), or None if there are none.
     totals: the answers in her commune, or in the council that she represents.
     insist: the commune's answer as JSON, if its delegate votes otherwise.
     commune: the name of the council whose totals these are.
     binds: whether a member's answer is also an instruction in the delegates' ballots.
     is_instructed: whether such an instruction replaces the reader's vote as a delegate.
     is_dropped: whether members answered, but their commune has no answer in the middle tier, and the time is over.
+    is_too_short: whether the vote above is open, but leaves no time to open the delegates' ballots.
+    is_overdue: whether those end too late for it.
     """
 
     middle: str
@@ -40,7 +42,6 @@ class TierView(NamedTuple):
     is_delegate: bool
     own: str | None
     rows: list[tuple[str, int, int]]
-    end: int | None
     totals: TotalsView | None
     insist: str | None
     has_insisted: bool
@@ -48,6 +49,8 @@ class TierView(NamedTuple):
     binds: bool
     is_instructed: bool
     is_dropped: bool
+    is_too_short: bool
+    is_overdue: bool
 
 
 def describe_tier_answer(
@@ -58,7 +61,7 @@ def describe_tier_answer(
     names, is_delegate, now = PeopleNames(service, tier.origin), tier.middle is home, service.clock()
     question = build_shown_question(names, above)
     answer = build_ballot_answer(service, tier.origin, above, voter=NO_VOTER)
-    answers = tier.map_answers() if is_delegate else map_member_answers(service, home, above, above.current.deadline)
+    answers = tier.map_answers() if is_delegate else map_member_answers(service, home, above, tier.standing.end)
     choice, own = None, "" if is_delegate and visit.me in tier.list_answered() else None
     if visit.me in answers and check_choice(question, answers[visit.me]) is None:
         choice, own = answers[visit.me], format_choice(question, answers[visit.me], language)
@@ -76,7 +79,6 @@ def describe_tier_answer(
         is_delegate,
         own,
         [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported],
-        max((one.ballot.current.deadline for one in tier.ballots), default=None),
         totals,
         json.dumps(tier.find_commune_answer(home)) if tier.list_contrary(home) else None,
         visit.me in tier.list_insisting(home) and choice in (None, tier.find_commune_answer(home)),
@@ -84,6 +86,8 @@ def describe_tier_answer(
         bool(tier.running) and not question.options,
         any(one is not None and one.point.instruction is not None for one in compliances),
         bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier)),
+        tier.standing.phase == "open" and not (tier.is_open or tier.ballots),
+        tier.is_overdue,
     )
     values = {
         "tier": view,
@@ -96,12 +100,12 @@ def describe_tier_answer(
     if tier.is_open:
         until = tier.deadline if is_delegate or view.insist or now >= tier.communes_deadline else tier.communes_deadline
         asker = language.gettext("%(name)s asks us", name=view.origin)
-        values["stage"] = f"{asker} · {language.until(until, now)}"
+        values["stage"] = f"{asker} · {describe_until(tier.standing._replace(end=until), language, now)}"
     return values
 
 
 def _has_answered(visit: Visit, tier: TierQuestion) -> bool:
     """Return whether the reader's commune has voted in the middle tier, or its delegate supports a motion there."""
-    moved = map_member_answers(visit.service, tier.middle, tier.above, tier.above.current.deadline)
-    answered = set[bytes](moved).union(*(one.votes for one in tier.ballots))
+    moved = map_member_answers(visit.service, tier.middle, tier.above, tier.standing.end)
+    answered = set[bytes](moved).union(*(one.votes for one in tier.opened))
     return not answered.isdisjoint(tier.middle.branch.seats_of(visit.council.id))
