@@ -57,7 +57,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     quiet = _QuietProposals(snapshot, statuses)
     # If both tiers adopted a text, the communes would have to endorse it twice.
     upward = list_upward_proposals(snapshot.service, council) if council.head.refers else ()
-    gone_up = {parse_operation_id(one.version) for one in upward if one.state == "taken up"}
+    gone_up = {parse_operation_id(one.version) for one in upward if one.state == "taken up" or one.changed}
     for proposal in council.talk.proposals.values():
         if proposal.id not in gone_up and (quick_item := quiet.build_item(proposal)) is not None:
             yield quick_item

@@ -4,7 +4,7 @@ from litestar import get
 from litestar.params import FromPath, FromQuery
 
 from node.api.queries.federation.destinations import map_destinations
-from node.api.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
+from node.api.queries.federation.upward_proposals import add_same_title, build_upward_plan, list_upward_proposals
 from node.api.routes.dependencies import NodeDependency
 from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
 from protocol.ids import format_operation_id, parse_operation_id
@@ -15,7 +15,8 @@ _BASE = "/v1/councils/{council:str}/upward-proposals"
 @get(_BASE, sync_to_thread=False)
 def list_proposed_up(local: NodeDependency, council: FromPath[str]) -> list[UpwardProposalAnswer]:
     """List the texts that members propose to parent councils, and whether the delegate has taken them up."""
-    return list_upward_proposals(local.service, local.get_council(council))
+    home = local.get_council(council)
+    return [add_same_title(local.service, home, one) for one in list_upward_proposals(local.service, home)]
 
 
 @get(f"{_BASE}/{{version:str}}", sync_to_thread=False)

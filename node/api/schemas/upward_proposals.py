@@ -22,6 +22,11 @@ class LatestCopy(Answer, frozen=True):
     """The name of the last council in which the wording was changed; null if it is unchanged."""
     withdrawn: bool
     """True if it was withdrawn there."""
+    same_title: str | None = None
+    """If this node lacks the next log, the id of a later question from further up with the same title; otherwise null.
+
+    Nothing proves that it is about this text.
+    """
 
 
 class UpwardProposalAnswer(Answer, frozen=True):

@@ -88,7 +88,12 @@ def show_upward_course(client: Client, council: str, proposal: str) -> None:
             progress := fetch_progress(client, council, copy.version, exact=True)
         ):
             show_stages(progress)
-        if copy.amended_in:
+        if copy.same_title:
+            print_lines("The communes were later asked about a text with the same title.")
+            print_lines(
+                f"To see what came of it: moot show {short_id(copy.same_title)} -c {council_argument(client, council)}"
+            )
+        elif copy.amended_in:
             print_lines(
                 f"To read the amended text: moot show {short_id(copy.version)} -c {council_argument(client, council)}"
             )
