@@ -58,6 +58,10 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         assert "moot endorse 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
         assert "moot endorse bafyrei" in valley.look("endorse")
         assert " | " not in overview + read_screen(mill, "remind")
+
+        valley.sign("ben", "propose", "--up", "A ferry", "--text", "One boat.", "-c", "mill")
+        idea = read_screen(mill, "show", "A ferry", "-c", "mill")
+        assert "It was taken up to The valley, word for word. ✓ Proposed ─ " in idea
         assert "●" not in valley.look("show", "Water rules", "-c", "mill")
         valley.decide(*question.rpartition("moot ")[2].split())
         wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))

@@ -134,7 +134,7 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
         assert "voted no, which has no effect." in shown
     checked = valley.look("mandate", "check")
     assert "Mill in The valley:  Buy the bus?, over\n    instructed to vote yes, which counts as its vote\n" in checked
-    assert "The valley has ended, so it is too late" in valley.no("ana", "mandate", "instruct", "Buy", "no")
+    assert "The valley takes no more answers, so it is too late" in valley.no("ana", "mandate", "instruct", "Buy", "no")
 
 
 def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley: TwoComputers) -> None:

@@ -227,8 +227,8 @@ def list_delegate_votes(client: Client, council: str | None, everything: bool) -
 
 def _format_phase(ballot: BallotLine) -> str:
     if ballot.phase in ("waiting", "open"):
-        return format_end(ballot)
-    return "waiting for the count" if ballot.phase == "counting" else "over"
+        return format_end(ballot) if ballot.all_answered else f"until {format_deadline(ballot.end)}"
+    return "waiting for the count" if ballot.may_continue else "over"
 
 
 def show_delegate_votes(client: Client, lines: Sequence[StandAnswer]) -> None:

@@ -110,7 +110,8 @@ def describe_upward_course(text: UpwardProposalAnswer) -> str:
     there = one_line(copy.council_name)
     if copy.withdrawn:
         return f"It was taken up to {there}, and withdrawn there."
-    wording = "word for word" if copy.amended_in is None else f"and was amended in {one_line(copy.amended_in)}"
+    place = "there" if copy.amended_in == copy.council_name else f"in {one_line(copy.amended_in or '')}"
+    wording = "word for word" if copy.amended_in is None else f"and was amended {place}"
     if copy.is_passing:
         return f"It is on its way. As far as this computer knows, it has reached {there}, {wording}."
     return f"It was taken up to {there}, {wording}."
