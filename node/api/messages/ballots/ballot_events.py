@@ -64,7 +64,13 @@ def describe_withdrawal(names: PeopleNames, ballot: Ballot) -> str | None:
         return f"{names.language.format_list(requesters)} asked to withdraw it. {len(everyone) // 2 + 1} members of the council have to ask for that"
     if by is None:
         return f"{names.language.format_list(requesters)} asked to withdraw it. {len(ballot.roll) // 2 + 1} of the members who can vote have to ask for that"
-    return f"{names.language.format_list(requesters)} asked to withdraw it, and the tellers will close it"
+    request = f"{names.language.format_list(requesters)} asked to withdraw it"
+    if by != "opener":
+        return f"{request}, and the tellers will close it"
+    # The opener had seen no vote, but each teller goes by what reached it first.
+    if not ballot.votes_of_others():
+        return f"{request}, and the tellers will close it unless another member's vote reaches them first"
+    return f"{request}. If another member's vote reached the tellers first, {len(ballot.roll) // 2 + 1} of the members who can vote have to ask for that"
 
 
 def describe_ballot_operation(

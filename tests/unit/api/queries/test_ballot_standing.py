@@ -195,6 +195,7 @@ def _cancel_in_a_house(profile, closes):
         village[name].side = 0
     village.sync()
     village.run(HOUR)
+    assert "If another member's vote reached the tellers first, 4 of" in village.describe().withdrawn
     is_offered, vote = village.may_vote("Eve"), village.vote("Eve", "no")
     village.finish()
     return is_offered, vote in (village.ballot.listed() or ())
@@ -203,6 +204,21 @@ def _cancel_in_a_house(profile, closes):
 @pytest.mark.parametrize(("profile", "closes"), [("4", 2), ("7", 3)])
 def test_tellers_that_closed_while_they_were_cut_off_do_not_end_the_voting(profile, closes):
     assert _cancel_in_a_house(profile, closes) == (True, True)
+
+
+def test_one_teller_that_attends_too_soon_does_not_end_the_voting_while_its_side_leads():
+    village = Village()
+    for name, choice in ("Ben", "yes"), ("Cyd", "yes"), ("Dov", "no"), ("Gil", "abstain"):
+        village.vote(name, choice)
+    village["t3"].ahead = village.ballot.current.deadline - village.now - 5000
+    village.run(30)
+    village["t3"].ahead = 0
+    assert [close.attended for close in village.ballot.current.closes.values()] == [True]
+    for name in "Eve", "Fay":
+        assert village.may_vote(name)
+        village.vote(name, "no")
+    village.finish()
+    assert village.outcome == "rejected"
 
 
 def test_no_vote_is_offered_once_too_few_tellers_are_left_to_list_it():
