@@ -31,8 +31,9 @@ from node.web.components.federation.parent_council import (
     get_mandate,
     list_waiting_proposals,
 )
+from node.web.components.federation.parting import build_parting
 from node.web.components.federation.question_rows import build_question_row, list_record, merge_tier_answers
-from node.web.components.tellers.tellers import describe_parent_silence, list_leaving_warnings
+from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -89,7 +90,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         standing=standing,
         risk=None if council is None else _find_risk(visit, council),
         stopped=describe_parent_silence(visit, id, language),
-        warnings=[] if is_inside else list_leaving_warnings(visit, id),
+        parting=None if is_inside else build_parting(visit, id),
         waiting=[] if skip or home is None else list_waiting_proposals(home, parent),
         surveys=hooks.list_commune_questions.collect(visit.service.faults, visit) if is_inside and not skip else [],
         debated=[] if skip or is_inside else await _fetch_other_debates(visit, id),

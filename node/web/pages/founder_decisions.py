@@ -6,7 +6,7 @@ from litestar.params import FromPath
 from node.api.messages.motions.effect_wording import read_entry_effect
 from node.api.queries.federation.founder_decisions import describe_lone_decisions, list_lone_decisions
 from node.api.queries.federation.seats import find_seat
-from node.web.components.tellers.tellers import list_leaving_warnings
+from node.web.components.federation.parting import build_parting
 from node.web.effect_views import EffectView, view_elsewhere
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
@@ -32,7 +32,7 @@ def show_founder_decisions(visit: VisitDependency, parent: FromPath[str]) -> Res
             _view_entry(visit, above, entry) or words
             for entry, words in zip(list_lone_decisions(above), decisions, strict=True)
         ],
-        left_behind=list_leaving_warnings(visit, above.id),
+        left_behind=build_parting(visit, above.id).warnings,
     )
 
 

@@ -17,9 +17,10 @@ from node.api.queries.federation.unheard_seats import list_unbelieving_parents
 from node.api.schemas import MemberAnswer
 from node.home.backup_reminder import find_last_copy_time
 from node.web import hooks
+from node.web.components.federation.parting import Parting, build_parting
 from node.web.components.members.applicants import list_applicants
 from node.web.components.motions.committees import list_elected_roles, list_proposed_committees
-from node.web.components.tellers.tellers import list_leaving_warnings, name_teller
+from node.web.components.tellers.tellers import name_teller
 from node.web.delegate_roles import list_parent_visits
 from node.web.rendering import get_reader, render_page
 from node.web.rescue_exchange import find_old_origin
@@ -52,7 +53,7 @@ class _Parent(NamedTuple):
     is_seated: bool
     is_unbelieving: bool
     is_delegate: bool
-    leaving_warnings: list[str]
+    parting: Parting
 
 
 @get("/c/{council:str}/us", sync_to_thread=False)
@@ -225,7 +226,7 @@ def _list_parents(visit: Visit) -> list[_Parent]:
             is_seated=mandate.parent in seated,
             is_unbelieving=mandate.parent in unbelieving,
             is_delegate=mandate.parent in entered,
-            leaving_warnings=list_leaving_warnings(visit, parse_operation_id(mandate.parent)),
+            parting=build_parting(visit, parse_operation_id(mandate.parent)),
         )
         for mandate in list_mandates(service, council)
     ]

@@ -140,7 +140,7 @@ def test_a_council_of_councils_asks_its_seats_before_it_answers(valley: TwoCompu
     wait_until(valley.above, lambda: tree in valley.look("endorse", "A railway", "-c", "region", at=valley.above))
     wait_for_result(valley, "region")
     shown = valley.look("endorse", "A railway", "-c", "region", at=valley.above)
-    assert "  It went back to the council: The valley disagreed (It is loud.).\n" in shown
+    assert "  It went back to the council: too few councils in The valley agreed (It is loud.).\n" in shown
 
 
 def endorse_joining(valley: TwoComputers) -> None:

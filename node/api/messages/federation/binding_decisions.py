@@ -6,12 +6,14 @@ from node.api.messages.phrases import format_one_line
 from node.api.messages.reader_context import Reader, StatusText
 from node.api.schemas.ballots import ResultLine
 from node.api.schemas.endorsements import BindingAnswer, EndorsementAnswer, EndorserAnswer
+from node.api.schemas.news import TextOutcome
 from node.i18n.languages import Language, gettext_noop
 
 _SIDE_TEXTS = {
     "no": gettext_noop("Against: %(councils)s."),
     "yes": gettext_noop("For: %(councils)s."),
     "abstain": gettext_noop("Left it to the others: %(councils)s."),
+    "too few": gettext_noop("Not enough communes agreed in %(councils)s."),
     "silent": gettext_noop("No answer was counted from: %(councils)s."),
 }
 _OUTCOME_TEXTS = {
@@ -83,20 +85,32 @@ def describe_parent_result(name: str, result: ResultLine, language: Language, ma
     return None
 
 
+def get_text_outcome(answer: BindingAnswer) -> TextOutcome:
+    """Return the part of a text's status that does not say how single councils answered."""
+    endorsement = answer.endorsement
+    taken_back = (endorsement.matter or "") if answer.taken_back else None
+    return TextOutcome(answer.state, endorsement.since, endorsement.kind == "adopt", endorsement.ending, taken_back)
+
+
 def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
     """Describe whether a text that a parent council adopted is in force in this council."""
-    language, endorsement = reader.language, answer.endorsement
-    if answer.taken_back and answer.state in ("holds", "soon"):
+    return describe_text_outcome(get_text_outcome(answer), answer.endorsement.council_name, reader)
+
+
+def describe_text_outcome(outcome: TextOutcome, council: str, reader: Reader) -> str:
+    """Describe whether a text of the council above with this name is in force in the reader's council."""
+    language = reader.language
+    if outcome.taken_back is not None and outcome.state in ("holds", "soon"):
         return language.gettext(
             "This does not apply here: the subject “%(matter)s” was taken back from %(council)s.",
-            matter=format_one_line(endorsement.matter or ""),
-            council=endorsement.council_name,
+            matter=format_one_line(outcome.taken_back),
+            council=council,
         )
-    date = "" if endorsement.since is None else language.date(endorsement.since, reader.now)
-    if endorsement.ending and answer.state == "holds":
+    date = "" if outcome.since is None else language.date(outcome.since, reader.now)
+    if outcome.ending and outcome.state == "holds":
         return language.gettext("Enough councils agreed, and this ended on %(date)s.", date=date)
-    texts = _OUTCOME_TEXTS if endorsement.kind == "adopt" else _EFFECT_OUTCOME_TEXTS
-    return language.gettext(texts[answer.state], date=date, council=endorsement.council_name)
+    texts = _OUTCOME_TEXTS if outcome.is_text else _EFFECT_OUTCOME_TEXTS
+    return language.gettext(texts[outcome.state], date=date, council=council)
 
 
 def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusText:
@@ -126,9 +140,9 @@ def _list_sides(councils: Sequence[EndorserAnswer], language: Language, first: t
             if council.why is None
             else language.gettext("%(name)s (“%(why)s”)", name=council.name, why=council.why)
             for council in councils
-            if council.state == side
+            if council.shown_state == side
         ]
-        for side in (*first, "abstain", "silent")
+        for side in (*first, "too few", "abstain", "silent")
     }
     return tuple(
         language.gettext(_SIDE_TEXTS[side], councils=language.format_list(names))

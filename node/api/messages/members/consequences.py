@@ -66,6 +66,12 @@ def list_leaving_consequences(
         if council.box.running and not council.charter.behaviour.decisions_in_sequence:
             note_on_votes = language.gettext("Votes that end before then will have no result.")
             text = f"{text} {note_on_votes}"
+        if head.parents:
+            note_on_parents = language.gettext(
+                "Until then, we cannot decide on an answer to %(names)s either.",
+                names=language.format_list(sorted(map(names.council, head.parents))),
+            )
+            text = f"{text} {note_on_parents}"
         warnings.append(ConsequenceAnswer(kind="few", words=text))
     classes = head.charter.ballots.classes
     if classes is not None:
@@ -84,6 +90,52 @@ def list_leaving_consequences(
                     )
                 warnings.append(ConsequenceAnswer(kind="class", words=text))
     return warnings
+
+
+def list_parting_warnings(council: Council, names: PeopleNames, parent_id: bytes) -> list[str]:
+    """List the warnings to show before a council leaves a parent council.
+
+    They say if the parent would have too few members to decide, and which tiers above it the council would leave too.
+    """
+    councils, language, name = names.service.councils, names.language, names.council(parent_id)
+    parent = councils.get(parent_id)
+    if parent is None:
+        return [
+            language.gettext(
+                "We cannot see from here whether %(name)s can decide without us. We also leave any federation that it belongs to.",
+                name=name,
+            )
+        ]
+    if all(link.council != council.id for link in parent.head.seats.values()):
+        return []
+    warnings = []
+    if len(parent.head.members) <= parent.charter.size.min:
+        warnings.append(
+            language.gettext(
+                "Without us, %(name)s has fewer than the %(number)s members that its rules require. It cannot decide anything new until others join.",
+                name=name,
+                number=parent.charter.size.min,
+            )
+        )
+    kept = _collect_tiers(councils, council.head.parents - {parent_id})
+    if lost := _collect_tiers(councils, parent.head.parents) - kept - {parent_id, council.id}:
+        warnings.append(
+            language.gettext(
+                "We also leave %(names)s, where we take part through %(name)s.",
+                names=language.format_list(sorted(map(PeopleNames(names.service, parent).council, lost))),
+                name=name,
+            )
+        )
+    return warnings
+
+
+def _collect_tiers(councils: Mapping[bytes, Council], parents: Iterable[bytes]) -> set[bytes]:
+    """Return these ids, and those of all councils above them, as far as the logs in `councils` show."""
+    tiers = list(parents)
+    for id in tiers:  # The list grows meanwhile.
+        if id in councils:
+            tiers += councils[id].head.parents.difference(tiers)
+    return set(tiers)
 
 
 def list_absence_consequences(

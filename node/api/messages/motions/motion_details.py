@@ -3,7 +3,7 @@
 from node.api.messages.ballots.assembly_rules import describe_share_risk
 from node.api.messages.federation.majorities import describe_applicant_share
 from node.api.messages.federation.matters import list_matter_consequences
-from node.api.messages.members.consequences import list_leaving_consequences
+from node.api.messages.members.consequences import list_leaving_consequences, list_parting_warnings
 from node.api.messages.motions.charter_notes import list_consequences, list_warnings
 from node.api.messages.motions.council_formats import find_charter
 from node.api.messages.motions.effect_formats import read_charter
@@ -14,7 +14,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import CharterChange, Effect, Rekey, Remove, SetShares, TellersChange
-from protocol.council.operations.seats import HandUp, Join, SeatChild
+from protocol.council.operations.seats import HandUp, Join, Part, SeatChild
 
 
 def preview_assent_count(council: Council, effect: Effect) -> MotionCount:
@@ -44,6 +44,8 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: objec
             return [*list_warnings(council, old, new, language), *list_consequences(council, names, old, new, language)]
         case Join(parent):
             return describe_joining(names.council(parent), language)
+        case Part(parent):
+            return list_parting_warnings(council, names, parent)
         case SeatChild(application):
             return describe_applicant_share(council, names, application)
         case HandUp():

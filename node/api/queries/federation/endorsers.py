@@ -12,6 +12,7 @@ from node.api.queries.motions.twins import group_twins
 from node.api.schemas.endorsements import EndorserAnswer
 from node.councils.history_index import list_endorsements_about
 from node.councils.visitor_view import CouncilSource
+from node.federation.inner_seats import list_inner_seats
 from protocol.council.council import Council
 from protocol.council.federation.matters import list_bound_seats
 from protocol.council.federation.seat_votes import InstructionCompliance
@@ -96,7 +97,10 @@ def _build_endorser_answer(
             for answer in _ANSWER_TEXTS:
                 if answer == given.split[0][1]:
                     state, instruction = answer, given
-    if instruction is not None:
+    too_few_agreed = state == "no" and (child_ballot is not None or _has_seats(service, council, seat))
+    if too_few_agreed:
+        status = "did not get enough agreement from its councils"
+    elif instruction is not None:
         status = _ANSWER_TEXTS.get(state, "answers")
     elif (uncounted := latest_instruction(service, council, child, ballot.id)) is not None:
         status = _describe_uncounted_instruction(uncounted, is_over=state == "silent")
@@ -116,7 +120,14 @@ def _build_endorser_answer(
         words=status if reason is None else f"{status}: {reason}",
         here=child_council is not None,
         councils=councils,
+        too_few_agreed=too_few_agreed,
     )
+
+
+def _has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
+    """Return whether a member council has shown this one that it is a federation itself."""
+    link = council.head.seats.get(seat)
+    return link is not None and bool(list_inner_seats(service, council, link))
 
 
 def _get_counted_answer(context: _EndorsingBallot, seat: Membership) -> tuple[State, Instruction | None]:

@@ -14,6 +14,7 @@ from node.api.queries.federation.quiet_seats import list_missing_seats, list_qui
 from node.api.queries.federation.unheard_seats import list_believable_epochs
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
+from protocol.council.epoch.motions import can_decide_while_forming
 from protocol.council.epoch.state import EpochState
 from protocol.council.operations.kinds import CharterChange, Remove
 from protocol.council.operations.seats import Believe, Suspend
@@ -69,11 +70,19 @@ class FederationMargin:
 
     @property
     def decides(self) -> bool:
-        """Whether an ordinary decision can come into force."""
+        """Whether enough seats answer for an ordinary decision, or for a yes to a parent's question.
+
+        Only the latter is possible while `missing_members` is positive.
+        """
         rule, yes = self.state.charter.endorsement, self.answering
         if rule is None:
             return self.has_delegates("adoption")
         return len(yes) >= self.needed and rule.threshold.met(self.count_people(yes), self.count_people(self.voting))
+
+    @property
+    def missing_members(self) -> int:
+        """How many more members it needs before its own ordinary decisions are accepted."""
+        return self.state.charter.size.min - len(self.state.members) if self.state.forming else 0
 
     @property
     def spare(self) -> int:
@@ -174,8 +183,10 @@ def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) ->
         can_pass = margin.can_decide_on(seat, believes=isinstance(effect, Believe))
     if not can_pass and margin.quiet:
         return find_way(parent, margin.at_best, effect)
-    # Below its minimum size, a council decides almost nothing.
-    if not can_pass or head.forming or (isinstance(effect, Remove) and len(head.members) <= parent.charter.size.min):
+    if not can_pass or (isinstance(effect, Remove) and len(head.members) <= parent.charter.size.min):
         return None
     signers = (margin.speaking - margin.quiet - {seat}) | margin.in_person
-    return "motion" if len(signers) >= preview_assent_count(parent, effect).needed else "ballot"
+    has_signers = len(signers) >= preview_assent_count(parent, effect).needed
+    if head.forming:  # It can open no ballot.
+        return "motion" if has_signers and can_decide_while_forming(parent.charter, effect) else None
+    return "motion" if has_signers else "ballot"

@@ -25,6 +25,8 @@ def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAns
         )
     if (fault := check_choice(question.above.body.question, choice)) is not None:
         raise Refused(fault.rule, fault.message)
+    if not question.is_open and question.middle.head.forming:
+        raise Refused("ballot-forming", "This council has too few members to start a vote yet.")
     if not question.is_open:
         raise Refused("answer-late", "There is too little time left for the delegates to vote on an answer.")
     if question.middle is home:

@@ -23,6 +23,7 @@ _OUTCOMES: Final = {
 _ANSWERS: Final = {
     "yes": "✓ yes",
     "no": "✗ no",
+    "too few": "✗ too few",
     "abstain": "– abstain",
     "deciding": "○ not yet",
     "silent": "○ missing",
@@ -125,7 +126,7 @@ def show_answers(answer: EndorsementAnswer, home: str) -> None:
         needed += f", with {answer.people_needed}"
     print_lines(["", f"{so_far}. {needed}."], bold=True)
     for state, label in _ANSWERS.items():
-        group = [one for one in answer.councils if one.state == state]
+        group = [one for one in answer.councils if one.shown_state == state]
         names = ", ".join(one_line(one.name) for one in group if not one.why)
         reasons = [f"{one_line(one.name)}: “{one_line(one.why, 600)}”" for one in group if one.why]
         print_lines((f"  {label:<13}{line}" for line in (names, *reasons) if line), hang=13)

@@ -35,6 +35,7 @@ class TierView(NamedTuple):
     is_dropped: whether members answered, but their commune has no answer in the middle tier, and the time is over.
     is_too_short: whether the vote above is open, but leaves no time to open the delegates' ballots.
     is_overdue: whether those end too late for it.
+    lacks_members: whether the middle tier is too small to open any.
     """
 
     middle: str
@@ -51,6 +52,7 @@ class TierView(NamedTuple):
     is_dropped: bool
     is_too_short: bool
     is_overdue: bool
+    lacks_members: bool
 
 
 def describe_tier_answer(
@@ -88,6 +90,7 @@ def describe_tier_answer(
         bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier)),
         tier.standing.phase == "open" and not (tier.is_open or tier.ballots),
         tier.is_overdue,
+        tier.middle.head.forming,
     )
     values = {
         "tier": view,
