@@ -8,6 +8,7 @@ import trio
 from node.api.messages.federation.waiting_details import word_question
 from node.api.messages.people import PeopleNames
 from node.api.queries.federation.asked import build_report
+from node.api.queries.federation.report_exchange import ReportExchange
 from node.councils.visitor_view import VisitorView
 from node.federation.argument_delivery import ArgumentCarrier
 from node.federation.decision_delivery import DecisionCarrier
@@ -21,6 +22,7 @@ from node.home.keystore import NodeKeys
 from node.p2p.above import ABOVE_PROTOCOL, answer_member
 from node.p2p.peer_connections import PeerConnections
 from node.p2p.peer_routes import strip_peer_id
+from node.p2p.results import ResultExchange
 from node.p2p.retry_interval import RetryIntervals
 from node.p2p.seat_applications import APPLY_PROTOCOL
 from node.p2p.seat_applications import answer_application as receive_application
@@ -80,6 +82,9 @@ class Carriers:
         host.handle(
             ABOVE_PROTOCOL, partial(answer_member, service.councils, report, connections.handle_violation), timeout=60
         )
+        self.results = ResultExchange(
+            host, ReportExchange(service), intervals, connections.contact, connections.handle_violation
+        )
         self.follower = ParentFollower(service, faults)
         self._recorder = ParentTellerRecorder(
             service, keys.teller_seed, connections.list_peer_addresses, intervals.carry, faults, waits=waits
@@ -89,7 +94,7 @@ class Carriers:
         """Start all tasks. One that fails is restarted, and does not affect the others."""
         for carrier in (self.epochs, self._decisions, self._arguments, self._endorsements):
             IsolatedNursery(nursery, "carrying", self._faults).keep_running(carrier.run)
-        for part in (self.follower, self._recorder, self._applications):
+        for part in (self.follower, self._recorder, self._applications, self.results):
             IsolatedNursery(nursery, "following", self._faults).keep_running(part.run)
 
 

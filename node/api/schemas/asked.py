@@ -6,6 +6,7 @@ from msgspec import Meta, field
 
 from node.api.schemas import CommentAnswer
 from node.api.schemas.base import Answer
+from node.api.schemas.news import DecidedAnswer
 
 # Another node may send these answers, so what pages compute with is checked.
 _Id = Annotated[str, Meta(pattern="^b[a-z2-7]{58}$")]
@@ -100,3 +101,5 @@ class AskedItem(_Heading, frozen=True):
     """As in `EndorsementAnswer`."""
     missing: str | None = None
     """As in `EndorsementAnswer`."""
+    result: DecidedAnswer | None = None
+    """What came of it, as in the list of decisions; null while that is not known here."""

@@ -11,6 +11,7 @@ from litestar.response import Redirect
 
 from node.api.messages import status
 from node.api.messages.discussion.attachments import attachment_text, proposal_title, signed_at
+from node.api.messages.overview import describe_reporter
 from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
@@ -18,6 +19,7 @@ from node.api.queries.ballots.ballot_results import build_result_line
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.endings import is_ending
 from node.api.queries.federation.mandates import list_mandates
+from node.api.queries.federation.texts_above import list_texts_above
 from node.api.queries.motions.assignments import build_assignment_answer
 from node.api.queries.motions.decisions import list_decisions
 from node.api.queries.motions.rules_and_tasks import list_open_tasks, list_rules
@@ -104,7 +106,7 @@ def open_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: Fr
 
 
 def _build_present(visit: Visit) -> dict[str, Sequence[Any]]:
-    """Return the lists of what holds today: `rules`, `tasks` and `roles`."""
+    """Return the lists of what holds today: `rules`, `above` (names with their texts), `tasks` and `roles`."""
     faults = visit.service.faults
     in_force = [id for id in list_rules(visit.council) if not is_ending(visit.service, visit.council, id)]
     rules = faults.build_each("features", "a rule", in_force, lambda decision: _build_decision(visit, decision))
@@ -113,9 +115,21 @@ def _build_present(visit: Visit) -> dict[str, Sequence[Any]]:
     )
     return {
         "rules": _split_rows(sorted(rules, key=lambda rule: rule.time, reverse=True), _MAX_RULES),
+        "above": _list_rules_above(visit),
         "tasks": _split_rows(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
         "roles": _list_roles(visit),
     }
+
+
+def _list_rules_above(visit: Visit) -> list[tuple[str, tuple[Sequence[_Decision], Sequence[_Decision]]]]:
+    """List the name of each council above with those of its texts that are in force here."""
+    groups = dict[tuple[str, str], list[_Decision]]()
+    with visit.service.faults.isolate("features", "the texts of councils above"):
+        for text, reporter in list_texts_above(visit.service, visit.council):
+            note = "" if reporter is None else describe_reporter(reporter, visit.names.language)
+            row = _Decision(text.id, text.time, text.title, note, f"{visit.path}/question/{text.id}")
+            groups.setdefault((text.council_name, text.council), []).append(row)
+    return [(name, _split_rows(rows, _MAX_RULES)) for (name, _), rows in sorted(groups.items())]
 
 
 def _is_valid(decision: DecidedAnswer | None) -> bool:

@@ -23,7 +23,7 @@ from node.councils.continuation import find_predecessor
 from node.federation.seat_applications import keep_application, verify_application
 from node.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
-from node.web.components.federation.commune_invitation import build_council_address, format_invitation
+from node.web.components.federation.commune_invitation import build_council_address, format_invitation, quotes_texts
 from node.web.components.federation.parent_membership import can_leave_to_communes, find_unused_seat
 from node.web.components.federation.start_overview import build_start_overview, is_joining
 from node.web.components.qr_codes import render_qr_code
@@ -90,7 +90,7 @@ def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "") -> 
         "start_federation.html" if is_founding else "seat_applications.html",
         "us",
         letter=invitation,
-        has_texts=any(map(head.in_force, head.adopted)),
+        has_texts=quotes_texts(visit),
         describe_newcomer=partial(describe_newcomer, visit.council, visit.names),
         indoors=is_local_only(text for key, addresses in way.nodes if key != failed for text in addresses),
         ours=_list_own_councils(visit, invitation),

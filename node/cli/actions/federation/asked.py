@@ -2,9 +2,11 @@
 
 from collections.abc import Sequence
 
+from node.api.messages.overview import describe_decision
 from node.api.schemas import Resolved
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
 from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.news import DecidedAnswer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -12,6 +14,7 @@ from node.cli.actions.federation.endorsement_output import list_relay_notes
 from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
 from node.cli.actions.motions.last_answer import show_last_answer
 from node.cli.terminal.formatting import format_time, indent, one_line, print_lines, print_notes, short_id
+from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
 from node.client import Client
@@ -57,6 +60,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     origin = one_line(answer.origin or answer.council_name, 80)
     print_lines(one_line(answer.title or "(title missing)", 200), bold=True)
     print_lines(f"  From {origin}", dim=True)
+    if answer.result is not None:
+        print_lines(f"  {one_line(describe_decision(answer.result, terminal_reader()).words, 2000)}")
     if answer.reported_by:
         print_lines(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
     progress = fetch_progress(client, council, answer.id) if client else None
@@ -99,6 +104,15 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(f"To answer yes, no or abstain: moot endorse {label} yes")
     elif answer.asks and answer.open:
         print_lines(f"To answer: moot mandate instruct {label} CHOICE")
+
+
+def name_decision_command(decision: DecidedAnswer) -> str:
+    """Return the name of the command that shows more about a decision, such as `minutes`."""
+    if decision.reported_by is not None:
+        return "show"
+    if decision.above is not None:
+        return "endorse"
+    return "trace" if decision.is_from_above else "minutes"
 
 
 def show_arguments(client: Client, council: str, id: str) -> None:

@@ -4,7 +4,10 @@ from typing import Final
 from urllib.parse import quote_plus
 
 from node.api.messages.discussion.attachments import attachment_text, format_version_title
+from node.api.messages.overview import describe_reporter
 from node.api.queries.councils import list_invitation_addresses
+from node.api.queries.federation.councils_above import shares_debate
+from node.api.queries.federation.texts_above import list_texts_above
 from node.i18n.languages import Language
 from node.serialization.key_offers import WAY_PREFIX, CouncilAddress
 from node.web.visits import Visit
@@ -56,6 +59,7 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
         *(
             language.gettext("Also ask us which texts are in force in %(name)s.", name=names.council(id))
             for id in sorted(council.head.parents)
+            if not (id in visit.service.councils and shares_debate(visit.service.councils[id]))
         ),
         address,
         instructions,
@@ -64,7 +68,10 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
 
 
 def _list_texts_in_force(visit: Visit) -> list[tuple[str, str | None]]:
-    """List the heading and wording of each text in force, the latest first. The wording is None if it is not here."""
+    """List the heading and wording of each text in force, the latest first, and then of those from further up.
+
+    The wording is None if it is not here.
+    """
     service, council, language, texts = visit.service, visit.council, visit.names.language, []
     adoptions = filter(None, map(council.head.in_force, council.head.adopted))
     for adoption in sorted(adoptions, key=lambda one: (-one.epoch, one.version)):
@@ -76,7 +83,17 @@ def _list_texts_in_force(visit: Visit) -> list[tuple[str, str | None]]:
         if version.body.files:
             lines.append(language.gettext("Ask us for its files."))
         texts.append(("\n".join(lines), attachment_text(service, council, version.id, version.body.text)))
+    for text, reporter in list_texts_above(service, council, below=True):
+        lines = [f"{text.council_name}: {language.gettext('“%(title)s”', title=text.title)}"]
+        if reporter is not None:
+            lines.append(describe_reporter(reporter, language))
+        texts.append(("\n".join(lines), text.text))
     return texts
+
+
+def quotes_texts(visit: Visit) -> bool:
+    """Return whether the invitation has texts in force, which not everyone may read."""
+    return bool(_list_texts_in_force(visit))
 
 
 def _quote_texts_in_force(visit: Visit, language: Language) -> list[str]:

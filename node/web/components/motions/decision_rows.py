@@ -1,6 +1,5 @@
 """The row of a decision, with what it changed, for "Decided" and the home page."""
 
-from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from node.api.messages import status
@@ -12,13 +11,10 @@ from node.api.messages.motions.effect_sentences import format_question, summariz
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.discussion.text_changes import compare_versions
 from node.api.schemas.news import DecidedAnswer
-from node.councils.relayed_words import find_instructed_ballot, is_relay
 from node.texts.changes import Differences
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.discussion.proposals import Proposal, Version
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.kinds import Move
 from protocol.ids import parse_operation_id
 
 _MAX_EXCERPT: Final = 160
@@ -53,7 +49,7 @@ class DecisionRow(NamedTuple):
 
 def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Version] | None:
     """Return the version that a decision of this council adopted, with its proposal. None if it adopted no text."""
-    if decision.on is None or decision.above is not None or (decision.brief and not decision.brief.is_decision):
+    if decision.on is None or (decision.brief and not decision.brief.is_decision):
         return None
     talk, on = visit.council.talk, parse_operation_id(decision.on)
     ballot = visit.council.box.ballots.get(on)
@@ -62,28 +58,6 @@ def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Versi
         return None
     proposal = talk.proposals[talk.proposal_of[version]]
     return proposal, proposal.versions[version]
-
-
-def merge_relay_steps(visit: Visit, decisions: Sequence[DecidedAnswer]) -> list[DecidedAnswer]:
-    """Keep one decision for each question from further up: its outcome, or else our latest answer.
-
-    decisions: the newest first.
-    """
-    kept, merged = dict[bytes, DecidedAnswer](), set[str]()
-    for one in sorted(decisions, key=lambda one: (one.above is None, one.kind != "instruct")):
-        question = parse_operation_id(one.id) if one.above else _find_answered_relay(visit, one)
-        if question is not None and kept.setdefault(question, one).id != one.id:
-            merged.add(one.id)
-    return [one for one in decisions if one.id not in merged]
-
-
-def _find_answered_relay(visit: Visit, decision: DecidedAnswer) -> bytes | None:
-    id = parse_operation_id(decision.id)
-    motion, ballot = visit.council.motions.get(id), visit.council.box.ballots.get(id)
-    moved = motion.body.effect if motion and isinstance(motion.body, Move) else None
-    effect = read_effect(ballot.body.effect) if ballot else moved
-    above = find_instructed_ballot(visit.service.councils, effect)
-    return above.id if above is not None and is_relay(above) else None
 
 
 def _word_effect(visit: Visit, decision: DecidedAnswer) -> str | None:

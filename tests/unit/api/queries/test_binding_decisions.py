@@ -75,7 +75,7 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
         (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
         assert (decision.title, decision.kind) == ("Heat the hall", "returned")
         assert words == (
-            "This did not come into force, and The valley is discussing it again. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
+            "The valley: This did not come into force, and The valley is discussing it again. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
             "Councils that agree: 2 of 3. It takes 2. People they represent: 6 of 11. It takes 8."
         )
 
@@ -92,7 +92,7 @@ def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path:
     for place in range(3):
         (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
         assert decision.kind == "in-force"
-        assert words.startswith("This has been in force since ")
+        assert words.startswith("The valley: This has been in force since ")
         assert words.endswith(", here too. For: Mill and Quay. Against: Barn.")
     # Another text replaces it, and one commune does not answer.
     _, version = top.adopt(proposal)
@@ -102,7 +102,7 @@ def test_a_text_in_force_binds_communes_that_refused_or_did_not_answer(tmp_path:
     top.count(again)
     _, (later, earlier) = list_decisions_below(tmp_path, top)
     assert later.endswith("For: Barn and Mill. No answer was counted from: Quay.")
-    assert earlier.startswith("This was in force here too, until another text replaced it.")
+    assert earlier.startswith("The valley: This was in force here too, until another text replaced it.")
 
 
 @pytest.mark.slow
@@ -121,7 +121,7 @@ def test_forwarded_endorsement_is_shown_as_waiting_until_others_agree(tmp_path: 
         top.answer(place, passed, "yes")
     top.count(passed)
     _, (words, joined) = list_decisions_below(tmp_path, top)
-    assert joined.startswith("Enough councils agreed, and this took effect")
+    assert joined.startswith("The valley: Enough councils agreed, and this took effect")
     assert words.startswith("The valley has its answer. The outcome further up is not known here.")
     region.bring(0)
     region.tells(0, above)

@@ -1,0 +1,115 @@
+"""Decide which reports of results this node needs, and write those that other nodes ask it for."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from node.api.messages.federation.binding_decisions import get_text_outcome
+from node.api.queries.federation.councils_above import is_debate_readable, list_paths
+from node.api.queries.federation.outcomes_above import OutcomesAbove
+from node.api.queries.federation.result_reports import (
+    MAX_NAME_LENGTH,
+    MAX_RESULTS,
+    MAX_TITLE_LENGTH,
+    ReportedResult,
+    decode_report,
+    encode_report,
+    list_held_reports,
+    load_report,
+    save_report,
+)
+from node.api.queries.federation.texts_above import list_texts_above
+from node.api.schemas.news import DecidedAnswer
+from node.councils.council_service import CouncilService
+from node.councils.history_index import list_endorsements_about
+from node.councils.relayed_words import is_relay
+from node.councils.visitor_view import VisitorView
+from protocol.council.cached_value import CachedValue
+from protocol.council.council import Council
+from protocol.ids import format_operation_id, parse_operation_id
+
+_REBUILD_MS: Final = 600_000
+"""How long a written report is reused while nothing is decided. Titles can arrive or be erased meanwhile."""
+
+
+class ReportExchange:
+    """This node's side of the reports, as `node.p2p.results.Reports` describes it. Borrowed logs count as absent."""
+
+    def __init__(self, service: CouncilService) -> None:
+        self._service, self._view = service, VisitorView(service)
+        self._written = dict[tuple[bytes, bool], CachedValue[bytes]]()
+
+    def list_wanted(self) -> Iterator[tuple[Council, bool]]:
+        """Yield `(council, below)` for each report that would tell of a council whose log is not here."""
+        councils, node = self._view.councils, self._service.node
+        for council in list(councils.values()):
+            tiers = [council, *(path[-1] for path in list_paths(self._view, council))]
+            if all(id in councils for one in tiers for id in one.head.parents):
+                continue
+            # A parent's teller knows all that the council's own could add, but may be out of reach.
+            if node in council.head.listed():
+                yield council, False
+            if any(link.council in councils for link in council.head.seats.values()):
+                yield council, True
+
+    def load(self, council: Council, *, below: bool) -> bytes | None:
+        """Return the stored report, or None."""
+        report = load_report(self._service, council, below=below)
+        return None if report is None else report.data
+
+    def save(self, council: Council, teller: bytes, data: bytes, *, below: bool) -> None:
+        """Store a teller's report, unless a better one is here. Raise `Malformed` if it is none."""
+        save_report(self._service, council, decode_report(teller, data), below=below)
+
+    def write(self, id: bytes, peer: bytes, *, below: bool) -> bytes | None:
+        """Return the report on the councils above the council `id`. None if `peer` may not have it."""
+        council = self._view.councils.get(id)
+        if council is None or peer not in (self._service.list_readers(council) if below else council.head.listed()):
+            return None
+        parts = [
+            *(part for one in self._view.councils.values() for part in (one.head, one.box.results)),
+            *(held.report for held in list_held_reports(self._view, council)),
+        ]
+        cached = self._written.setdefault((id, below), CachedValue())
+        period = self._service.clock() // _REBUILD_MS
+        return cached.of((period, len(parts), *parts), lambda: write_report(self._view, council, below=below))
+
+
+def write_report(service: VisitorView, council: Council, *, below: bool) -> bytes:
+    """Return what the members of a council may learn of the decisions above it.
+
+    below: write it for the members of its member councils instead.
+    """
+    outcomes, results = OutcomesAbove(service, council), list[ReportedResult]()
+    for _, id in outcomes.list_candidates():
+        if len(results) >= MAX_RESULTS:
+            break
+        with service.faults.isolate("features", "a result to report"):
+            if (row := outcomes.find(id)) is not None and not outcomes.is_step_above(id):
+                results += [_summarize(row, one) for one in (_list_ids_below(service, council, row) if below else [id])]
+    return encode_report(results, [one.text for one in list_texts_above(service, council, below=below)])
+
+
+def _list_ids_below(service: VisitorView, council: Council, row: DecidedAnswer) -> list[bytes]:
+    """List the ballots by which the member councils of `council` know a question. Empty if it is not for them."""
+    id = parse_operation_id(row.id)
+    if row.brief is None:
+        return [one.id for one in list_endorsements_about(council, id) if is_relay(one)]
+    parent = service.councils.get(parse_operation_id(row.council)) if row.by and row.council else None
+    return [id] if parent is not None and is_debate_readable((council, parent)) else []
+
+
+def _summarize(row: DecidedAnswer, id: bytes) -> ReportedResult:
+    """Return an outcome without the answers of single councils, and without the names of those who pledged."""
+    assert row.council is not None
+    return ReportedResult(
+        id=format_operation_id(id),
+        title=(row.title or row.words)[:MAX_TITLE_LENGTH],
+        council=row.council,
+        council_name=(row.council_name or "")[:MAX_NAME_LENGTH],
+        time=row.time,
+        vote=None if row.brief is None else replace(row.brief, here=UNSET),
+        outcome=row.outcome or (None if row.above is None else get_text_outcome(row.above)),
+    )

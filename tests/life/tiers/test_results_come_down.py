@@ -1,0 +1,164 @@
+"""Members learn what the region has decided, in one row, whether or not their computer has its log."""
+
+import re
+from functools import partial
+
+import msgspec
+import pytest
+
+from node.api.queries.federation.report_exchange import ReportExchange
+from node.api.queries.federation.result_reports import decode_report, encode_report
+from node.api.queries.motions.decisions import list_decisions
+from node.p2p.results import RESULTS_PROTOCOL, ResultExchange
+from node.p2p.retry_interval import RetryIntervals
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import sign, sign_motion
+from tests.life.tiers import councils
+from tests.life.tiers.district_answers import answer_as_delegate, answer_as_member, open_vote
+from tests.life.tiers.region import build_instruction, open_region
+from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
+from tests.support.councils.real_charters import DAY, HOUR, build_adoption
+from tests.support.councils.small_councils import Person
+from tests.support.federations.sample_reports import SAMPLE_RESULTS, SAMPLE_TEXT
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+VOTE, TEXT = "What do we buy?", "Winter price"
+
+
+async def vote_for_van(region, vote):
+    for who in region.top.list_acting():
+        sign(region.top, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": [1]}, vote)
+    await region.wait(8 * DAY)
+
+
+async def choose_van(region):
+    """Let Mill and its delegate ask for a battery, and the region choose a van. Return the vote's id."""
+    top, mill = region.top, region.communes[0]
+    vote = open_vote(top, 7, {"rule": "approval/1", "options": ["Battery", "Van"]}, VOTE)
+    for who in mill.people:
+        await answer_as_member(region, who, vote, [0])
+    await answer_as_delegate(region, mill.people[0], vote, [0])
+    await vote_for_van(region, vote)
+    return format_operation_id(vote)
+
+
+async def enact_text(region):
+    """Let all communes agree to a text of the region. Return its id."""
+    top = region.top
+    text = sign(top, top.list_acting()[0], "proposal.open", {"title": 0, "text": 1}, texts=(TEXT, "It is 12 cents."))
+    sign_motion(top, top.list_acting(), build_adoption(text), text)
+    await region.wait()
+    for commune in region.communes:
+        (relay,) = commune.above.council.box.running
+        sign_motion(commune, commune.people, build_instruction(commune.above, relay, "yes"))
+    for _ in range(4):
+        await region.wait(HOUR)
+    assert top.council.head.is_version_in_force(text)
+    return format_operation_id(text)
+
+
+async def read(region, node, path, part=None):
+    page = await region.read(region.communes[0].people[1], path, node=node)
+    return [" ".join(one.read()) for one in page.select(part)] if part else " ".join(page.read())
+
+
+async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_first(tmp_path):
+    async with open_region(tmp_path) as region:
+        vote = await choose_van(region)
+        for node in (region.hall, region.laptop):
+            now = await read(region, node, "")
+            assert ("Riverland: Chosen: Van" in now, now.count(VOTE)) == (True, 1)
+        text = await enact_text(region)
+        for node in (region.hall, region.laptop):
+            is_reported = node is region.laptop
+            (decided,) = await read(region, node, "/decided", "#rows")
+            assert re.search(
+                f"{TEXT} Riverland: This has been in force.*What do we buy. Riverland: Chosen: Van", decided
+            )
+            assert (decided.count(TEXT), decided.count(VOTE), decided.count("unchecked")) == (1, 1, 2 * is_reported)
+            assert (await read(region, node, f"/question/{vote}")).startswith("Riverland: Chosen: Van.")
+            assert TEXT in (await read(region, node, "/decided", "#parts"))[0].partition("In force from Riverland")[2]
+            assert "It is 12 cents." in await read(region, node, f"/question/{text}")
+
+            service = node.node.service
+            listed = list_decisions(
+                service, service.councils[region.communes[0].council.id], above=True, with_steps=True
+            )
+            (row,) = (one for one in listed if one.id == vote)
+            assert (row.by, row.council, row.council_name) == (None, region.top.id, "Riverland")
+            assert sum(one.kind == "instruct" for one in listed) >= 2
+        member = region.communes[0].people[1]
+        await region.laptop.press(member, "/calendar", {"open": True})
+        secret = re.search(r"/calendar/([\w-]+)", await region.laptop.page(member, "/me?show=notifications"))[1]
+        assert "Riverland: Chosen: Van. Reported by" in await region.laptop.page(None, f"//feed/{secret}")
+        north = region.communes[0].above
+        invitation = await region.read(north.list_acting()[0], "/communes", north)
+        assert f"Riverland: “{TEXT}” It is 12 cents." in " ".join(" ".join(invitation.read()).split())
+
+
+async def test_a_region_that_shares_no_debate_reports_only_its_texts_down_the_tiers(tmp_path, monkeypatch):
+    """The member's node has only her commune's log. Each teller has the logs of its council and of the parent."""
+    template = councils.template_charter
+
+    def build_charter(kind, name, *rest, **terms):
+        return template(kind, name, *rest, **terms, **({"visibility": "members"} if name == "Riverland" else {}))
+
+    monkeypatch.setattr(councils, "template_charter", build_charter)
+    async with open_region(tmp_path) as region:
+        vote = open_vote(region.top, 7, {"rule": "approval/1", "options": ["Battery", "Van"]}, VOTE)
+        await vote_for_van(region, vote)
+        await enact_text(region)
+        assert "Van" not in await read(region, region.hall, "/decided")
+    mill, top = region.communes[0], region.top
+    north, run = mill.above, partial(run_node_of, tmp_path / "nodes", clock=lambda: region.now)
+    async with (
+        run(north.world.teller) as upper,
+        run(mill.world.teller) as lower,
+        run(mill.people[1]) as member,
+        run(Person("Zed")) as stranger,
+    ):
+        for node, tiers in ((upper, (top, north)), (lower, (north, mill)), (member, (mill,)), (stranger, (mill,))):
+            await submit(node, [one for tier in tiers for one in all_envelopes(tier.world)])
+        await connect_pairs((lower, upper), (member, lower))
+        for node in (lower, member):
+            node.host.stop_handling(RESULTS_PROTOCOL)
+            connections = node.peer_connections
+            reports = ReportExchange(node.service)
+            await ResultExchange(
+                node.host, reports, RetryIntervals(), connections.contact, connections.handle_violation
+            ).fetch()
+        rows = list_decisions(member.service, member.service.councils[mill.council.id], above=True)
+        (row,) = (one for one in rows if one.title in (VOTE, TEXT))
+        assert (row.title, row.council, row.outcome.state, bool(row.reported_by)) == (TEXT, top.id, "holds", True)
+
+        reports = ReportExchange(upper.service)
+        assert b"Van" not in reports.write(north.council.id, lower.host.peer, below=True)
+        assert reports.write(north.council.id, member.host.peer, below=False) is None
+        assert reports.write(north.council.id, stranger.host.peer, below=True) is None
+
+
+async def test_a_false_report_is_bounded_and_escaped_and_replaces_nothing_that_can_be_checked(tmp_path):
+    vote, election, pledges, _ = SAMPLE_RESULTS
+    for result, honest, false in (
+        (election, b'"5/2"', b'"1e999999999"'),
+        (pledges, b'"enough":1', b'"enough":7'),
+        (vote, b'"voted":3', b'"voted":' + b"9" * 30),
+        (vote, b"A ferry?", b"A" * 201),
+        (vote, b'"decided"', b'"unheard of"'),
+    ):
+        data = encode_report([result], [])
+        assert [len(decode_report(b"", one).results) for one in (data, data.replace(honest, false))] == [1, 0]
+
+    async with open_region(tmp_path) as region:
+        mill, service, change = region.communes[0], region.laptop.node.service, msgspec.structs.replace
+        ids = [format_operation_id(bytes([number]) * 32) for number in range(3)]
+        results = [
+            change(vote, id=ids[0], title="<b>Bold</b>", time=region.now),
+            change(vote, id=ids[1], title="Checkable", time=region.now, council=mill.above.id),
+            change(vote, id=ids[2], title="Tomorrow", time=region.now + DAY),
+        ]
+        report = encode_report(results, [change(SAMPLE_TEXT, title="<b>Bold</b>")])
+        ReportExchange(service).save(service.councils[mill.council.id], mill.world.teller.node, report, below=False)
+        page = await region.laptop.page(mill.people[1], "/decided")
+        assert (page.count("&lt;b&gt;Bold"), page.count("unchecked")) == (2, 2)
+        assert not re.search("<b>Bold|Checkable|Tomorrow", page)
