@@ -9,22 +9,13 @@ from node.api.messages import status
 from node.api.schemas import CharterAnswer, ProposalAnswer, Resolved
 from node.api.schemas.ballots import BallotAnswer, BallotLine, SupportAnswer
 from node.api.schemas.mandates import StandAnswer
-from node.cli.actions.ballots.answer_hints import build_ballot_hints
+from node.cli.actions.ballots.ballot_report import show_ballot_report
 from node.cli.actions.ballots.ballot_subject import filter_supports
 from node.cli.actions.ballots.ballot_withdrawal import wait_for_withdrawal, withdraw_ballot
-from node.cli.actions.ballots.ballots import (
-    fetch_ballot_changes,
-    pick_ballot,
-    quoted_title,
-    show_ballot,
-    show_ballot_comments,
-    show_ballots,
-    wait_for_ballot,
-)
+from node.cli.actions.ballots.ballots import pick_ballot, quoted_title, show_ballots, wait_for_ballot
 from node.cli.actions.discussion.proposals import describe_vote_start
-from node.cli.actions.output import get_voter_reader
 from node.cli.actions.signing import connect_to_node, unlock_signer
-from node.cli.actions.wait_for_effect import describe_offline_tellers, is_counting_stopped, wait_until
+from node.cli.actions.wait_for_effect import is_counting_stopped, wait_until
 from node.cli.commands.remind import command as remind
 from node.cli.commands.subcommands._ballot_cast import cast
 from node.cli.commands.subcommands._ballot_open import open_
@@ -134,20 +125,7 @@ def show(caller: CommandContext, ballot: str | None, until: str | None, seconds:
     if caller.as_json:
         print_json(answer)
     else:
-        off = answer.state == "closed" and is_counting_stopped(client, f"/v1/councils/{line.council}")
-        show_ballot(
-            answer,
-            get_voter_reader(caller, client, answer),
-            build_ballot_hints(caller, client, answer),
-            details,
-            off=off,
-            changes=fetch_ballot_changes(client, answer),
-        )
-        show_ballot_comments(client, answer)
-        if answer.state in ("waiting", "closed") and (
-            hint := describe_offline_tellers(client, f"/v1/councils/{line.council}")
-        ):
-            print_lines(hint)
+        show_ballot_report(caller, client, answer, details)
 
 
 def _wait_for_arrival(client: Any, council: str, ballot: str, seconds: float | None) -> None:
