@@ -14,13 +14,13 @@ from node.api.messages.members.consequences import (
     list_absence_consequences,
     list_leaving_consequences,
     list_quorum_warnings,
-    list_withdrawal_consequences,
 )
 from node.api.messages.motions.motion_details import list_motion_consequences
 from node.api.messages.people import PeopleNames
 from node.api.pending.inbox import list_inbox_items
 from node.api.queries import councils
 from node.api.queries.motions.related_items import list_related_items
+from node.api.queries.motions.withdrawal_consequences import list_withdrawal_consequences
 from node.councils.council_service import CouncilService
 from node.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.maintenance.council_doctor import examine_stray_tellers
