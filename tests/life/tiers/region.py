@@ -10,9 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from node.api.messages.federation.waiting_details import word_question
-from node.api.queries.federation.report_exchange import ReportExchange, write_report
 from node.councils.submission_result import Accepted, AlreadyStored
-from node.councils.visitor_view import VisitorView
 from node.federation.endorsement_ballots import EndorsementBallots
 from node.home.keystore import NodeKeys
 from node.serialization.key_offers import CouncilAddress
@@ -131,14 +129,6 @@ class Region:
         for tier in reversed(self.tiers):
             if tier.below:
                 await self._ask_below(tier)
-        self._report_to_laptop()
-
-    def _report_to_laptop(self) -> None:
-        """Give the laptop what its district's teller would report. The nodes are not connected."""
-        district, hall, laptop = self.communes[0].above, self.hall.node.service, self.laptop.node.service
-        report = write_report(VisitorView(hall), hall.councils[district.council.id], below=True)
-        copy = laptop.councils[district.council.id]
-        ReportExchange(laptop).save(copy, district.world.teller.node, report, below=True)
 
     async def _ask_below(self, tier: Tier) -> None:
         """Let the product's own task open this teller's endorsements and relays."""

@@ -6,9 +6,10 @@ from functools import partial
 import msgspec
 import pytest
 
-from node.api.queries.federation.report_exchange import ReportExchange
+from node.api.queries.federation.report_exchange import ReportExchange, write_report
 from node.api.queries.federation.result_reports import decode_report, encode_report
 from node.api.queries.motions.decisions import list_decisions
+from node.councils.visitor_view import VisitorView
 from node.p2p.results import RESULTS_PROTOCOL, ResultExchange
 from node.p2p.retry_interval import RetryIntervals
 from protocol.ids import format_operation_id
@@ -57,6 +58,13 @@ async def enact_text(region):
     return format_operation_id(text)
 
 
+def report_to_laptop(region):
+    """Give the laptop what its district's teller would report. The nodes are not connected."""
+    district, hall, laptop = region.communes[0].above, region.hall.node.service, region.laptop.node.service
+    report = write_report(VisitorView(hall), hall.councils[district.council.id], below=True)
+    ReportExchange(laptop).save(laptop.councils[district.council.id], district.world.teller.node, report, below=True)
+
+
 async def read(region, node, path, part=None):
     page = await region.read(region.communes[0].people[1], path, node=node)
     return [" ".join(one.read()) for one in page.select(part)] if part else " ".join(page.read())
@@ -65,10 +73,12 @@ async def read(region, node, path, part=None):
 async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_first(tmp_path):
     async with open_region(tmp_path) as region:
         vote = await choose_van(region)
+        report_to_laptop(region)
         for node in (region.hall, region.laptop):
             now = await read(region, node, "")
             assert ("Riverland: Chosen: Van" in now, now.count(VOTE)) == (True, 1)
         text = await enact_text(region)
+        report_to_laptop(region)
         for node in (region.hall, region.laptop):
             is_reported = node is region.laptop
             (decided,) = await read(region, node, "/decided", "#rows")
