@@ -101,7 +101,7 @@ def judge_outcome(claims: list[Claim], outcome: str, body: str = "") -> Iterator
 
 
 def judge_overview(claims: list[Claim], outcome: str) -> Iterator[Fault]:
-    """`moot` reports an outcome of the last days."""
+    """`moot` reports an outcome that came after her last look."""
     rows = [one.words for one in claims if one.page == "moot"]
     if not any(re.search(outcome, row) for row in rows):
         yield Fault("outcome", "moot", f"{outcome} is not in {rows}")

@@ -44,7 +44,7 @@ async def read_commands(
     keystore = Keystore(config.keys_dir, cost=CHEAP, entropy=lambda size: who.device_seed(device)[:size])
     if name not in keystore.names():
         keystore.create(name, PASSPHRASE.encode(), who.seed)
-    config.seen_path.unlink(missing_ok=True)  # Otherwise an earlier reading would use up the news.
+    config.seen_path.write_text('{"at": 1, "since": 1}')  # Her last look was before the story, so all is news.
     settings = {"MOOT_HOME": str(config.home), "COLUMNS": "400", "NO_COLOR": "1", "LC_ALL": "C"}
     app, claims = build_application(local, ensure_token(config.token_path)), list[Claim]()
     async with trio.open_nursery() as nursery:

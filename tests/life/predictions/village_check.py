@@ -80,7 +80,7 @@ async def _read(laptop: PageClient, v: Village, commands: Sequence[Sequence[str]
 
 
 def _check_coverage(v: Village, claims: list[Claim]) -> Iterator[Fault]:
-    if v.ballot.final is not None:
+    if v.copies[LAPTOP].final is not None:
         return
     if not v.takes_vote(v.reader):
         yield from law.judge_coverage(claims, _OWN, "over", "paused", "void")
@@ -141,7 +141,7 @@ async def _check_waiting(laptop: PageClient, v: Village, claims: list[Claim]) ->
     if v.ballot.final is not None:
         is_approved, after = v.outcome == "adopted" and v.has_effect(), await _read(laptop, v)
         faults += law.judge_outcome(after, "Approved" * is_approved, v.body)
-        if is_approved and v.now - future.start < 6000 * DAY:
+        if is_approved:
             faults += law.judge_overview(after, "Approved")
     return faults, future.last_open > 0
 
