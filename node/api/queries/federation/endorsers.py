@@ -7,6 +7,7 @@ import msgspec
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import find_counted_votes
+from node.api.queries.ballots.ballot_states import is_undecided
 from node.api.queries.federation.instructions import latest_instruction
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas.endorsements import EndorserAnswer
@@ -109,7 +110,9 @@ def _build_endorser_answer(
     elif child_council is None:
         status = "has not answered yet"
     else:
-        status = next(_describe_progress(child_council, council.id, ballot.id, councils), "has not started to decide")
+        status = next(
+            _describe_progress(service, child_council, council.id, ballot.id, councils), "has not started to decide"
+        )
     reason = None if instruction is None else " ".join(instruction.why.split()) or None
     return EndorserAnswer(
         council=format_operation_id(child),
@@ -176,7 +179,9 @@ def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | 
     return min(candidates, key=lambda other: (not other.certified, other.epoch, other.id), default=None)
 
 
-def _describe_progress(child: Council, parent: bytes, ballot: bytes, endorsers: list[EndorserAnswer]) -> Iterator[str]:
+def _describe_progress(
+    service: CouncilSource, child: Council, parent: bytes, ballot: bytes, endorsers: list[EndorserAnswer]
+) -> Iterator[str]:
     """Yield phrases that say how far a member council (`child`) is with its answer to a ballot of its parent.
 
     Each follows the council's name, such as `is asking its own member councils: 2 of 5 agree`.
@@ -191,7 +196,7 @@ def _describe_progress(child: Council, parent: bytes, ballot: bytes, endorsers: 
         if (
             isinstance(effect, Instruct)
             and (effect.parent, effect.ballot) == (parent, ballot)
-            and not running.refused()
+            and is_undecided(service, child, running)
         ):
             yield f"is voting on whether to say {_describe_choice(effect)}"
     counts = [
