@@ -71,9 +71,7 @@ def _list_warnings(client: Client, councils: _Councils, *, is_stopped: bool) -> 
             yield [
                 f"Not confirmed: {name}'s {vote} on “{title}” in {one_line(line.name)}.",
                 f"  It is signed, but {_describe_receipts(ballot, cast)}.",
-                f"  It has to arrive by {format_deadline(ballot.deadline)}."
-                if ballot.takes_votes or (ballot.delayed and now_ms() < ballot.deadline)
-                else "  The time is up. It counts only if it arrived in time, or if the vote is extended.",
+                f"  {_describe_time_to_arrive(ballot)}",
                 *(["  Otherwise, an earlier vote may count instead."] if cast.revision else []),
                 "  This computer sends nothing until you type: moot node start"
                 if is_stopped
@@ -105,3 +103,11 @@ def _describe_receipts(ballot: BallotAnswer, cast: CastAnswer) -> str:
     if cast.seen:
         return f"only {cast.seen} of {len(ballot.tellers)} counting computers confirmed it"
     return "no counting computer has confirmed it"
+
+
+def _describe_time_to_arrive(ballot: BallotAnswer) -> str:
+    if ballot.all_answered:
+        return "It has to arrive soon: everyone has voted, so voting ends ten minutes after the last vote."
+    if ballot.takes_votes or (ballot.delayed and now_ms() < ballot.deadline):
+        return f"It has to arrive by {format_deadline(ballot.deadline)}."
+    return "The time is up. It counts only if it arrived in time, or if the vote is extended."
