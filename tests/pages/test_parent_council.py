@@ -126,7 +126,7 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones,
     hal = phones.of(HAL, council="Mill Row")
     open_tab(hal, "Decided")
     expect(hal.locator("#rows")).to_contain_text("For: Elm End and Quay. Against: Mill Row (“It is loud.”).")
-    hal.get_by_role("link", name="A mower", exact=True).click()
+    hal.locator("#rows").get_by_role("link", name="A mower", exact=True).click()
     expect(hal.locator("#head")).to_contain_text(", here too.")
     # People can trace a decision of the parent council, step by step, from their own answer.
     fay = open_parent_page(phones, hall, FAY)

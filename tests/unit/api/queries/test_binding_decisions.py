@@ -218,3 +218,29 @@ def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path
         assert decision.title == "Shall a bus run?"
         assert status.describe_decision(decision, Reader(top.world.clock)).words == "The valley: Approved, 4 to 0."
         assert not [one for one in list_decisions(service, council) if one.sort == "ballot"]
+
+
+def test_a_commune_that_also_sits_in_the_region_lists_its_vote_once(tmp_path: Path) -> None:
+    mill = found_named_commune("Mill", 3)
+    valley = found_federation(mill)
+    region = found_federation(valley, mill, name="The region")
+    vote = open_ballot(region.world, region.tellers, {"rule": "majority-simple/1"}, title="Shall a bus run?")
+    region.count(vote)
+    with open_service(tmp_path, mill.world, valley.world, region.world) as service:
+        decisions = list_decisions(service, service.councils[mill.id], above=True)
+    assert [one.by for one in decisions if one.title == "Shall a bus run?"] == ["The region"]
+
+
+@pytest.mark.trio
+@pytest.mark.slow
+async def test_a_commune_that_joined_later_finds_the_texts_in_force(tmp_path: Path) -> None:
+    top, late = found_federation(found_named_commune("Mill", 3)), found_named_commune("Barn", 3)
+    _, version = top.adopt()
+    top.endorse(version)
+    top.seat(late)
+    async with open_pages(tmp_path, late.world) as hall:
+        await hall.node.service.submit([wire(one) for one in top.world.said])
+        texts = (await hall.page(late.people[0], "/decided")).partition("In force from The valley")[2]
+        path = f"/question/{format_operation_id(version)}"
+        assert path in texts
+        assert "Heat the hall" in await hall.page(late.people[0], path)

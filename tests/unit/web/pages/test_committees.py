@@ -82,6 +82,8 @@ async def test_an_election_is_shown_with_the_remit_and_gives_no_office(hall: Cou
     assert "Propose them as a committee" not in roles
     assert "gives no powers by itself" in await read(pages, CLEO, f"/b/{format_operation_id(ballot)}")
     assert "Nia is elected." in await read(pages, CLEO, "/committee?name=Workers")
+    for path in ("/decided", "/search?q=Board"):
+        assert "Workers: Nia is elected" in await read(pages, CLEO, path)
 
 
 async def test_only_a_valid_election_for_the_same_role_recalls(hall: CouncilOnNode) -> None:
