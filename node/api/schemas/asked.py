@@ -103,3 +103,5 @@ class AskedItem(_Heading, frozen=True):
     """As in `EndorsementAnswer`."""
     result: DecidedAnswer | None = None
     """What came of it, as in the list of decisions; null while that is not known here."""
+    binds: str | None = None
+    """A sentence on whether a member's answer binds anyone, and whom; null if no one can answer on this node now."""

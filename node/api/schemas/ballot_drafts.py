@@ -111,3 +111,5 @@ class TierVotes(Answer, frozen=True):
     """The answers for which a delegate opens a ballot. She votes yes for her own answer, and no for the others."""
     offered: bool
     """False if this answer has no ballot and gets none, so that it only counts against the others."""
+    binds: str | None = None
+    """As in `AskedItem`, but for this answer."""

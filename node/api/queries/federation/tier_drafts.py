@@ -3,8 +3,11 @@
 from typing import Any
 
 from node.api.context import NodeContext
+from node.api.messages.federation.answer_force import describe_answer_force
 from node.api.messages.federation.answer_title import TIER_RULE, TIER_TITLE
+from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_drafts import build_ballot_draft
+from node.api.queries.federation.answer_force import build_tier_force
 from node.api.queries.federation.seats import find_seat
 from node.api.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft, TierAnswerAsked, TierVotes
@@ -16,8 +19,13 @@ from protocol.ids import Membership, format_operation_id, parse_operation_id
 from protocol.tellers.ballot_question import check_choice
 
 
-def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAnswerAsked) -> TierVotes:
-    """Return what follows from an answer to the vote `id`. Raise `Refused` if it is invalid, or too late."""
+def plan_tier_votes(
+    local: NodeContext, home: Council, id: bytes, asked: TierAnswerAsked, *, can_insist: bool = True
+) -> TierVotes:
+    """Return what follows from an answer to the vote `id`. Raise `Refused` if it is invalid, or too late.
+
+    can_insist: whether a member who repeats her commune's agreed choice among options instructs its delegate.
+    """
     question, choice = find_tier_question(local.service, home, id), asked.choice
     if question is None:
         raise Refused(
@@ -34,12 +42,18 @@ def plan_tier_votes(local: NodeContext, home: Council, id: bytes, asked: TierAns
         due = [one for one in question.running if me in one.ballot.roll and one.votes.get(me) != one.get_vote(choice)]
     else:
         # Members whose budgets differ in details would otherwise block every answer.
-        binds = not question.above.body.question.options or choice == question.find_commune_answer(home)
+        binds = question.can_bind or (can_insist and choice == question.find_commune_answer(home))
         seat, openings = find_seat(question.middle, home.id), []
         due = [one for one in question.running if binds and seat in one.ballot.roll]
     offered = [*(one.choice for one in question.running), *(answer for answer, _ in openings)]
+    force = build_tier_force(question, home)
+    if due and question.middle is not home and not home.head.forming:
+        force = force._replace(kind="tier instruction" if choice in offered else "tier veto")
     return TierVotes(
-        {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}, openings, choice in offered
+        {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due},
+        openings,
+        choice in offered,
+        describe_answer_force(force, PeopleNames(local.service, home).language),
     )
 
 
