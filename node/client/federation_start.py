@@ -41,8 +41,7 @@ def check_start_plan(plan: StartPlan, councils: Sequence[str], *, without_unreac
     if plan.obstacle is not None:
         count = sum(one.chosen for one in plan.applicants)
         raise Refused(
-            "start-size",
-            f"This common council starts with {plan.minimum} to {plan.maximum} councils, not with {count}.",
+            "start-size", f"This federation starts with {plan.minimum} to {plan.maximum} councils, not with {count}."
         )
     if plan.unreachable and not without_unreachable:
         names = ", ".join(plan.unreachable)

@@ -54,6 +54,6 @@ def read_offer(signer: MemberSigner, candidate: str | PersonLike) -> str:
             parents.add(format_operation_id(bytes.fromhex(motion.effect["parent"])))
     if len(parents) != 1:
         raise Refused(
-            "parent-unknown", "It is not clear which common council is meant. Pass person.stand(council, parent)."
+            "parent-unknown", "It is not clear which federation is meant. Pass person.stand(council, parent)."
         )
     return candidate.stand(signer.council.council, parents.pop())

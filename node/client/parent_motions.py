@@ -101,7 +101,7 @@ def check_candidates(
         if offered_for != (mandate.council, mandate.parent):
             raise Refused(
                 "delegate-elsewhere",
-                f"{offer.name}'s offer is not to represent {mandate.council_name} in {mandate.parent_name}. It names a different council or common council.",
+                f"{offer.name}'s offer is not to represent {mandate.council_name} in {mandate.parent_name}. It names a different council or federation.",
             )
         if person not in names:
             raise Refused("delegate-stranger", f"{offer.name} is not a member of {mandate.council_name}.")
@@ -237,7 +237,7 @@ def read_instruction(signer: MemberSigner, ballot: str, choice: object) -> Instr
                 raise
         else:
             return build_instruction(answer, [(Fraction(1), read_answer(answer, choice))])
-    raise Refused("unknown-ballot", "No common council of this council has such a ballot on this node.")
+    raise Refused("unknown-ballot", "No federation of this council has such a ballot on this node.")
 
 
 def build_endorsement(question: "EndorsementAnswer", answer: str, why: str) -> Instruct:
@@ -263,6 +263,6 @@ def read_endorsement(signer: MemberSigner, subject: str, answer: str, why: str) 
     for row in signer.client.get(f"{signer.path}/endorsements", EndorsementsAnswer).asked:
         if subject in (row.endorsement.subject, row.endorsement.ballot) and row.endorsement.state == "asked":
             if row.passes:
-                raise Refused("endorsement", "This council passes the question on. Its member councils answer it.")
+                raise Refused("endorsement", "This council passes the question on. Its communes answer it.")
             return build_endorsement(row.endorsement, answer, why)
-    raise Refused("unknown-endorsement", "No common council is asking this council about that now.")
+    raise Refused("unknown-endorsement", "No federation is asking this council about that now.")

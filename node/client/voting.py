@@ -31,7 +31,7 @@ def sign_vote(signer: MemberSigner, ballot: BallotAnswer, answer: object, reason
     answer: as for `read_choice`. It is converted here, since the node must not see a hidden or a secret one.
     """
     if ballot.endorsement is not None:
-        raise Refused("cast-endorsement", "The member councils answer this ballot. Their members call endorse().")
+        raise Refused("cast-endorsement", "The communes answer this ballot. Their members call endorse().")
     is_private = ballot.hidden or ballot.secret
     if reason and is_private:
         raise Refused("cast-reason", "A hidden or secret vote cannot have a reason, since everyone could read it.")

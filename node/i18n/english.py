@@ -7,7 +7,7 @@ from fractions import Fraction
 from typing import Any, Final, Literal
 
 from node.i18n.currencies import CURRENCY_SIGNS, to_decimal
-from node.i18n.terminal_texts import TERMINAL_TEXTS
+from node.i18n.terminal_texts import TERMINAL_TEXTS, replace_protocol_terms
 from node.support.calendar_time import to_datetime
 
 SOURCE_LANGUAGE: Final = "en"
@@ -353,6 +353,13 @@ class _PrintedEnglish(Language):
         return self._translate(super()._translate_plural(one, many, number))
 
 
+class _ScreenEnglish(_PrintedEnglish):
+    """English for a person at a terminal, with the pages' words for federations."""
+
+    def _translate(self, message: str) -> str:
+        return replace_protocol_terms(super()._translate(message))
+
+
 class _TerminalEnglish(_PrintedEnglish):
     """English for terminals and programs, with ASCII quotation marks and without invisible characters."""
 
@@ -367,6 +374,8 @@ class _TerminalEnglish(_PrintedEnglish):
 
 PRINTED_LANGUAGE: Final = _PrintedEnglish()
 """The language of the minutes and sentences that commands print."""
+SCREEN_LANGUAGE: Final = _ScreenEnglish()
+"""The language of those sentences if no pipe reads them."""
 TERMINAL_LANGUAGE: Final = _TerminalEnglish()
 """The language in which the API describes results, whatever language its reader uses."""
 

@@ -3,6 +3,7 @@
 Add none: a new text is the same everywhere.
 """
 
+import re
 from typing import Final
 
 TERMINAL_TEXTS: Final = {
@@ -59,3 +60,16 @@ TERMINAL_TEXTS: Final = {
 }
 PAGE_TEXTS: Final = {printed: shown for shown, printed in TERMINAL_TEXTS.items()}
 """The way back from a text in an answer of the API to the one that has translations."""
+
+_PAGE_TERMS: Final = {
+    "common council": "federation",
+    "Common council": "Federation",
+    "member council": "commune",
+    "Member council": "Commune",
+}
+_TERM_OR_QUOTATION: Final = re.compile("|".join([r"(?<!\w)'.*'(?!\w)", "“.*”", *_PAGE_TERMS]))
+
+
+def replace_protocol_terms(text: str) -> str:
+    """Return a sentence with the pages' words for a federation and its communes. Quoted titles stay as they are."""
+    return _TERM_OR_QUOTATION.sub(lambda match: _PAGE_TERMS.get(match[0], match[0]), text)

@@ -32,6 +32,6 @@ def select_matter(query: str, delegated: list[str], council_name: str) -> str:
         listed = f"They have handed up: {', '.join(delegated)}" if delegated else "They have not handed up anything"
         raise Refused(
             "matter-unknown",
-            f"No member council of {council_name} has handed up {matter!r}, so the text would not apply to anyone. {listed}.",
+            f"No commune of {council_name} has handed up {matter!r}, so the text would not apply to anyone. {listed}.",
         )
     return matter

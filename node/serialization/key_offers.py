@@ -252,7 +252,7 @@ class CouncilAddress:
         """
         value = _decode_text(WAY_PREFIX, "an invitation to a common council", text)
         if len(value) != 3 or not _are_bytes(value[:1], 32) or type(value[1]) is not str:
-            raise _build_content_error("an invitation to a common council")
+            raise _build_content_error("an invitation to a federation")
         council, name, nodes = value
         return cls(council, name, _read_nodes(nodes, "an invitation to a common council"))
 
@@ -289,7 +289,7 @@ _COMMANDS: Final = {
     _TELLER_PREFIX: "moot node teller",
     DELEGATE_PREFIX: "moot mandate stand",
     PASS_PREFIX: "moot device pass",
-    WAY_PREFIX: "moot seat invite",
+    WAY_PREFIX: "moot federation invite",
 }
 """The command that prints a text with a certain prefix, usually on someone else's computer."""
 

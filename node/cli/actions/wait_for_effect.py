@@ -13,6 +13,7 @@ from node.api.messages.tellers.tellers import describe_unreachable_tellers
 from node.api.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
 from node.api.schemas.log import ProgressAnswer
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
+from node.cli.terminal.page_terms import use_page_terms
 from node.client import Client
 from node.errors import Refused
 from node.i18n.languages import TERMINAL_LANGUAGE
@@ -154,7 +155,9 @@ def wait_for_effect(client: Client, path: str, operation: str, seconds: float | 
 
 def describe_endorsement_step(subject: str) -> str:
     """Say what happens next to a decision that waits for the member councils."""
-    return f"The member councils have the last word. To see whether they were asked, and what they say: moot endorse {short_id(subject)}"
+    return use_page_terms(
+        f"The member councils have the last word. To see whether they were asked, and what they say: moot endorse {short_id(subject)}"
+    )
 
 
 def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> str:
@@ -186,7 +189,9 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
     if answer.met and answer.waits:
         return f"Enough members agree: {proposed}. It has to wait: {answer.waits}."
     if answer.met and answer.needs_councils:
-        return f"Enough members agree: {proposed}. It takes effect only if the member councils agree too. To follow it: moot endorse"
+        return use_page_terms(
+            f"Enough members agree: {proposed}. It takes effect only if the member councils agree too. To follow it: moot endorse"
+        )
     if answer.met:
         return f"Enough members agree: {proposed}. It is decided as soon as the counting computer has recorded it."
     if answer.lacks_shares:

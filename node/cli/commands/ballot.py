@@ -55,11 +55,11 @@ command.add_command(_hidden_remind, "remind")
 def list_(caller: CommandContext, everything: bool) -> None:
     """List the open votes, starting with the one that ends first.
 
-    If your council belongs to a common council, the list ends with the votes that are in progress there.
+    If your council belongs to a federation, the list ends with the votes that are in progress there.
 
     JSON:
         ballots: Your council's votes, as a list of BallotLine objects.
-        above: The votes of common councils, as a list of StandAnswer objects.
+        above: The votes of federations, as a list of StandAnswer objects.
     """
 
     client = connect_to_node(caller)

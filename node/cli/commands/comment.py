@@ -62,7 +62,7 @@ def command(
     \b
       moot comment "Quiet hours" --text "Could we say 11pm on Saturdays?"
 
-    To discuss a common council's proposal or vote, name your own council with -c. Your comment stays there, unless you
+    To discuss a federation's proposal or vote, name your own council with -c. Your comment stays there, unless you
     add --pass. You can pass on one argument per question. A new one replaces it, at most once an hour.
 
     Arguments:

@@ -40,15 +40,13 @@ class _EndorseGroup(click.Group):
         return super().parse_args(ctx, args)
 
 
-@click.group(
-    "endorse", cls=_EndorseGroup, short_help="Approve or reject a common council's decision before it applies."
-)
+@click.group("endorse", cls=_EndorseGroup, short_help="Approve or reject a federation's decision before it applies.")
 def command() -> None:
-    """Approve (endorse) or reject a common council's decision before it applies.
+    """Approve (endorse) or reject a federation's decision before it applies.
 
-    In some common councils, the member councils have the last word. The delegates first adopt a text, or decide
-    something else, such as new rules or a seat for another council. This comes into force only if enough member
-    councils endorse it. These commands treat all such decisions like texts, with a title such as "Let Hill join Valley".
+    In some federations, the communes have the last word. The delegates first adopt a text, or decide
+    something else, such as new rules or a seat for another council. This comes into force only if enough
+    communes endorse it. These commands treat all such decisions like texts, with a title such as "Let Hill join Valley".
 
     For example, if the text is called "A ferry":
 
@@ -63,13 +61,13 @@ def command() -> None:
 @command.command("list", short_help="List the texts that are waiting for approval.")
 @in_council
 def list_(caller: CommandContext) -> None:
-    """List the texts that are waiting for the approval (endorsement) of member councils.
+    """List the texts that are waiting for the approval (endorsement) of communes.
 
     You see the next step for each text. Without --council, the list covers all councils on this computer.
 
     JSON:
         waits: The texts that are waiting, as a list of EndorsementAnswer objects.
-        asked: The requests for approval that common councils have sent, as a list of AskedAnswer objects.
+        asked: The requests for approval that federations have sent, as a list of AskedAnswer objects.
         ended: The latest decisions other than texts that no longer wait, as a list of EndorsementAnswer objects.
     """
 
@@ -100,23 +98,21 @@ def show(caller: CommandContext, text: str) -> None:
     return print_json(answer) if caller.as_json else show_endorsement(answer, changes, fetch_labels(client))
 
 
-@command.command("ask", short_help="Ask the member councils to approve a text of your common council.")
+@command.command("ask", short_help="Ask the communes to approve a text of your federation.")
 @click.argument("text", metavar="TITLE")
-@click.option(
-    "--in", "within", metavar="SPAN", help="The time that is allowed for the member councils' answers, such as 14d."
-)
+@click.option("--in", "within", metavar="SPAN", help="The time that is allowed for the communes' answers, such as 14d.")
 @click.option(
     "--deadline",
     metavar="TIME",
-    help='The deadline for the member councils\' answers, in your local time, such as "Friday 8pm".',
+    help='The deadline for the communes\' answers, in your local time, such as "Friday 8pm".',
 )
-@click.option("--reason", metavar="TEXT", help="A message that the member councils see with the question.")
+@click.option("--reason", metavar="TEXT", help="A message that the communes see with the question.")
 @deciding_options
 @pass_command_context
 def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
-    """Ask the member councils to approve (endorse) a text that your common council has adopted.
+    """Ask the communes to approve (endorse) a text that your federation has adopted.
 
-    Usually, you do not need this command. As soon as a text is adopted, the member councils are automatically asked to
+    Usually, you do not need this command. As soon as a text is adopted, the communes are automatically asked to
     approve it. You cannot change the deadline of that automatic request.
 
     Any delegate can use this command in the following cases:
@@ -125,13 +121,13 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
     - The charter sets no time limit for answers, so the councils were not asked
       automatically. Set the time with --in or --deadline.
     - The councils did not endorse the text, and you want to ask them again.
-    - A larger common council has asked yours to endorse a text.
-      You want to pass this question on to your member councils.
+    - A larger federation has asked yours to endorse a text.
+      You want to pass this question on to your communes.
 
-    If you pass a question on, your member councils must answer before the larger council's deadline. By default, they
+    If you pass a question on, your communes must answer before the larger council's deadline. By default, they
     get two thirds of the remaining time, such as six days out of nine. They always get at least the time that your
     charter requires. Under the rules folkmoot/7, only the counting computer passes a question on, and it sets the
-    deadline. The command then shows its question, or asks it for a new one if your member councils said no.
+    deadline. The command then shows its question, or asks it for a new one if your communes said no.
 
     Arguments:
         TITLE: The title of the text, or the first characters of its id.
@@ -146,23 +142,23 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
 @command.command("answer", short_help="Propose that your council approve or refuse a text.")
 @click.argument("text", metavar="TITLE")
 @click.argument("answer", type=click.Choice(_ANSWERS, case_sensitive=False))
-@click.option("--why", metavar="TEXT", help="The reason for your council's answer. The common council can read it.")
+@click.option("--why", metavar="TEXT", help="The reason for your council's answer. The federation can read it.")
 @click.option("--vote", is_flag=True, help="Also vote for your answer, if your council's quorum is below half.")
 @ballot_deadline_options
 @deciding_options
 @pass_command_context
 def answer(caller: CommandContext, /, text: str, answer: str, **params: Any) -> None:
-    """Propose that your council approve (endorse) or reject a common council's text.
+    """Propose that your council approve (endorse) or reject a federation's text.
 
     If another member has already made the same proposal, the command records that you agree. Once enough members
-    have agreed, the answer is sent to the common council automatically. To let all members vote on the answer instead,
+    have agreed, the answer is sent to the federation automatically. To let all members vote on the answer instead,
     add --in or --deadline.
 
     If your council's quorum is below half, add --vote to answer as the pages do. Your yes or no then also counts in the
     council's vote on saying yes. If there is none and enough time is left, you start one, which ends 36 hours before
-    the common council's deadline. Abstaining only replaces a vote that you have cast.
+    the federation's deadline. Abstaining only replaces a vote that you have cast.
 
-    If your council has member councils of its own, they are asked to approve the text before your council answers.
+    If your council has communes of its own, they are asked to approve the text before your council answers.
 
     You can leave out the word `answer`, and type `moot endorse TITLE yes`.
 

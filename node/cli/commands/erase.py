@@ -125,7 +125,7 @@ def _check_ballot_erasable(signer: Signer, ballot: str) -> None:
     if answer.asks_councils and answer.state in ("waiting", "open"):
         raise Refused(
             "erase-ballot",
-            f"The member councils are asked {quoted_title(answer.title)}, so this question cannot be deleted or withdrawn.",
+            f"The communes are asked {quoted_title(answer.title)}, so this question cannot be deleted or withdrawn.",
         )
     if answer.state == "waiting":
         if not (answer.withdrawn or answer.drawn):

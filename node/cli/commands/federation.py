@@ -1,4 +1,4 @@
-"""`moot federation`: start a federation, and show all councils that this node knows, each below its parent council."""
+"""`moot federation`: found, join, start and leave a federation, and show the councils in it."""
 
 import sys
 
@@ -6,32 +6,45 @@ import click
 
 from node.api.schemas import CouncilLine
 from node.api.schemas.seats import BranchLine
-from node.cli.actions.federation.federation_output import fetch_activity, show_federation
+from node.cli.actions.federation.federation_output import fetch_activity, show_applications, show_federation
 from node.cli.actions.signing import connect_to_node, is_node_stopped
+from node.cli.commands.subcommands._federation_found import found
+from node.cli.commands.subcommands._federation_membership import invite, join, leave
 from node.cli.commands.subcommands._federation_start import start
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_notes, print_tree
 
 
-@click.group("federation", short_help="Show which councils belong to which common council.")
+@click.group("federation", short_help="Found, join or look at a federation of councils.")
 def command() -> None:
-    """Show which councils belong to which common council, or start one.
+    """Found, join or look at a federation of councils.
 
-    Together, a common council and its member councils are called a federation.
+    A federation is a council whose members are other councils, its communes. To set one up:
+
+    \b
+    1. Someone founds it, and sends its invitation to each commune:
+         moot federation found Valley
+    2. In each commune, the future delegate, here Dan, proposes joining:
+         moot federation join INVITATION --delegate me
+    3. The other members agree:
+         moot federation join Valley --delegate dan
+    4. The founder lets the communes in:
+         moot federation start -c Valley
     """
 
 
-@command.command("show", short_help="Show which councils belong to which common council.")
+@command.command("show", short_help="Show each federation with its communes and applicants.")
 @json_option
 @pass_command_context
 def show(caller: CommandContext) -> None:
     """Show a tree of all the councils that this computer knows about.
 
-    Each member council appears below its common council. If this computer does not have a council's data, you see what
+    Each commune appears below its federation. If this computer does not have a council's data, you see what
     that council last reported about itself.
 
     A terminal also shows each delegate's term, the day on which the last question that a council answered was asked,
-    and how many councils and counting computers the common council can spare.
+    and how many councils and counting computers the federation can spare. It lists the councils that have applied,
+    and the code of your own application.
 
     JSON:
         councils: A list of BranchLine objects.
@@ -51,6 +64,8 @@ def show(caller: CommandContext) -> None:
                 continue
         print_lines(_describe_council(root))
         print_tree(root.seats, _describe_council, lambda line: line.seats)
+    if sys.stdout.isatty():
+        show_applications(client)
     if old := ", ".join(line.name for line in client.get("/v1/councils", list[CouncilLine]) if not line.current):
         print_notes([clean_text(f"This computer gets no news of these, so they may have changed: {old}.")])
     return None
@@ -70,4 +85,5 @@ def _describe_council(line: BranchLine) -> str:
     return ", ".join(parts)
 
 
-command.add_command(start)
+for _subcommand in (found, invite, join, start, leave):
+    command.add_command(_subcommand)

@@ -12,7 +12,7 @@ from node.support.advised_commands import add_council_option
 from node.support.system.shell import quote_argument
 
 _CHOSEN: Final = "folkmoot.chosen"
-_BETWEEN_COUNCILS: Final = ("seat", "mandate", "review", "endorse")
+_BETWEEN_COUNCILS: Final = ("federation", "seat", "mandate", "review", "endorse")
 _CHOICES: Final = re.compile(
     r"""(moot\ (?:[\w-]+\ |'[^']*'\ )+?)
     ( (?:[\w-]+\ ?\|\ ?)+[\w-]+                                          # yes | no

@@ -6,14 +6,15 @@ from typing import Final
 import click
 
 from node.cli.terminal.formatting import print_lines
+from node.support.manual import locate_pages
 
 ALIASES: Final = {
     "list ls": "* list, node peers ., council tellers .",
     "show view info inspect describe": "* show, node status, node peers ., council tellers ., year report",
     "get": "key show, council show, ballot show, motion show, meeting show, order show, survey show, seat show",
     "status": "council show, ballot show, motion show, mandate show, endorse show, month show, order show, survey show, seat list, federation show, review list, till list, money list, hours list, rota list, council tellers .",
-    "create new": "* create, * new, council found, ballot open, committee form, meeting call, order open, survey ask, bundle write, invite .",
-    "init": "council found, key new",
+    "create new": "* create, * new, council found, federation found, ballot open, committee form, meeting call, order open, survey ask, bundle write, invite .",
+    "init": "council found, federation found, key new",
     "generate gen": "key new, invite .",
     "start": "ballot open, order open, meeting begin",
     "schedule": "meeting call",
@@ -65,6 +66,13 @@ full, because one name can mean different things: `order back` cancels, but `til
 _MISLEADING: Final = ("app show", "device show", "month list")
 """The commands that `*` leaves out: they show an app's entries, a member's devices and a single month."""
 
+_EXIT_CODES: Final = """Exit codes:
+  0    Done.
+  1    Refused, or a check found a problem. The output says why.
+  2    Wrong usage.
+  130  Ended with Ctrl-C.
+For scripts, see docs/guides/scripting.md"""
+
 
 def expand_top_alias(root: click.Context, moot: click.Group, args: list[str]) -> list[str]:
     """Return the words that `vote ...` or `help ...` stand for. `help` alone prints the help, and exits.
@@ -84,6 +92,9 @@ def expand_top_alias(root: click.Context, moot: click.Group, args: list[str]) ->
         return args
     if not words:
         print_lines(root.get_help())
+        root.exit()
+    if words[0] in ("exit", "exit-code", "exit-codes"):
+        print_lines(locate_pages(_EXIT_CODES))
         root.exit()
     topic = expand_top_alias(root, moot, words)
     return [*topic, "--help"] if topic[0] in ("status", *moot.list_commands(root)) else args

@@ -23,7 +23,7 @@ may_be_off_option = click.option(
 parent_option = click.option(
     "--parent",
     metavar="COUNCIL",
-    help="The name or id of the common council. You need this option only if your council belongs to more than one common council.",
+    help="The name or id of the federation. You need this option only if your council belongs to more than one federation.",
 )
 
 

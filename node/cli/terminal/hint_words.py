@@ -229,8 +229,11 @@ HINTS: Final[dict[str, dict[str, str]]] = {
         f"{_DELETE} cancel": "mandate recall",
         "vote": "ballot cast, mandate instruct",
     },
-    "seat": {"add": "seat invite, seat grant", "unsuspend": "seat suspend --end"},
-    "federation": {**{name: f"seat {name}" for name in ("join", "leave", "invite")}, "create new": "council found"},
+    "seat": {"add": "federation invite, seat grant", "unsuspend": "seat suspend --end"},
+    "federation": {
+        "add": "federation invite, seat grant",
+        **{name: f"seat {name}" for name in ("grant", "suspend", "remove")},
+    },
     "endorse": {"approve accept reject deny": "endorse answer"},
     "review": {_CREATE: "review ask"},
     "matter": {"add": "matter hand-up", f"{_DELETE} revoke": "matter take-back"},

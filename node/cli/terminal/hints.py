@@ -35,6 +35,8 @@ def explain_unknown_command(root: click.Context, path: str, args: Sequence[str])
     subjects = (_find_subject(root, arg.lower()) for arg in args[:2])
     if not hint and (related := _list_related(root, path or next(filter(None, subjects), None))):
         hint = f"These commands exist:\n{_format_rows(root, related)}"
+    if word == "help" and not path and args[1:]:
+        return f"There is no help on {args[1]!r}. {hint}\nTo list all commands: moot help all"
     return f"No such command {args[0]!r}. {hint}".strip()
 
 

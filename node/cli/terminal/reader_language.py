@@ -5,8 +5,9 @@ from copy import copy
 from typing import Final
 
 from node.api.messages.reader_context import Reader
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import now_ms
-from node.i18n.english import PRINTED_LANGUAGE, SOURCE_LANGUAGE
+from node.i18n.english import PRINTED_LANGUAGE, SCREEN_LANGUAGE, SOURCE_LANGUAGE
 from node.i18n.languages import Language, load_language, parse_accept_language
 
 _LOCALE_VARIABLES: Final = ("LC_ALL", "LC_MESSAGES", "LANG")
@@ -17,7 +18,9 @@ def terminal_language() -> Language:
     """Return the language that this terminal asks for, as in `LANG=de_DE.UTF-8`, or English if it is not available."""
     locale = next((value for name in _LOCALE_VARIABLES if (value := os.environ.get(name))), "")
     code = parse_accept_language(locale.partition(".")[0].partition("@")[0])
-    return PRINTED_LANGUAGE if code == SOURCE_LANGUAGE else load_language(code)
+    if code != SOURCE_LANGUAGE:
+        return load_language(code)
+    return SCREEN_LANGUAGE if is_read_at_terminal() else PRINTED_LANGUAGE
 
 
 def terminal_reader(me: str | None = None) -> Reader:

@@ -100,7 +100,7 @@ def _draft_totals(service: CouncilSource, council: Council, me: Membership, aske
     if not asked.parent:
         child = service.councils.get(council.head.seats[me].council) if me in council.head.seats else None
     if child is None:
-        raise Refused("plan-step", "A delegate sends totals in the common council, from a node that has both logs.")
+        raise Refused("plan-step", "A delegate sends totals in the federation, from a node that has both logs.")
     plan = get_plan(service, child, asked.plan)
     for seat, parent in plan.above.items():
         is_hers = format_operation_id(parent.council.id) == asked.parent and me in plan.list_delegates(seat)

@@ -32,7 +32,7 @@ _UNSIGNED: Final = bytes(32)
 _DECLINES: Final = {
     "hidden": Refusal(
         "ballot-hidden",
-        "Votes cannot be hidden here, because member councils could then not instruct or recall their delegates.",
+        "Votes cannot be hidden here, because communes could then not instruct or recall their delegates.",
     ),
     "lot": Refusal("ballot-lot", "A lot can only fill a vacant role without special rights."),
     "lots": Refusal(
@@ -42,7 +42,7 @@ _DECLINES: Final = {
     "supporters": Refusal("ballot-supporters", "The supporters have asked for a vote on another proposal."),
     "notice": Refusal("ballot-notice", "That leaves too little time to vote."),
     "too long": Refusal("ballot-deadline", "That vote would last too long."),
-    "asked": Refusal("endorsement-asked", "The member councils are being asked about this already."),
+    "asked": Refusal("endorsement-asked", "The communes are being asked about this already."),
     "relay": Refusal("ballot-relay", "This does not match the parent council's question."),
 }
 """The rule by which tellers decline a ballot -> the error for its opener."""

@@ -50,7 +50,7 @@ def build_endorsement_draft(
     elif decision.state == "asked" and decision.ballot is not None:
         return BallotDraft(b"", [], [], ready=True, running=decision.ballot)
     elif decision.state == "endorsed":
-        raise Refused("endorsement-subject", "The member councils have endorsed this already.")
+        raise Refused("endorsement-subject", "The communes have endorsed this already.")
     else:
         title = f"Do we endorse {decision.title}?"
         notice = decision.notice or (FEDERATION_NOTICE if subject in council.head.pending else 0)
@@ -91,7 +91,7 @@ def _choose_deadline(asked: BallotAsked, decision: EndorsementAnswer, notice: in
             hint = f"; your charter gives them at least {format_duration(notice)}" if notice else ""
             raise Refused(
                 "endorsement-deadline",
-                f"{decision.council_name} counts the answers at {format_local_time(decision.deadline, ZONED_TIME_FORMAT)}, which leaves your member councils too little time{hint}.",
+                f"{decision.council_name} counts the answers at {format_local_time(decision.deadline, ZONED_TIME_FORMAT)}, which leaves your communes too little time{hint}.",
             )
     elif end is None:
         if not notice:

@@ -62,7 +62,7 @@ def draft_matter_motion(
     above: the parent council, None if its log is not on this node.
     """
     if parent not in council.head.parents:
-        raise Refused("matter-parent", "Your council does not belong to that common council.")
+        raise Refused("matter-parent", "Your council does not belong to that federation.")
     handed_up = sorted(matter for target, matter in council.head.matters if target == parent)
     motions = [motion for motion in list_matter_motions(council, parent) if motion.get_effect(HandUp).handed == handed]
     others = [] if above is None else [*group_seats_by_matter(above), *group_texts_by_matter(above)]

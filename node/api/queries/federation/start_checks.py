@@ -54,7 +54,7 @@ def _check_plan(local: NodeContext, council: Council, batch: Sequence[Envelope])
     ):
         raise Refused("start-changed", "Nothing was started, because the plan has changed. Check it, and start again.")
     if plan.obstacle is not None:
-        raise Refused("start-size", f"This common council starts with {plan.minimum} to {plan.maximum} councils.")
+        raise Refused("start-size", f"This federation starts with {plan.minimum} to {plan.maximum} councils.")
 
 
 def _copy_council(service: CouncilService, council: Council) -> Council:

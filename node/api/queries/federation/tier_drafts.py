@@ -28,9 +28,7 @@ def plan_tier_votes(
     """
     question, choice = find_tier_question(local.service, home, id), asked.choice
     if question is None:
-        raise Refused(
-            "unknown-ballot", "Neither this council nor its common council answers that by a delegates' vote."
-        )
+        raise Refused("unknown-ballot", "Neither this council nor its federation answers that by a delegates' vote.")
     if (fault := check_choice(question.above.body.question, choice)) is not None:
         raise Refused(fault.rule, fault.message)
     if not question.is_open and question.middle.head.forming:

@@ -142,9 +142,7 @@ def _check_new_mandate(service: CouncilSource, council: Council, effect: Mandate
     eligible, retired = list_eligible_delegates(council.coming()), list_retired_keys(service, council, effect.parent)
     for delegate in effect.delegates:
         if not delegate.proven(council.id, effect.parent):
-            raise Refused(
-                "delegate-elsewhere", "One of these offers was not signed for this council and common council."
-            )
+            raise Refused("delegate-elsewhere", "One of these offers was not signed for this council and federation.")
         if delegate.person not in eligible:
             raise Refused("delegate-stranger", "One of these offers is by someone who is not a member.")
         if delegate.device in retired:

@@ -22,7 +22,7 @@ def withdraw_ballot(signer: Signer, answer: BallotAnswer) -> str:
     if answer.asks_councils:
         raise Refused(
             "ballot-withdraw",
-            f"The vote {title} cannot be withdrawn, because the member councils have the right to answer it. If it was a mistake, say so in a comment, and vote against it.",
+            f"The vote {title} cannot be withdrawn, because the communes have the right to answer it. If it was a mistake, say so in a comment, and vote against it.",
         )
     return signer.sign("ballot.withdraw", ballot=answer.ballot)
 

@@ -28,7 +28,7 @@ def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
             check_wording(signer.caller, above.endorsement, motion.effect)
             show_voted_texts(signer, above)
         else:
-            print_notes(["The common council's vote is not on this computer, so its text cannot be shown."])
+            print_notes(["The federation's vote is not on this computer, so its text cannot be shown."])
     print_notes(lines := list(_format_versions(signer, motion.council, _list_adopted(motion.effect))))
     for version in _list_adopted(motion.effect):
         proposal = signer.client.get(f"/v1/councils/{motion.council}/proposals/{version}", ProposalAnswer, newest=0)

@@ -23,5 +23,5 @@ def ask_answer_time(client: Client) -> int | None:
             f"If {one_line(top.name, 80)} is to join, allow {suggested} days for answers. If only communes join, 7 are enough."
         ]
     )
-    days: int = ask("Days for the member councils to answer", suggested, type=click.IntRange(1, 365))
+    days: int = ask("Days for the communes to answer", suggested, type=click.IntRange(1, 365))
     return days * 86_400

@@ -1,28 +1,35 @@
 """Propose a council's delegates, or agree to those who were proposed, also together with joining the parent council."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from node.api.schemas import MotionAnswer
 from node.api.schemas.mandates import MandateAnswer
-from node.cli.actions.federation.delegate_offers import parse_candidates
+from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer
+from node.cli.terminal.advice import is_read_at_terminal, name_council
 from node.cli.terminal.dry_run import skip_in_dry_run
+from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, print_lines, print_notes
 from node.client.parent_motions import (
     build_joining,
     build_mandate,
+    fetch_eligible_names,
     fetch_mandate,
     limit_to_own_mandates,
     list_offered_delegates,
 )
 from node.errors import Refused
 from node.support.name_matching import find_by_name
+from node.support.system.shell import quote_argument
 from protocol.council.operations.seats import Mandated
-from protocol.ids import format_operation_id
+from protocol.ids import format_did_key, format_operation_id
+
+if TYPE_CHECKING:
+    from node.serialization.key_offers import DelegateOffer
 
 
 def pick_proposed_parent(signer: Signer, query: str) -> str | None:
@@ -43,16 +50,31 @@ def pick_proposed_parent(signer: Signer, query: str) -> str | None:
 
 
 def choose_delegates(signer: Signer, mandate: MandateAnswer, who: Sequence[str], params: Mapping[str, Any]) -> Mandated:
-    """Check the candidates whom a member has named, and work out their term. Nothing is published.
+    """Check the candidates whom a member has named, work out their term, and show the summary. Nothing is published.
 
     A member who names no term takes that of an open motion for the same people.
 
     params: the options of the command: lasts, until.
     """
-    candidates, since = parse_candidates(signer, mandate, who), now_ms()
+    since = now_ms()
     end = parse_mandate_end(since, params["lasts"], params["until"])
     hint = "To see them: moot motion list. Then add --for SPAN or --until TIME."
-    effect = build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+
+    def build_and_show(candidates: "Sequence[tuple[str, DelegateOffer]]") -> Mandated:
+        effect = build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+        if signer.asks:
+            from node.cli.actions.decision_summary import fetch_effect_words
+
+            # The node may not know the parent's name yet.
+            title = format_title("mandate", name=candidates[0][0], parent=mandate.parent_name)
+            signer.show_summary({"Agree to": fetch_effect_words(signer, effect.data())._replace(title=title)})
+        return effect
+
+    if signer.asks:
+        # The signer's own offer needs the passphrase. Its summary is shown again only if it differs from this one.
+        build_and_show(parse_candidates(signer, mandate, who, preview_delegate_offer))
+    candidates = parse_candidates(signer, mandate, who)
+    effect = build_and_show(candidates)
     for name, offer in [] if signer.caller.as_json else candidates:
         if limit_to_own_mandates(signer, [(name, offer)], since, effect.until + 1) == effect.until:
             note = (
@@ -91,9 +113,25 @@ def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params:
             "You have not agreed to the delegate yet, because the council has to decide to join first. Type this command again once it has."
         )
     if not signer.caller.as_json:
-        parents = get_seats(signer.client, signer.council.council).parents
-        print_notes([describe_own_code(one) for one in parents if one.council == parent and one.code])
+        print_notes(_list_steps_to_seat(signer, parent, joining, delegates))
     return None
+
+
+def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Mandated) -> list[str]:
+    """Say what follows a member's agreement to the motion `joining`: the others' agreement, or the council's code."""
+    parents = get_seats(signer.client, signer.council.council).parents
+    codes = [describe_own_code(one) for one in parents if one.council == parent and one.code]
+    if codes or not is_read_at_terminal():
+        return codes
+    motion = signer.client.get(f"{signer.path}/motions/{joining}", MotionAnswer)
+    if motion.state != "open" or motion.met:
+        return ["To follow the application, and to get the code that a founder asks for: moot federation show"]
+    names = fetch_eligible_names(signer)
+    words = [fetch_mandate(signer, parent).parent_name]
+    for delegate in delegates.delegates:
+        words += ["--delegate", names[format_did_key(delegate.person)]]
+    arguments = " ".join(quote_argument(clean_text(word)) for word in words)
+    return [name_council(f"The other members agree with: moot federation join {arguments}")]
 
 
 def _support_unless_early(signer: Signer, delegates: Mandated) -> str | None:

@@ -1,6 +1,6 @@
 """Create the signed offer to be a delegate, and find those of the candidates whom a member names."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 _LONGEST_NAME = 120
 """The length from which a candidate is read as a signed offer, in characters."""
+_OfferMaker = Callable[[Signer, MandateAnswer], "DelegateOffer"]
 
 
 def create_delegate_offer(signer: Signer, mandate: MandateAnswer, key: SigningKey | None = None) -> "DelegateOffer":
@@ -30,8 +31,25 @@ def create_delegate_offer(signer: Signer, mandate: MandateAnswer, key: SigningKe
     key: the key with which they would sign in the parent council. By default, it is their key in `ssh-agent` if they
         use one there now, and otherwise the next of their derived keys.
     """
+    signer.confirm()
     key = key or _find_agent_key(signer, mandate) or derive_delegate_key(signer, mandate)
     return build_offer(signer.secrets, signer.name, mandate, key.public, partial(signer.sign_proof, key))
+
+
+def preview_delegate_offer(signer: Signer, mandate: MandateAnswer) -> "DelegateOffer":
+    """Return a stand-in for the signer's offer, with which a summary can be worded before the passphrase is asked for.
+
+    It is their offer in an open motion if there is one, and is otherwise unsigned.
+    """
+    from node.serialization.key_offers import DelegateOffer
+    from protocol.light_client.mandate import Delegate
+
+    person = signer.caller.keystore().person(signer.name).person
+    if (offer := _find_open_offer(signer, mandate, person, signer.name)) is not None:
+        return offer
+    device = next((one.device for one in mandate.delegates if one.person == person), person)
+    unsigned = Delegate(parse_did_key(person), parse_did_key(device), bytes(64), bytes(64))
+    return DelegateOffer(parse_operation_id(mandate.council), parse_operation_id(mandate.parent), unsigned, signer.name)
 
 
 def _find_agent_key(signer: Signer, mandate: MandateAnswer) -> AgentKey | None:
@@ -51,13 +69,25 @@ def derive_delegate_key(signer: Signer, mandate: MandateAnswer) -> SeedKey:
     return derive_unused_key(signer.secrets, signer.name, mandate)
 
 
-def _find_offer(signer: Signer, mandate: MandateAnswer, names: dict[str, str], query: str) -> "DelegateOffer":
+def _find_open_offer(signer: Signer, mandate: MandateAnswer, person: str, name: str) -> "DelegateOffer | None":
+    """Return the signed offer of a person (`did:key`) from an open motion, or None."""
+    from node.serialization.key_offers import DelegateOffer
+
+    child, parent = parse_operation_id(mandate.council), parse_operation_id(mandate.parent)
+    for _, delegates in list_offered_delegates(signer, mandate):
+        for delegate in delegates:
+            if format_did_key(delegate.person) == person and delegate.proven(child, parent):
+                return DelegateOffer(child, parent, delegate, name)
+    return None
+
+
+def _find_offer(
+    signer: Signer, mandate: MandateAnswer, names: dict[str, str], query: str, make_offer: _OfferMaker
+) -> "DelegateOffer":
     """Return the offer to be the delegate that the person called `query` has signed, from an open motion.
 
     names: the names of those who can be chosen, by `did:key`.
     """
-    from node.serialization.key_offers import DelegateOffer
-
     # The name of a member council stands for its delegate.
     voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
     represents = {voice.person: voice.council_name for voice in voices if voice.state == "speaks"}
@@ -73,13 +103,10 @@ def _find_offer(signer: Signer, mandate: MandateAnswer, names: dict[str, str], q
             f"No one in {mandate.council_name} is called {query[:80]!r}. Enter a name, 'me', or an offer that starts with 'mootdelegate1'.",
         )
     (person,) = people
-    child, parent = parse_operation_id(mandate.council), parse_operation_id(mandate.parent)
-    for _, delegates in list_offered_delegates(signer, mandate):
-        for delegate in delegates:
-            if format_did_key(delegate.person) == person and delegate.proven(child, parent):
-                return DelegateOffer(child, parent, delegate, names[person])
+    if (offer := _find_open_offer(signer, mandate, person, names[person])) is not None:
+        return offer
     if person == signer.caller.keystore().person(signer.name).person:
-        return create_delegate_offer(signer, mandate)
+        return make_offer(signer, mandate)
     raise Refused(
         "delegate-unoffered",
         f"No offer by {names[person]} to be the delegate has arrived here. They make one by typing this command with 'me' in place of their name.",
@@ -87,23 +114,24 @@ def _find_offer(signer: Signer, mandate: MandateAnswer, names: dict[str, str], q
 
 
 def parse_candidates(
-    signer: Signer, mandate: MandateAnswer, raw_offers: Sequence[str]
+    signer: Signer, mandate: MandateAnswer, raw_offers: Sequence[str], make_offer: _OfferMaker = create_delegate_offer
 ) -> "list[tuple[str, DelegateOffer]]":
     """Parse the candidates for the role of delegate into `(name in the council, signed offer to serve)` pairs.
 
     Raise `Refused` for people who cannot be chosen.
 
     raw_offers: each candidate's offer as text, the name of a candidate in an open motion, or `me` for the signer.
+    make_offer: returns the signer's own offer.
     """
     from node.serialization.key_offers import DelegateOffer
 
     names, offers = fetch_eligible_names(signer), []
     for text in map(read_pasted_text, raw_offers):
         if text.casefold() == "me":
-            offer = create_delegate_offer(signer, mandate)
+            offer = make_offer(signer, mandate)
         elif len(text) > _LONGEST_NAME or "mootdelegate" in text:
             offer = DelegateOffer.parse(text)
         else:
-            offer = _find_offer(signer, mandate, names, text)
+            offer = _find_offer(signer, mandate, names, text, make_offer)
         offers.append(offer)
     return check_candidates(mandate, names, offers)

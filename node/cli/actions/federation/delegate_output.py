@@ -7,8 +7,9 @@ from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.federation_state import InstructionAnswer
 from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
-from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, one_line, print_lines
+from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_lines
 from node.client.connection import Client, UnknownPath
+from node.i18n.english import PRINTED_LANGUAGE
 
 
 def show_own_mandate(name: str, mandate: MandateAnswer) -> None:
@@ -17,11 +18,20 @@ def show_own_mandate(name: str, mandate: MandateAnswer) -> None:
     assert mandate.until is not None
     parent = one_line(mandate.parent_name)
     print_lines(f"{name}, {one_line(mandate.council_name)}'s delegate in {parent}", bold=True)
-    start = f"from {format_deadline(mandate.since)} " if mandate.since > now_ms() else ""
+    start = f"from {_format_start(mandate.since)} " if mandate.since > now_ms() else ""
     substitutes = ", then ".join(one_line(one.name) for one in mandate.delegates[1:]) or "none"
-    print_lines(f"  {start}until {format_deadline(mandate.until)} · substitute: {substitutes}", hang=0, dim=True)
+    print_lines(f"  {start}{_format_end(mandate.until)} · substitute: {substitutes}", hang=0, dim=True)
     if mandate.heard is False:
         print_lines(f"  {parent} has not received this yet.")
+
+
+def _format_start(at: int) -> str:
+    return f"{PRINTED_LANGUAGE.hour(at)} on {PRINTED_LANGUAGE.date(at, now_ms())}"
+
+
+def _format_end(at: int) -> str:
+    """Format a deadline as the overview's pending items do, such as `until noon on Sunday`."""
+    return PRINTED_LANGUAGE.until(at, now_ms())
 
 
 def show_running_instructions(client: Client, council: str, name: str) -> None:
@@ -29,7 +39,7 @@ def show_running_instructions(client: Client, council: str, name: str) -> None:
     if instructions := _fetch_instructions(client, council):
         print_lines(["", f"Instructed by {one_line(name)}"], bold=True)
     for one in instructions:
-        print_lines(f"  · “{one_line(one.title or '(no title)')}”, until {format_deadline(one.deadline)}")
+        print_lines(f"  · “{one_line(one.title or '(no title)')}”, {_format_end(one.deadline)}")
         _show_instruction(one)
 
 

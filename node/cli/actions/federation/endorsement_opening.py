@@ -49,7 +49,7 @@ def open_endorsement_ballot(
     elif parent_question is not None and parent_question.answer.councils:
         raise Refused(
             "endorsement-asked",
-            f"{parent_question.council_name} lets its member councils decide on the answer. It {parent_question.answer.words}.",
+            f"{parent_question.council_name} lets its communes decide on the answer. It {parent_question.answer.words}.",
         )
     elif isinstance(row, EndorsementAnswer) and row.state == "asked" and row.ballot is not None:
         ballot = row.ballot
@@ -92,14 +92,14 @@ def _request_relay(caller: CommandContext, row: AskedAnswer, params: dict[str, A
     if (running := _find_running(client, row.council, row.endorsement)) is not None:
         return running
     if row.answer.state == "yes":
-        raise Refused("endorsement-asked", f"The member councils of {row.council_name} have already said yes.")
+        raise Refused("endorsement-asked", f"The communes of {row.council_name} have already said yes.")
     unset = dict.fromkeys(("within", "deadline", "reason"))
     _sign_ballot(unlock_signer(caller, row.council), row.endorsement, row, unset)
     end_dry_run()
     opened = _wait_for_teller(client, row.council, row.endorsement, params["seconds"] or _TELLER_SECONDS)
     if opened is None:
         raise make_timeout_refusal(
-            "your request is recorded, but the counting computer has not asked the member councils yet",
+            "your request is recorded, but the counting computer has not asked the communes yet",
             describe_offline_tellers(client, f"/v1/councils/{row.council}"),
         )
     return opened
@@ -130,7 +130,7 @@ def _warn_about_unused_options(params: dict[str, Any]) -> None:
     options = {"within": "--in", "deadline": "--deadline", "reason": "--reason"}
     if unused := [option for name, option in options.items() if params[name] is not None]:
         print_notes(
-            f"moot: {' and '.join(unused)} had no effect, because the counting computer has already asked the member councils."
+            f"moot: {' and '.join(unused)} had no effect, because the counting computer has already asked the communes."
         )
 
 
@@ -167,7 +167,7 @@ def _sign_ballot(
     print_notes(draft.warnings)
     if signer.asks:
         end = format_deadline(read_draft(draft)[0].deadline)
-        signer.show_summary({"Action": "ask the member councils", "Question": draft.texts[0], "Deadline": end})
+        signer.show_summary({"Action": "ask the communes", "Question": draft.texts[0], "Deadline": end})
         signer.confirm()
     # The time that the answer and the passphrase take must not shorten the vote.
     _ = signer.device_key

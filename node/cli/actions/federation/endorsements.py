@@ -158,9 +158,7 @@ def pick_text_to_ask(client: Client, council: str | None, query: str) -> Endorse
         if ballot.opener.membership is None:
             return endorsement  # the teller has already asked them
         time = "" if endorsement.end is None else f" They can answer {format_end(endorsement)}."
-        raise Refused(
-            "endorsement-asked", f"The member councils have already been asked about {endorsement.title}.{time}"
-        )
+        raise Refused("endorsement-asked", f"The communes have already been asked about {endorsement.title}.{time}")
     if ended := _match_texts(pending.ended, query):
         again = "" if ended[0].state == "in force" else " To ask again, the delegates have to decide it again."
         raise Refused("endorsement-none", f"{ended[0].title} {ended[0].words}.{again}")
@@ -180,7 +178,7 @@ def pick_text_to_answer(client: Client, caller: CommandContext, council: str | N
     if not matches:
         raise Refused(
             "endorsement-none",
-            f"No common council is asking your council about {query!r} now. To see what is waiting: moot endorse",
+            f"No federation is asking your council about {query!r} now. To see what is waiting: moot endorse",
         )
     _get_only_text([row.endorsement for row in matches], query)
     if len(matches) > 1:

@@ -3,9 +3,12 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.api.schemas import CouncilLine
 from node.api.schemas.federation_state import FederationActivity
 from node.api.schemas.seats import BranchLine
+from node.cli.actions.federation.seats import describe_own_code, get_seats
 from node.cli.terminal.formatting import one_line, pluralize, print_columns, print_lines
+from node.cli.terminal.selection import council_argument
 from node.client.connection import Client, UnknownPath
 from node.client.federation_margins import fetch_federation_margins
 from node.parsing.durations import format_local_time
@@ -52,6 +55,20 @@ def show_federation(client: Client, root: BranchLine, activity: FederationActivi
         print_lines(["", one_line(f"! {warning.message} {warning.advice}", 1000)])
     if is_online and activity.reached < activity.tellers:
         print_lines(["", "This computer cannot reach every teller. Details: moot doctor"])
+
+
+def show_applications(client: Client) -> None:
+    """Print who waits for a seat in the councils on this computer, and the codes of their own applications."""
+    for line in client.get("/v1/councils", list[CouncilLine]):
+        seats = get_seats(client, line.council)
+        names = {one.council: one_line(one.name) for group in (seats.applications, seats.arrived) for one in group}
+        if names:
+            step = "seat list" if seats.seats else "federation start"
+            print_lines(["", f"Applied to {one_line(line.name)}: {', '.join(names.values())}"])
+            print_lines(f"  moot {step} -c {council_argument(client, line.council)}", fg="cyan")
+        for parent in seats.parents:
+            if parent.code is not None and not parent.lost:
+                print_lines(["", f"{one_line(line.name)} has decided to join. {describe_own_code(parent)}"])
 
 
 def _show_margin(label: str, count: str, needed: int, spare: int) -> None:

@@ -74,7 +74,7 @@ def pick_mandate(signer: Signer, parent: str | None) -> MandateAnswer:
     mandates = signer.client.get(f"{signer.path}/mandates", list[MandateAnswer])
     name = signer.council.name
     if not mandates:
-        raise Refused("parent-none", f"{name} does not belong to a common council, so it has no delegate.")
+        raise Refused("parent-none", f"{name} does not belong to a federation, so it has no delegate.")
     matches = mandates
     if parent is not None:
         matches = find_by_name(
@@ -86,9 +86,7 @@ def pick_mandate(signer: Signer, parent: str | None) -> MandateAnswer:
             "parent-unknown", f"{name} does not belong to a council called {parent!r}. It belongs to: {listed}."
         )
     if len(matches) > 1:
-        raise Refused(
-            "parent-several", f"{name} belongs to several common councils: {listed}. Choose one with --parent."
-        )
+        raise Refused("parent-several", f"{name} belongs to several federations: {listed}. Choose one with --parent.")
     return matches[0]
 
 

@@ -3,6 +3,7 @@
 from node.api.schemas.endorsements import MattersAnswer
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, one_line, print_lines
+from node.cli.terminal.page_terms import use_page_terms
 from node.client import Client
 from node.parsing.matters import select_matter
 
@@ -44,5 +45,7 @@ def show_matters(name: str, answer: MattersAnswer) -> None:
         print_lines(f"{clean_text(name)} has not handed up any matters, and none have been handed up to it.")
     if answer.councils:
         print_lines(
-            f"If {clean_text(name)} adopts a text without naming a matter, it applies to all member councils: {', '.join(map(clean_text, answer.councils))}."
+            use_page_terms(
+                f"If {clean_text(name)} adopts a text without naming a matter, it applies to all member councils: {', '.join(map(clean_text, answer.councils))}."
+            )
         )

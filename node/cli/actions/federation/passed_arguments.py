@@ -15,7 +15,7 @@ pass_option = click.option(
     "--pass",
     "passes",
     is_flag=True,
-    help="Also tell the common council that asks, as a member of your council and without your name. Its other councils may read it too.",
+    help="Also tell the federation that asks, as a member of your council and without your name. Its other councils may read it too.",
 )
 
 
@@ -54,7 +54,7 @@ def pass_comment(signer: Signer, question: AskedItem, comment: str, words: str) 
         clean_text(
             f"Your counting computer will pass this on to {question.council_name}, from 'A member of {signer.council.name}'."
         ),
-        clean_text(f"It goes to: {', '.join(question.readers)}. Member councils there may read it too."),
+        clean_text(f"It goes to: {', '.join(question.readers)}. Communes there may read it too."),
         *(["Anyone else can read it too, because one of these is public."] if question.public else []),
         f"To take it back: moot erase {short_id(comment)}",
     ]

@@ -15,6 +15,7 @@ from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_until
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, format_deadline, print_lines, separate_groups, start_group
+from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
@@ -142,7 +143,7 @@ def pick_reviewed_council(signer: Signer, query: str | None) -> ParentAnswer:
     if not reviewed:
         raise Refused(
             "review-none",
-            f"{name} does not review another council. A common council can choose it as its reviewer with 'moot motion charter --reviewer COUNCIL'.",
+            f"{name} does not review another council. A federation can choose it as its reviewer with 'moot motion charter --reviewer COUNCIL'.",
         )
     if len(reviewed) > 1:
         listed = ", ".join(parent.name for parent in reviewed)
@@ -261,8 +262,8 @@ def _capitalize(text: str) -> str:
 def _describe_state(review: ReviewAnswer) -> str:
     return {
         "proposed": "not adopted yet",
-        "waiting": "adopted, and waiting for the member councils to endorse it",
-        "returned": "not endorsed by the member councils",
+        "waiting": use_page_terms("adopted, and waiting for the member councils to endorse it"),
+        "returned": use_page_terms("not endorsed by the member councils"),
         "endorsed": "endorsed, and waiting for answers to the questions",
         "in force": "in force",
     }[review.state]
@@ -305,5 +306,5 @@ def _describe_second_reading(review: ReviewAnswer, reading: SecondReading) -> li
         return [reason]
     if reading.until is None:
         time = f", and then have at least {format_duration(review.time)}" if review.time else ""
-        return [reason, f"  the member councils have to be asked again{time}"]
+        return [reason, use_page_terms(f"  the member councils have to be asked again{time}")]
     return [reason, f"  the second reading ends on {format_deadline(reading.until)}"]

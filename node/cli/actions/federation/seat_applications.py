@@ -25,9 +25,7 @@ from protocol.ids import digest, format_operation_id, parse_operation_id
 if TYPE_CHECKING:
     from protocol.council.operations.seats import ApplicationParts
 
-NO_ENDORSEMENT: Final = (
-    "What the delegates decide here is in force at once: the member councils are not asked to approve it."
-)
+NO_ENDORSEMENT: Final = "What the delegates decide here is in force at once: the communes are not asked to approve it."
 
 
 def show_seat_invitation(caller: CommandContext, client: Client, council: str, name: str) -> None:
@@ -35,7 +33,7 @@ def show_seat_invitation(caller: CommandContext, client: Client, council: str, n
     offer_open_port(caller, client, council)
     print_lines(create_seat_invitation(client, council, name))
     (print_lines if sys.stdout.isatty() else print_notes)(
-        "Send this text to the other councils. In each, the member who would be its delegate types: moot seat join TEXT --delegate me"
+        "Send this text to the other councils. In each, the member who would be its delegate types: moot federation join TEXT --delegate me"
     )
     rules = client.get(f"/v1/councils/{council}/charter", CharterAnswer).charter["rules"]
     if count_newer_versions({"rules": rules}):
@@ -79,7 +77,7 @@ def describe_rescue(signer: Signer, receipt: ApplicationReceipt) -> str:
     """Say what to do next about a seated council whose members have replaced its tellers."""
     news, here = f"{clean_text(receipt.name)} has a new counting computer", short_id(signer.council.council)
     if receipt.state == "split":
-        return f"{news}, but has lost decisions that are known here. Its members can repair this once their computer reaches yours. Send them a new invitation: moot seat invite -c {here}"
+        return f"{news}, but has lost decisions that are known here. Its members can repair this once their computer reaches yours. Send them a new invitation: moot federation invite -c {here}"
     return f"{news}. Ask its members for their code, and then accept it: moot seat believe {short_id(receipt.council)} -c {here} --code CODE"
 
 

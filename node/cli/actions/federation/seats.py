@@ -21,6 +21,7 @@ from node.cli.terminal.formatting import (
     short_id,
     start_group,
 )
+from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import format_name_argument
 from node.client import Client
 from node.errors import Refused
@@ -98,15 +99,15 @@ def pick_parent(answer: SeatsAnswer, query: str | None) -> ParentAnswer:
     if query is None:
         raise Refused(
             "parent",
-            "This council belongs to several common councils. Name one."
+            "This council belongs to several federations. Name one."
             if answer.parents
-            else "This council does not belong to a common council.",
+            else "This council does not belong to a federation.",
         )
 
     return _pick_council(
         answer.parents,
         query,
-        "This council does not belong to a common council called {}. To see which ones it belongs to: moot seat list",
+        "This council does not belong to a federation called {}. To see which ones it belongs to: moot seat list",
     )
 
 
@@ -137,7 +138,7 @@ def show_seats(name: str, answer: SeatsAnswer, own: str | None = None) -> None:
     own = own or short_id(answer.council)
     names = {one.council: one.name for group in (answer.seats, answer.applications, answer.arrived) for one in group}
     if answer.seats:
-        prefix = start_group(f"Member councils of {clean_text(name)}:")
+        prefix = start_group(use_page_terms(f"Member councils of {clean_text(name)}:"))
         for seat in answer.seats:
             _show_seat(seat, format_name_argument(names, seat.council), prefix)
     for application in answer.applications:
@@ -147,7 +148,9 @@ def show_seats(name: str, answer: SeatsAnswer, own: str | None = None) -> None:
     for parent in answer.parents:
         _show_parent(name, answer.council, own, parent)
     if not (answer.seats or answer.applications or answer.arrived or answer.parents):
-        print_lines(f"{clean_text(name)} has no member councils, and does not belong to a common council.")
+        print_lines(
+            use_page_terms(f"{clean_text(name)} has no member councils, and does not belong to a common council.")
+        )
     elif answer.seats and answer.people:
         _show_founders(answer)
     elif answer.people == 1 and (answer.applications or answer.arrived):
@@ -271,14 +274,14 @@ def _show_parent(name: str, council: str, own: str, parent: ParentAnswer) -> Non
         print_lines(f"  Its decisions do not count there. To repair this: moot seat resume -c {own}")
     if parent.lost:
         print_lines("  It was removed from that council, and no longer has a seat.")
-        print_advice("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot seat leave")
+        print_advice("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot federation leave")
     elif parent.seat is None and parent.here:
         print_lines("  It has no seat there yet.")
     elif parent.seat is None and not parent.unbelieved:
         print_lines(
             "  Its log is not here yet. It arrives once a seat has been granted and one of its computers is connected. To see which are: moot node peers"
             if parent.way
-            else "  The addresses of its computers are missing. To add them: moot seat join INVITATION"
+            else "  The addresses of its computers are missing. To add them: moot federation join INVITATION"
         )
     elif parent.reviews:
         print_advice("  It reviews what is adopted there, and does not vote: moot review list")
@@ -305,5 +308,7 @@ def _show_founders(answer: SeatsAnswer) -> None:
     print_lines(f"Besides the councils, {pluralize(answer.people, 'person is a member', 'people are members')}.")
     if all(seat.speaks or seat.reviews for seat in answer.seats):
         print_advice(
-            "Every member council has a delegate, so these people are no longer needed here. To leave: moot leave"
+            use_page_terms(
+                "Every member council has a delegate, so these people are no longer needed here. To leave: moot leave"
+            )
         )

@@ -21,7 +21,7 @@ def pick_destination(signer: Signer, query: str | None) -> str:
     """Return the id of the council above that `--to` names, or of the only parent."""
     seats = signer.client.get(f"{signer.path}/seats", SeatsAnswer)
     if query is None and len(seats.parents) > 1:
-        raise Refused("upward-parent", "This council belongs to several common councils. Name one with --to.")
+        raise Refused("upward-parent", "This council belongs to several federations. Name one with --to.")
     try:
         return pick_parent(seats, query).council
     except Refused:
@@ -101,9 +101,7 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
     delegate.show_summary(passing if goes_further(plan) else agreeing)
     if plan.matters and not matter:
         subjects = ", ".join(map(one_line, plan.matters))
-        print_notes(
-            [f"Without --matter, this text is for all member councils. Subjects that were handed up: {subjects}."]
-        )
+        print_notes([f"Without --matter, this text is for all communes. Subjects that were handed up: {subjects}."])
     print_notes([indent(original[1].decode(errors="replace"))])
     copy = take_up(delegate, plan, original, matter)
     if not goes_further(plan):

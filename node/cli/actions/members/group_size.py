@@ -28,7 +28,7 @@ def set_size_defaults(params: dict[str, Any], people: int) -> None:
     if not params["largest"] and people > MAX_MEMBERS:
         raise Refused(
             "people",
-            f"A council can have up to {MAX_MEMBERS} people, unless you allow more with --max. Or form several councils of people who know each other, and then a common council: moot council found --template federation",
+            f"A council can have up to {MAX_MEMBERS} people, unless you allow more with --max. Or form several councils of people who know each other, and then a federation: moot council found --template federation",
         )
     params["smallest"] = params["smallest"] or compute_minimum_size(people)
     params["largest"] = params["largest"] or MAX_MEMBERS

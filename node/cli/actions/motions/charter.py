@@ -44,12 +44,12 @@ _ENDORSEMENT: Final = (
     (
         "endorsement",
         "SHARE",
-        "A common council's text comes into force only if this share of the member councils approves it, and they have this share of all the people. For two thirds, enter at_least:2/3. To require no approval, enter 'none'.",
+        "A federation's text comes into force only if this share of the communes approves it, and they have this share of all the people. For two thirds, enter at_least:2/3. To require no approval, enter 'none'.",
     ),
     (
         "endorsement-notice",
         "SPAN",
-        "The minimum time, such as 14d, that is allowed for approving or rejecting a common council's text.",
+        "The minimum time, such as 14d, that is allowed for approving or rejecting a federation's text.",
     ),
 )
 _REVIEW_OPTIONS: Final = (
@@ -62,10 +62,10 @@ _REVIEW_OPTIONS: Final = (
     (
         "review-time",
         "SPAN",
-        "The minimum time, such as 14d, that is allowed for reconsidering a text. This applies when the reviewer sends a text back to the member councils for a second approval.",
+        "The minimum time, such as 14d, that is allowed for reconsidering a text. This applies when the reviewer sends a text back to the communes for a second approval.",
     ),
 )
-_REVIEW_NEEDS_ENDORSEMENT: Final = "Texts can only be reviewed while they wait for the member councils' endorsement. Add --endorsement more_than:1/2, or another share. Or add --reviewer none."
+_REVIEW_NEEDS_ENDORSEMENT: Final = "Texts can only be reviewed while they wait for the communes' endorsement. Add --endorsement more_than:1/2, or another share. Or add --reviewer none."
 
 
 def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
@@ -96,7 +96,7 @@ def size_and_threshold_options(reason: str) -> Callable[[_F], _F]:
         click.option(
             "--visibility",
             type=click.Choice(("members", "public", "seats"), case_sensitive=False),
-            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. A common council can also choose 'seats', which gives access to everyone in its member councils, and shows its debate to the members of theirs.",
+            help="Who can read the council's discussions and decisions. Choose 'members' for its members only, or 'public' for everyone. A federation can also choose 'seats', which gives access to everyone in its communes, and shows its debate to the members of theirs.",
         ),
         click.option(
             "--threshold",

@@ -40,7 +40,7 @@ def check_voters_decide(charter: "Charter") -> None:
     if not is_choice_suitable(charter):
         raise Refused(
             "voters-decide",
-            "--voters-decide is not for common councils, or councils with shares or classes. Use --quorum, --notice and --threshold instead.",
+            "--voters-decide is not for federations, or councils with shares or classes. Use --quorum, --notice and --threshold instead.",
         )
 
 

@@ -13,7 +13,7 @@ from node.client.teller_offers import set_stays_on
 stays_on_option = click.option(
     "--stays-on/--no-stays-on",
     default=None,
-    help="Confirm that this computer runs day and night, or take that back. If it counts your council's votes, it then offers to count for common councils too. The answer is remembered.",
+    help="Confirm that this computer runs day and night, or take that back. If it counts your council's votes, it then offers to count for federations too. The answer is remembered.",
 )
 
 
@@ -26,7 +26,7 @@ def save_stays_on(client: Client, stays_on: bool | None) -> None:
     elif not skip_in_dry_run("offer this computer as a teller" if stays_on else "take this computer's offer back"):
         set_stays_on(client, stays_on)
         print_notes(
-            "Where this computer counts a council's votes, it offers to count for that council's common councils too."
+            "Where this computer counts a council's votes, it offers to count for that council's federations too."
             if stays_on
             else "This computer makes no offer to count. Where it is a teller already, keep it on until it is replaced."
         )

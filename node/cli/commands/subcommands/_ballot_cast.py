@@ -56,7 +56,7 @@ def _pick_voter_and_ballot(caller: CommandContext, query: str) -> tuple[Signer, 
 
         if (hint := describe_answer_at_home(caller, connect_to_node(caller), query)) is None:
             raise
-        reason = "This is a question of a common council, where only delegates vote."
+        reason = "This is a question of a federation, where only delegates vote."
         message = f"{refused.message if refused.rule == 'no-mandate' else reason} {make_pasteable(hint)}"
         raise Refused(refused.rule, message) from None
 

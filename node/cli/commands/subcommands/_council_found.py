@@ -1,6 +1,7 @@
 """`moot council found`: found a new council, with the people who begin it."""
 
 import secrets
+from collections.abc import Callable
 from typing import Any
 
 import click
@@ -34,12 +35,52 @@ _PAIR_SIZE = 2
 _TEMPLATES = ("commune", "working-group", "federation")
 
 
+def founding_options(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Add the options for founding a council of any kind: its votes, rules and tellers, and signing."""
+    options: tuple[Callable[[Any], Any], ...] = (
+        ballot_terms_options,
+        rules_option(
+            f"The version of the Folkmoot protocol that the council uses. Choose an older version only if some members have an old release of Folkmoot.  [default: {NEWEST_RULES}]"
+        ),
+        click.option(
+            "--nonce",
+            metavar="NONCE",
+            help="The code that `moot council nonce` printed. You need this option if you use --teller.",
+        ),
+        click.option(
+            "--teller",
+            "tellers",
+            multiple=True,
+            metavar="OFFER",
+            help="Let another computer count the votes. OFFER is the text that `moot node teller` printed on that computer. You can use this option more than once.",
+        ),
+        may_be_off_option,
+        click.option(
+            "--as-name",
+            metavar="NAME",
+            help="The name under which the other members see you. The default is the name of your key.",
+        ),
+        click.option(
+            "--no-node",
+            is_flag=True,
+            help="Do not keep a copy of the council's data on this computer. Use this only together with --teller.",
+        ),
+        passphrase_option,
+        dry_run_option,
+        json_option,
+        pass_command_context,
+    )
+    for option in reversed(options):
+        function = option(function)
+    return function
+
+
 @click.command("found")
 @click.argument("who", nargs=-1)
 @click.option(
     "--template",
     type=click.Choice(_TEMPLATES, case_sensitive=False),
-    help="The kind of council to start. Choose 'federation' for a common council. Choose 'working-group' for 3 to 24 people. Such a group can make decisions as soon as three people have joined. Choose 'commune' for any other group. The default is 'commune', or 'working-group' if you name 2 to 24 first members and give no size.",
+    help="The kind of council to start. Choose 'working-group' for 3 to 24 people. Such a group can make decisions as soon as three people have joined. Choose 'commune' for any other group. The default is 'commune', or 'working-group' if you name 2 to 24 first members and give no size. For a federation, use `moot federation found`.",
 )
 @click.option("--name", help="The council's name.")
 @click.option("--purpose", help="The council's purpose, in one sentence.")
@@ -64,37 +105,7 @@ _TEMPLATES = ("commune", "working-group", "federation")
 )
 @size_and_threshold_options("--reason")
 @voters_decide_option
-@ballot_terms_options
-@rules_option(
-    f"The version of the Folkmoot protocol that the council uses. Choose an older version only if some members have an old release of Folkmoot.  [default: {NEWEST_RULES}]"
-)
-@click.option(
-    "--nonce",
-    metavar="NONCE",
-    help="The code that `moot council nonce` printed. You need this option if you use --teller.",
-)
-@click.option(
-    "--teller",
-    "tellers",
-    multiple=True,
-    metavar="OFFER",
-    help="Let another computer count the votes. OFFER is the text that `moot node teller` printed on that computer. You can use this option more than once.",
-)
-@may_be_off_option
-@click.option(
-    "--as-name",
-    metavar="NAME",
-    help="The name under which the other members see you. The default is the name of your key.",
-)
-@click.option(
-    "--no-node",
-    is_flag=True,
-    help="Do not keep a copy of the council's data on this computer. Use this only together with --teller.",
-)
-@passphrase_option
-@dry_run_option
-@json_option
-@pass_command_context
+@founding_options
 def found(
     caller: CommandContext,
     /,
@@ -132,9 +143,6 @@ def found(
     With up to 24 names, that council has room for 24 members. Add --people to make room for 50, and also --max for up
     to 500.
 
-    For a federation, you are asked at a terminal whether its member councils get the last word. To answer in advance,
-    use --endorsement.
-
     Most of the options below define the council's rules (its charter). The council can change these rules later, with
     `moot motion charter`. If you expect 12 or more members, and fewer than half to vote, consider --voters-decide.
 
@@ -151,8 +159,6 @@ def found(
         tickets: The invitations, each with the fields `name`, `person` and `ticket`. This field appears only with
             --from.
     """
-    from node.client.charters import choose_template
-
     if old is None and params["name"] is None:
         raise click.UsageError("Missing option '--name'.")
     if old is None and folder is not None:
@@ -163,6 +169,25 @@ def found(
         raise click.UsageError(
             "--people only works with the template commune. For other templates, use --min and --max."
         )
+    found_and_report(caller, params, who=who, old=old, folder=folder, people=people, voters_decide=voters_decide)
+
+
+def found_and_report(
+    caller: CommandContext,
+    params: dict[str, Any],
+    *,
+    who: tuple[str, ...] = (),
+    old: str | None = None,
+    folder: str | None = None,
+    people: int | None = None,
+    voters_decide: bool = False,
+) -> None:
+    """Found a council, and print the next step. The arguments are those of `moot council found`.
+
+    params: the values of its other options.
+    """
+    from node.client.charters import choose_template
+
     terms = parse_charter_terms(params)
     if voters_decide:
         add_voters_terms(terms, params)
@@ -224,12 +249,13 @@ def found(
     elif params["template"] != "federation":
         print_lines("It can start deciding now. To invite others: moot invite")
     if params["template"] == "federation":
-        print_lines("Other councils join with the following invitation. To print it again: moot seat invite")
+        here = council_argument(client, answer.council)
+        print_lines(
+            f"Other councils join with the following invitation. To print it again: moot federation invite -c {here}"
+        )
         show_seat_invitation(caller, client, answer.council, answer.name)
         if not others and not params["tellers"] and get_rules([params["rules"] or NEWEST_RULES]).decisions_in_sequence:
-            print_notes(
-                [f"Once they have applied: moot federation start -c {council_argument(client, answer.council)}"]
-            )
+            print_notes([f"Once they have applied: moot federation start -c {here}"])
     needs_both = get_rules([params["rules"] or NEWEST_RULES]).minimum_of_all_members
     if answer.smallest <= _PAIR_SIZE and needs_both and params["template"] != "federation":
         print_lines(
@@ -248,9 +274,9 @@ def _choose_answer_time(caller: CommandContext, endorsement: dict[str, Any]) -> 
 
 def _ask_for_endorsement() -> bool:
     print_notes(
-        "The member councils can have the last word: two thirds of them, with two thirds of the people, then have to approve what the delegates decide. Otherwise, it is in force at once."
+        "The communes can have the last word: two thirds of them, with two thirds of the people, then have to approve what the delegates decide. Otherwise, it is in force at once."
     )
-    return ask_yes_no("Give the member councils the last word?")
+    return ask_yes_no("Give the communes the last word?")
 
 
 @click.command("nonce", short_help="Print a code (a nonce) for setting up another counting computer.")

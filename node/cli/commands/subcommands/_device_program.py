@@ -67,7 +67,7 @@ def program(
     To withdraw the program's permission, type `moot device revoke FILE`. Instead of the file, you can enter the first
     characters of the program's public key.
 
-    In a common council where you are a delegate, only `--may everything` is possible. The file then contains your own
+    In a federation where you are a delegate, only `--may everything` is possible. The file then contains your own
     key as a delegate. You cannot revoke that key: your council has to end your mandate. At a terminal, the command
     asks before it saves that key. A program that only reads needs no key.
 

@@ -15,7 +15,7 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run, is_dry_run, skip_in_dry_run
 from node.cli.terminal.formatting import clean_text, one_line, pluralize, print_json, print_lines, print_notes
-from node.cli.terminal.selection import wait_options
+from node.cli.terminal.selection import council_argument, wait_options
 from node.client.enrolment import sign_departure
 from node.client.federation_start import (
     check_start_plan,
@@ -30,7 +30,7 @@ from node.support.name_matching import find_by_name
 _CODE_OR_ID: Final = re.compile(r"[0-9a-f]{4}(-[0-9a-f]{4})+|bafyrei\w*")
 _ADVICE: Final = {
     "start-over": "To let a council in: moot seat grant COUNCIL",
-    "start-size": "To see which have applied: moot seat list",
+    "start-size": "To see which have applied: moot federation show",
     "start-unreachable": "Ask them to switch it on. To start with fewer counting computers, add --without-unreachable.",
 }
 
@@ -43,13 +43,13 @@ _ADVICE: Final = {
 def start(
     caller: CommandContext, applicant: tuple[str, ...], without_unreachable: bool, wait: bool, seconds: float | None
 ) -> None:
-    """Let the first councils into the common council that you founded, and hand over to them.
+    """Let the first councils into the federation that you founded, and hand over to them.
 
     In one step, the councils get their seats, their computers take over the counting, and you leave. Either all of
     this happens, or none of it. If fewer than three computers are offered, yours goes on counting alone.
 
-    Anyone can apply under any name. So first ask each council for the code that `moot seat list` shows there, and
-    compare it with the one that this command shows before you sign. With --dry-run, you only see the plan.
+    Anyone can apply under any name. So first ask each council for the code that `moot federation show` prints there,
+    and compare it with the one that this command shows before you sign. With --dry-run, you only see the plan.
 
     Arguments:
         APPLICANT: A council's name, its code, or the first characters of its id. The default is all that have applied.
@@ -84,7 +84,9 @@ def start(
     else:
         print_lines(f"{name} starts with {count} as soon as the counting computer has recorded it.")
     until = "another one has taken over the counting" if plan.profile == "1" else "the others have fetched the records"
-    return print_lines(f"Leave this computer on at least until {until}.")
+    print_lines(f"Leave this computer on at least until {until}.")
+    here = council_argument(signer.client, signer.council.council)
+    return print_notes(f"A delegate can then begin: moot propose TITLE --text TEXT -c {here}")
 
 
 def _pick_councils(signer: Signer, queries: Sequence[str], wait: bool, seconds: float | None) -> list[str]:
@@ -95,7 +97,9 @@ def _pick_councils(signer: Signer, queries: Sequence[str], wait: bool, seconds: 
             if (found := _find_applicant(applicants, query)) is None:
                 if wait:
                     return None
-                raise Refused("seat-unknown", f"{query!r} has not applied. To see which councils have: moot seat list")
+                raise Refused(
+                    "seat-unknown", f"{query!r} has not applied. To see which councils have: moot federation show"
+                )
             ids.append(found.council)
         return ids
 

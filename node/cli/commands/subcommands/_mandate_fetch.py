@@ -25,7 +25,7 @@ from node.client.reading_passes import ensure_reading, list_readings, sign_pass
 def fetch(caller: CommandContext, stop: bool, yes: bool) -> None:
     """Fetch the councils in which you are a delegate, and keep them up to date until your term ends.
 
-    If you represent one common council in a larger one, your computer needs your signed permission to read the larger
+    If you represent one federation in a larger one, your computer needs your signed permission to read the larger
     council. Your own computer gets it whenever you sign something. On a shared computer, use this command.
 
     The command waits up to 20 seconds. After that, the node goes on trying.

@@ -13,6 +13,7 @@ from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
+from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import council_argument
 from node.errors import Refused
 from protocol.codec import decode, encode
@@ -21,17 +22,17 @@ from protocol.council.operations.seats import Resume
 from protocol.log.operation import MAX_PARTS
 
 
-@click.command("resume", short_help="Make your decisions count in a common council again.")
+@click.command("resume", short_help="Make your decisions count in a federation again.")
 @click.option(
     "--after",
     metavar="DIGEST",
-    help="If your seat has ended: the text that `moot seat bring` printed in the common council.",
+    help="If your seat has ended: the text that `moot seat bring` printed in the federation.",
 )
 @moves_in_council
 def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: float | None) -> None:
-    """Make your decisions count in a common council again, after some of them were lost.
+    """Make your decisions count in a federation again, after some of them were lost.
 
-    If your council has restored a backup, a common council may have decisions that your council no longer has. It then
+    If your council has restored a backup, a federation may have decisions that your council no longer has. It then
     ignores your new ones.
 
     This command lists what was lost. You agree to repeat the lost recalls, choices of delegates, subjects taken back
@@ -42,7 +43,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
     JSON: the RepairAnswer.
     """
     if after is not None and not re.fullmatch("[0-9a-f]{64}", after):
-        raise click.BadParameter("Copy all 64 characters that the common council was shown.", param_hint="--after")
+        raise click.BadParameter("Copy all 64 characters that the federation was shown.", param_hint="--after")
     signer = unlock_signer(caller)
     repair = _fetch_repair(signer)
     if repair.obstacle is not None:
@@ -91,7 +92,9 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
     elif rest.obstacle is not None:
         counts.append(clean_text(rest.obstacle))
     elif after is None and (repair.steps or repair.splits):
-        counts.append("The repair is decided. To see whether the common council has followed: moot doctor")
+        counts.append(
+            use_page_terms("The repair is decided. To see whether the common council has followed: moot doctor")
+        )
     if after is not None:
         counts.append(
             f"Once enough members have agreed, apply again: moot seat apply FILE -c {council_argument(signer.client, signer.council.council)}"
