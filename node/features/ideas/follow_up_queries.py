@@ -6,6 +6,7 @@ operations only build on the ends of the log, and a question that has an idea is
 
 from typing import NamedTuple
 
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.operations import find_title
 from node.councils.visitor_view import CouncilSource
@@ -40,7 +41,11 @@ def list_follow_ups(service: CouncilSource, council: Council, ask: bytes) -> lis
     return [
         FollowUp(format_operation_id(id), find_title(service, council, id), id in ballots)
         for id in sorted(derived, key=lambda id: (council.time_of(id), id))
-        if not (ballots[id].called_off() if id in ballots else council.withdrawn(id))
+        if (
+            find_standing(service, council, ballots[id]).phase != "failed"
+            if id in ballots
+            else not council.withdrawn(id)
+        )
     ]
 
 

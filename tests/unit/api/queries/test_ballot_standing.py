@@ -115,7 +115,7 @@ class Village(Vote):
 
 
 @pytest.mark.parametrize("event", ["one close", "extension"])
-def test_no_one_reads_hidden_votes_while_she_can_still_vote(event):
+def test_no_one_reads_hidden_votes_while_she_can_still_vote(event, tmp_path):
     village = Village(kind="hidden")
     for name, choice in ("Ben", "yes"), ("Cyd", "yes"), ("Dov", "no"):
         village.vote(name, choice)
@@ -123,6 +123,8 @@ def test_no_one_reads_hidden_votes_while_she_can_still_vote(event):
     shown = {one.voter.name: one.cast.words for one in village.describe().votes if one.cast and one.cast.words}
     assert village.copies["laptop"].opened, "the log has them"
     assert (shown, village.may_vote("Eve")) == ({}, True)
+    (page,) = village.read(tmp_path, "Eve", "/b")
+    assert "a member’s own program can read them" in page
     village.finish()
     assert sum(bool(one.cast and one.cast.words) for one in village.describe().votes) == 3
 
