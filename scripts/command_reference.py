@@ -40,7 +40,7 @@ class _HelpPage(NamedTuple):
 
 
 def command_reference() -> dict[Path, str]:
-    """Return the text of the overview, and of one page for each heading of `moot --help`."""
+    """Return the text of the overview, and of one page for each heading of `moot help all`."""
     pages = [_parse_help(context) for context in walk_commands(_UNWRAPPED)]
     common: dict[str, _Row] = {}
     for row, count in Counter(row for page in pages for row in page.options).most_common():

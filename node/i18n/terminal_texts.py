@@ -67,9 +67,12 @@ _PAGE_TERMS: Final = {
     "member council": "commune",
     "Member council": "Commune",
 }
-_TERM_OR_QUOTATION: Final = re.compile("|".join([r"(?<!\w)'.*'(?!\w)", "“.*”", *_PAGE_TERMS]))
+_TERM_OR_QUOTATION: Final = re.compile("|".join([r"(?<!\w)'.*'(?!\w)", "“.*”", r"\(.*\)", *_PAGE_TERMS]))
 
 
 def replace_protocol_terms(text: str) -> str:
-    """Return a sentence with the pages' words for a federation and its communes. Quoted titles stay as they are."""
+    """Return a sentence with the pages' words for a federation and its communes.
+
+    What is in quotation marks or brackets stays as it is, since it may be a member's title or reason.
+    """
     return _TERM_OR_QUOTATION.sub(lambda match: _PAGE_TERMS.get(match[0], match[0]), text)

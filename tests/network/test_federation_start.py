@@ -173,7 +173,7 @@ def test_commune_is_warned_in_the_terminal_of_what_the_founder_decided_alone(tmp
         overview = birch.moot().out
         assert "The founder of Valley made decisions without asking us" in overview
         assert "A ferry" in overview
-        command = re.search(r"moot (.*seat leave .*)", overview)[1]
+        command = re.search(r"moot (.*federation leave .*)", overview)[1]
         assert "leave Valley" in birch.sign("--as", "ben", *command.split()).out
 
 

@@ -4,6 +4,7 @@ import importlib
 import io
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -167,9 +168,13 @@ def test_every_module_is_in_the_table_with_its_own_short_help() -> None:
         assert command.get_short_help_str(limit=100) == table[name]
 
 
-def test_help_lists_every_command(moot: Moot) -> None:
-    done = moot("--help")
-    assert done.code == 0
+def test_help_lists_the_main_commands_and_help_all_every_one(moot: Moot) -> None:
+    short, done = moot("--help"), moot("help", "all")
+    assert (short.code, done.code) == (0, 0)
+    listed = re.findall(r"(?m)^  ([a-z]+)  ", short.out)
+    assert listed[:2] == ["vote", "propose"]
+    assert len(listed) <= 16
+    assert "moot help all" in " ".join(short.out.split())
     for name in cli.moot.list_commands(click.Context(cli.moot)):
         assert f"\n  {name} " in done.out
         assert moot(name, "--help").code == 0

@@ -26,7 +26,7 @@ def found(home: Home, name: str, *people: str) -> None:
 
 def found_common(home: Home, name: str) -> str:
     """Found a common council as Ana, and return the invitation that this prints."""
-    words = ("council", "found", "--template", "federation", "--name", name, "--min", "2", "--reason", "few")
+    words = ("federation", "found", name, "--endorsement", "none")
     (way,) = re.findall(r"mootway1\w+", home.sign("--as", "ana", *words).out)
     return way
 
@@ -40,7 +40,7 @@ def test_two_communes_get_their_seats_without_passing_on_an_offer(tmp_path: Path
         found(home, "Mill", "ana", "ben")
         found(home, "Barn", "cleo")
         way = found_common(home, "Valley")
-        ana, ben = (("--as", name, "seat", "join", "-c", "Mill") for name in ("ana", "ben"))
+        ana, ben = (("--as", name, "federation", "join", "-c", "Mill") for name in ("ana", "ben"))
 
         assert "no proposal to join a council of this name" in run_refused(home, *ana, "Valley")
         assert "No offer by ben to be the delegate" in run_refused(home, *ana, way, "--delegate", "ben")

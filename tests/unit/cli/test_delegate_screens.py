@@ -1,5 +1,7 @@
 """What a terminal shows a delegate about her mandate, her federation and its questions. Pipes get none of it."""
 
+import re
+
 import pytest
 
 import cli
@@ -42,6 +44,7 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         overview = read_screen(mill)
         assert "ben, Mill's delegate in The valley until " in overview
         assert "substitute: cleo" in overview
+        assert not re.search(r"\d{4}-\d\d-\d\d", overview), "all times are in words"
         assert "Waiting for you in The valley ● “Buy a trailer?”" in overview
         assert "Instructed by Mill · “Close the ford?”" in overview
         for words in ((), ("mandate", "check"), ("ballot", "show", "Close the ford?", "-c", "valley")):
@@ -57,6 +60,8 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         assert "moot endorse 'Water rules' CHOICE CHOICE is yes, no or abstain." in read_screen(mill, "endorse")
         assert "moot endorse 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
         assert "moot endorse bafyrei" in valley.look("endorse")
+        assert "waits for the communes" in read_screen(mill, "endorse", "Water rules")
+        assert "waits for the member councils" in valley.look("endorse", "Water rules")
         assert " | " not in overview + read_screen(mill, "remind")
 
         valley.sign("ben", "propose", "--up", "A ferry", "--text", "One boat.", "-c", "mill")

@@ -86,7 +86,7 @@ def test_an_adopted_text_is_returned_with_reasons_or_in_force_once_endorsed(vall
     assert "It waits for the member councils" in valley.look("show", "Heat the hall"), (
         "it is found without the council's name"
     )
-    assert "The member councils have already been asked about 'Heat the hall'" in valley.no(
+    assert "The communes have already been asked about 'Heat the hall'" in valley.no(
         "vera", "endorse", "ask", "Heat", "--in", "9s"
     )
     valley.sign("ana", "endorse", "Heat the hall", "no", "--why", "It is too dear.")
@@ -171,7 +171,7 @@ def adopt_by_ballot(valley: TwoComputers, title: str) -> None:
     valley.sign("vera", "propose", title, "--text", "Long.", "-c", "valley")
     asked = ("--proposal", title, "--adopt", "--in", "60s", "-c", "valley", *WAIT)
     valley.sign("vera", "ballot", "open", f"{title}?", *asked)
-    assert "member councils have the right to answer" in valley.no("vera", "ballot", "withdraw", title, "-c", "valley")
+    assert "communes have the right to answer" in valley.no("vera", "ballot", "withdraw", title, "-c", "valley")
     for who in ("vera", "vera@barn"):
         valley.sign(who, "ballot", "cast", title, "yes", "-c", "valley")
     shown = valley.look("ballot", "show", title, "-c", "valley", "--wait", "final", *SECONDS, at=valley.above)
@@ -239,7 +239,7 @@ def test_a_matter_binds_only_the_councils_that_handed_it_up(valley: TwoComputers
 
 def test_endorsing_an_unknown_text_is_refused(valley: TwoComputers) -> None:
     assert "Nothing called 'A mast' is waiting for endorsement" in valley.no("vera", "endorse", "ask", "A mast")
-    assert "No common council is asking your council about 'A mast' now" in valley.no("ana", "endorse", "A mast", "YES")
+    assert "No federation is asking your council about 'A mast' now" in valley.no("ana", "endorse", "A mast", "YES")
     assert "Nothing found for" in valley.mill.moot("endorse", "A mast").err
     assert valley.moot("vera", "endorse", "ask", "A mast", "--in", "1d", "--deadline", "2030-01-01 10:00").code == 2
     assert valley.moot("ana", "endorse", "answer", "A mast", "perhaps").code == 2
@@ -283,7 +283,7 @@ def test_options_without_effect_are_reported_if_the_teller_has_already_asked(
     plain = valley.sign("vera", *asking, "--json")
     assert plain.err == ""
 
-    why = "had no effect, because the counting computer has already asked the member councils.\n"
+    why = "had no effect, because the counting computer has already asked the communes.\n"
     longer = valley.sign("vera", *asking, "--in", "30d", "--json")
     assert longer.err == f"moot: --in {why}"
     assert (longer.json["ballot"], longer.json["deadline"]) == (plain.json["ballot"], plain.json["deadline"])

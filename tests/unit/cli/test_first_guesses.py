@@ -103,22 +103,28 @@ def test_a_request_from_a_file_appears_in_the_overview(mill, tmp_path, monkeypat
 
 
 @pytest.mark.slow
-def test_a_founder_is_asked_about_the_last_word_and_verifies_all_councils(tmp_path, real_time_moot) -> None:
+def test_a_newcomer_founds_and_joins_a_federation_and_verifies_all_councils(tmp_path, real_time_moot) -> None:
     with run_in_thread(tmp_path / "home") as (home, _, _):
         home.person("ana")
         terminal = Terminal(home.path, {"ana": PASSPHRASE}, warm=real_time_moot)
-        for name, answer in (("Valley", "y"), ("Coast", "n")):
-            question = f"Give the member councils the last word? [y/N]: {answer}"
+        assert "moot federation start" in terminal.run(Step("moot federation found Valley"))
+        assert "[y/N]" not in terminal.screen
+        assert home.moot("council", "charter", "-c", "Valley", "--json").json["charter"]["endorsement"]
+        for name, answer in (("Plain", "y"), ("Coast", "n")):
+            question = f"Give the communes the last word? [y/N]: {answer}"
             shown = terminal.run(Step(f"moot council found --template federation --name {name}", [question]))
             assert "found it again" not in shown
             charter = home.moot("council", "charter", "-c", name, "--json").json["charter"]
             assert bool(charter.get("endorsement")) == (answer == "y")
-        assert "moot seat invite" in home.moot().out
+        assert "moot federation invite" in home.moot().out
         home.sign("council", "found", "--name", "Hill", "--min", "1", "--reason", "few")
         (tmp_path / "seat.txt").write_text(home.moot("seat", "invite", "-c", "Valley").out)
-        home.sign("seat", "join", str(tmp_path / "seat.txt"), "-c", "Hill")
+        terminal.run(Step(f"moot federation join {tmp_path / 'seat.txt'} --delegate me -c Hill"))
+        summary, _, rest = terminal.screen.partition("Sign this?")
+        assert summary.count("Make ana our delegate in Valley") == 1
+        assert (summary.count("passphrase"), rest.count("s passphrase"), rest.count("Agree to:")) == (0, 1, 0)
         shown = terminal.run(Step("moot verify"))
-        assert shown.count("every rule holds") == 3
+        assert shown.count("every rule holds") == 4
         assert "Valley:" in shown
 
 

@@ -66,6 +66,11 @@ def test_help_alone_prints_the_main_page(moot):
     assert moot("help") == moot("--help") == moot("help help")
 
 
+def test_help_explains_exit_codes_and_says_if_it_lacks_a_topic(moot):
+    assert "2    Wrong usage." in moot("help exit")[1]
+    assert "There is no help on 'nosuch'." in moot("help nosuch")[2]
+
+
 def test_every_alias_reaches_its_command_and_hides_no_other(commands):
     for words, paths in ALIASES.items():
         for group, _, name in (path.rpartition(" ") for path in paths.split(", ") if path[0] != "*"):

@@ -14,9 +14,10 @@ def get_page(path: str) -> str:
 
 
 @pytest.mark.slow
-def test_every_argument_is_explained() -> None:
+def test_every_page_explains_its_arguments_and_uses_the_pages_terms() -> None:
     for ctx in walk_commands(200):
         below_usage = ctx.get_help().partition("\n\n")[2]
+        assert not re.search(r"(?i)(common|member)\s+council|seat\s+(invite|join|leave)", below_usage), ctx.command_path
         for parameter in ctx.command.params:
             if isinstance(parameter, click.Argument) and not isinstance(parameter.type, click.Choice):
                 name = re.findall(r"[A-Z][A-Z-]*", parameter.make_metavar(ctx))[0]
@@ -25,7 +26,7 @@ def test_every_argument_is_explained() -> None:
 
 def test_a_page_defines_only_the_terms_that_it_uses() -> None:
     terms = get_page("moot mandate stand").partition("\nTerms:\n")[2].partition("\n\n")[0]
-    assert [line.split("  ")[1] for line in terms.splitlines()] == ["common council", "delegate"]
+    assert [line.split("  ")[1] for line in terms.splitlines()] == ["delegate", "federation"]
     assert "Terms:" not in get_page("moot node")  # its description defines "node"
 
 

@@ -243,7 +243,7 @@ def test_invalid_candidates_and_instructions_are_refused(valley: TwoComputers) -
     assert "does not belong to a council called 'sea'" in valley.no("ana", "mandate", "stand", "--parent", "sea")
     assert "'dora' does not represent Mill" in valley.no("ana", "mandate", "recall", "dora")
     stranger = valley.no("vera", "mandate", "stand", "-c", "valley")
-    assert "The valley does not belong to a common council" in stranger
+    assert "The valley does not belong to a federation" in stranger
     valley.asks("A fence?", runs="1h")
     for words, why in (
         (("perhaps",), "is not an answer to this question"),

@@ -112,7 +112,7 @@ def test_a_commune_joins_and_recovers_by_typing_what_is_printed(tmp_path: Path) 
         with run_in_thread(tmp_path / "ana") as (ana, *_):
             ana.person("ana")
             ana.sign("council", "found", "--name", "Glen", *small)
-            type_advice(ana, invitation.err, "moot seat join", TEXT=invitation.out.strip())
+            type_advice(ana, invitation.err, "moot federation join", TEXT=invitation.out.strip())
             wait_until(vera, lambda: "moot seat grant" in vera.moot("seat", "list").out)
             type_advice(vera, vera.moot("seat", "list").out, "moot seat grant")
             wait_until(ana, lambda: "Glen" in ana.moot("council", "roll", "-c", "Valley").out)

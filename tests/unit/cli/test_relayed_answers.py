@@ -53,7 +53,7 @@ def test_founder_above_a_district_is_offered_14_days_and_a_script_gets_7(tmp_pat
     home, _ = build_laptop(tmp_path, TITLE, TEXT)
     found = "council found --template federation --endorsement at_least:2/3 --name"
     with run_in_thread(tmp_path):
-        step = Step(f"moot {found} Coast", ["Days for the member councils to answer [14]: "])
+        step = Step(f"moot {found} Coast", ["Days for the communes to answer [14]: "])
         Terminal(tmp_path, {"ben": PASSPHRASE}, warm=real_time_moot).run(step)
         home.sign(*found.split(), "Plain")
         charters = [home.moot("council", "charter", "-c", name, "--json").json for name in ("Coast", "Plain")]

@@ -58,7 +58,7 @@ def run_refused(home: Home, *words: str) -> str:
 def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: FederationComputers, tmp_path: Path) -> None:
     ana, ben, vera = valley
     assert ana.moot("seat", "list").out == "Mill has no member councils, and does not belong to a common council.\n"
-    assert "has not decided to join a common council yet" in ana.moot("seat", "apply").err
+    assert "has not decided to join a federation yet" in ana.moot("seat", "apply").err
     way = vera.moot("seat", "invite", "--json").json["way"]
     assert "This is an invitation to The valley itself" in run_refused(vera, "seat", "join", way)
 
@@ -120,14 +120,14 @@ def test_a_commune_gets_a_seat_is_suspended_and_leaves(valley: FederationCompute
     ben.sign("seat", "leave", "valley", *WAIT)
     wait_until(vera, lambda: not vera.moot("seat", "list", "--json").json["seats"])
     assert "Mill left" in vera.moot("council", "epochs").out
-    assert "This council does not belong to a common council" in run_refused(ana, "seat", "leave")
+    assert "This council does not belong to a federation" in run_refused(ana, "seat", "leave")
 
 
 @pytest.mark.long
 def test_a_node_with_both_logs_needs_no_application_file(valley: FederationComputers) -> None:
     vera = valley.vera
     vera.sign("council", "found", "--name", "Barn", "--min", "1", "--reason", "few")
-    assert "Barn has not decided to join a common council yet" in vera.moot("seat", "apply", "-c", "barn").err
+    assert "Barn has not decided to join a federation yet" in vera.moot("seat", "apply", "-c", "barn").err
     early = vera.sign("seat", "bring", "barn", "-c", "valley")
     assert "its own members have not decided to join" in early.out
     assert "It has not decided to join this council yet" in vera.moot("seat", "list", "-c", "valley").out

@@ -172,7 +172,7 @@ async def test_new_invitation_lets_a_rescued_commune_report(tmp_path):
         assert "Paste a new invitation" in await below.page(ada, "/unheard")
         for path in ("/us", f"/together/{parent}", f"/federation/{parent}", f"/federation/{parent}/delegate"):
             assert "has to accept our new" in await below.page(ada, path), path
-        assert "moot seat join INVITATION" in advise()
+        assert "moot federation join INVITATION" in advise()
         invitation = re.search(r"mootway1\w+", await above.page(VALLEY[0], "/communes"))[0]
         way = re.search(r'data-way="(\w+)"', await below.page(ada, f"/together?text={invitation}"))[1]
         below.world.say(ada, "comment.write", {"on": child.id, "text": 0}, (child.id,), texts=(way,))

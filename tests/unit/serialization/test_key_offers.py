@@ -169,7 +169,7 @@ def test_incomplete_council_address_is_refused() -> None:
         replace(make_address(), nodes=()),
         replace(make_address(), nodes=make_address().nodes * 5),
     ):
-        with pytest.raises(Malformed, match="looks like an invitation to a common council"):
+        with pytest.raises(Malformed, match="looks like an invitation to a federation"):
             CouncilAddress.parse(wrong.text())
 
 

@@ -24,6 +24,7 @@ from node.cli.actions.discussion.version_output import (
 from node.cli.actions.federation.reviews import describe_review
 from node.cli.actions.output import describe_motion_details
 from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, pluralize, print_lines, short_id
+from node.cli.terminal.page_terms import use_page_terms
 from node.texts.changes import format_changes
 from node.texts.merge import is_contained
 
@@ -98,7 +99,7 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
             f"  About '{one_line(answer.adopted.matter)}', so it applies to the councils that have handed up this matter: {bound}."
         )
     if answer.endorsement is not None:
-        print_lines(f"  It {clean_text(answer.endorsement.words)}.")
+        print_lines(f"  It {use_page_terms(clean_text(answer.endorsement.words))}.")
         if answer.endorsement.before is not None:
             print_lines(f"  In force until then: {clean_text(answer.endorsement.before)}.")
         for line in describe_review(answer.endorsement.review):

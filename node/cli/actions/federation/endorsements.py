@@ -20,6 +20,7 @@ from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, format_end, indent, print_lines, print_notes, short_id
+from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import (
     PROPOSAL_KINDS,
     TYPEABLE_TITLE,
@@ -161,7 +162,7 @@ def pick_text_to_ask(client: Client, council: str | None, query: str) -> Endorse
         raise Refused("endorsement-asked", f"The communes have already been asked about {endorsement.title}.{time}")
     if ended := _match_texts(pending.ended, query):
         again = "" if ended[0].state == "in force" else " To ask again, the delegates have to decide it again."
-        raise Refused("endorsement-none", f"{ended[0].title} {ended[0].words}.{again}")
+        raise Refused("endorsement-none", f"{ended[0].title} {use_page_terms(ended[0].words)}.{again}")
     raise Refused(
         "endorsement-none", f"Nothing called {query!r} is waiting for endorsement. To see what is: moot endorse"
     )

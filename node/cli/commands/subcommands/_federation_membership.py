@@ -66,7 +66,7 @@ def invite(caller: CommandContext) -> None:
 @stays_on_option
 @moves_or_decides_alone
 def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], **params: Any) -> None:
-    """Propose that your council join a common council.
+    """Propose that your council join a federation.
 
     If another member has already made the same proposal, the command records that you agree.
 
@@ -78,8 +78,8 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
       moot federation join Valley --delegate dan
 
     Arguments:
-        INVITATION: The text that someone in the common council created with `moot federation invite`. You can paste the
-            whole message that contains this text. If another member has already used it, the common council's name is
+        INVITATION: The text that someone in the federation created with `moot federation invite`. You can paste the
+            whole message that contains this text. If another member has already used it, the federation's name is
             enough.
 
     JSON:
