@@ -121,6 +121,7 @@ def test_a_newcomer_founds_and_joins_a_federation_and_verifies_all_councils(tmp_
         (tmp_path / "seat.txt").write_text(home.moot("seat", "invite", "-c", "Valley").out)
         terminal.run(Step(f"moot federation join {tmp_path / 'seat.txt'} --delegate me -c Hill"))
         summary, _, rest = terminal.screen.partition("Sign this?")
+        assert "--stays-on" in summary
         assert summary.count("Make ana our delegate in Valley") == 1
         assert (summary.count("passphrase"), rest.count("s passphrase"), rest.count("Agree to:")) == (0, 1, 0)
         shown = terminal.run(Step("moot verify"))

@@ -17,13 +17,16 @@ stays_on_option = click.option(
 )
 
 
-def save_stays_on(client: Client, stays_on: bool | None) -> None:
-    """Pass the option on to the node. Without it, remind someone at a terminal who has never answered."""
-    if stays_on is None:
-        is_read = sys.stderr.isatty() and not is_dry_run()
-        if is_read and client.get("/v1/node/stays-on", StaysOnAnswer).stays_on is None:
-            print_notes("If this computer runs day and night, add --stays-on to offer it as a teller there.")
-    elif not skip_in_dry_run("offer this computer as a teller" if stays_on else "take this computer's offer back"):
+def suggest_stays_on(client: Client) -> None:
+    """Name the option to someone at a terminal who has never answered it."""
+    is_read = sys.stderr.isatty() and not is_dry_run()
+    if is_read and client.get("/v1/node/stays-on", StaysOnAnswer).stays_on is None:
+        print_notes("If this computer runs day and night, add --stays-on to offer it as a teller there.")
+
+
+def save_stays_on(client: Client, stays_on: bool) -> None:
+    """Pass the option on to the node."""
+    if not skip_in_dry_run("offer this computer as a teller" if stays_on else "take this computer's offer back"):
         set_stays_on(client, stays_on)
         print_notes(
             "Where this computer counts a council's votes, it offers to count for that council's federations too."

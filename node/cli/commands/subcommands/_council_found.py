@@ -21,6 +21,7 @@ from node.cli.actions.motions.charter_prices import add_voters_terms, review_new
 from node.cli.actions.refounding import refound_council
 from node.cli.actions.rule_versions import rules_option
 from node.cli.actions.signing import connect_to_node
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.common_options import may_be_off_option
 from node.cli.terminal.consent import is_typed_by_person
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, passphrase_option
@@ -231,7 +232,10 @@ def found_and_report(
             )
     if others:
         print_lines(f"Its members: {join_english_names([clean_text(person.name or '') for person in founded.people])}.")
-    if answer.forming:
+    if params["template"] == "federation" and is_read_at_terminal():
+        if (terms.get("endorsement") or {}).get("threshold"):
+            print_lines("Its communes have the last word on what their delegates decide.")
+    elif answer.forming:
         missing = answer.smallest - answer.members
         if params["template"] == "federation":  # its members are councils, not people
             councils = pluralize(missing, "more council has", "more councils have")

@@ -18,7 +18,7 @@ from node.cli.actions.motions.motions import propose_or_assent, show_motion_stat
 from node.cli.actions.motions.sole_decisions import moves_or_decides_alone
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.actions.single_points import show_single_points
-from node.cli.actions.tellers.stays_on import save_stays_on, stays_on_option
+from node.cli.actions.tellers.stays_on import save_stays_on, stays_on_option, suggest_stays_on
 from node.cli.terminal.common_options import in_council, term_options
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_json, print_lines, print_notes
@@ -107,6 +107,8 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     joins = all(known.council != parent for known in get_seats(signer.client, signer.council.council).parents)
     if joins and not caller.as_json:
         print_notes(["Texts already in force there will apply to your council. Ask whoever invited you for them."])
+    if params["stays_on"] is None:
+        suggest_stays_on(signer.client)
     if joins and signer.asks:
         from node.cli.actions.decision_summary import word_joining
 
@@ -115,7 +117,7 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     delegates = choose_delegates(signer, mandate, who, params) if who else None
     if params["stays_on"] is not None:
         signer.confirm()
-    save_stays_on(signer.client, params["stays_on"])
+        save_stays_on(signer.client, params["stays_on"])
     if invitation is not None:
         record_address(signer, invitation)
     if joins:
