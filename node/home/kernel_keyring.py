@@ -37,6 +37,11 @@ def _get_call_numbers() -> tuple[int, int] | None:
     return by_machine.get(platform.machine()) if sys.platform == "linux" else None
 
 
+def is_supported() -> bool:
+    """Return whether this kind of system has the keyring. A container may still forbid its use."""
+    return _get_call_numbers() is not None
+
+
 def _call_kernel(number: int, *args: int | bytes | ctypes.Array[ctypes.c_char]) -> int:
     """Make the system call `number` with the arguments `args`. Return its result, which is negative for an error."""
     syscall = ctypes.CDLL(None).syscall

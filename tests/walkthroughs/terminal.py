@@ -29,6 +29,7 @@ _COPIED = re.compile(
     r"(?<![\w/])(?:(moot[2-9]pass|moot(?:delegate|device|have|pass|teller|way)?1|bafyrei)(?:[0-9A-Za-z]{40,}|[0-9a-z]{8}\b)|(/ip4/)\S+/p2p/\w+)"
 )
 _SECRET_PROMPT = re.compile(rb"[Pp]assphrase[^\n]*: $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
+_UNLOCK_HINT = re.compile(r"(?m)^To be asked less often: moot key unlock.*\n")
 _WORDS = re.compile(r"(?m)(?:^|  ) ?\d\d? ([a-z]+)")
 
 _CONFIRMATION = re.compile(r"(.* \[(?:y/N|\d+)\]: )(\w*)")
@@ -43,7 +44,7 @@ _SIMPLE_COMMAND = re.compile(r"""moot(?:[\w\s./:,=+-]|'[^']*'|"[^"$`\\]*")*""")
 """Matches a `moot` command that needs no shell, except to split it into words."""
 _SIGN_PROMPT = "Sign this? [y/N]: "
 _SUMMARY = re.compile(
-    r"(?m)^Council: .*\nYou are: .*\n(?:(?:Action|Question|Counted|Effect|Answer|Agree to): .*\n(?:  \S.*\n)*)*"
+    r"(?m)^Council: .*\nYou are: .*\n(?:(?:Action|Question|Counted|Effect|Answer|Readers|Agree to): .*\n(?:  \S.*\n)*)*"
 )
 _CONFIRMED_SUMMARY = re.compile(
     rf"(?m)^(?:(?:[A-Z][a-z]+|You are|Agree to): .*\n(?:  \S.*\n)*)*{re.escape(_SIGN_PROMPT)}y\n"
@@ -148,6 +149,7 @@ class Terminal:
             self._copied[copied[1] or copied[2]] = copied[0]
         if len(words := _WORDS.findall(text)) == 24:
             self._copied["words"] = " ".join(words)
+        text = _UNLOCK_HINT.sub("", text)
         if not any(line.startswith(_SIGN_PROMPT) for line in step.shown):
             text = _CONFIRMED_SUMMARY.sub("", text)
         if not any(line.startswith("Council:") for line in step.shown):

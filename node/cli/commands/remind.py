@@ -10,11 +10,13 @@ from node.api.messages.rule_versions import join_english_names
 from node.api.schemas import CouncilLine, MemberAnswer
 from node.api.schemas.ballots import BallotAnswer, BallotLine
 from node.api.schemas.endorsements import EndorsementsAnswer
-from node.cli.actions.ballots.ballots import find_ballot_url, format_vote_command, pick_ballot, quoted_title
+from node.cli.actions.answer_hints import suggest_answer, suggest_vote
+from node.cli.actions.ballots.ballots import find_ballot_url, pick_ballot, quoted_title
 from node.cli.actions.federation.endorsement_output import describe_answer_command, select_actionable, show_endorsements
 from node.cli.actions.federation.endorsements import fetch_labels, list_endorsements
 from node.cli.actions.federation.reviews import show_reviews
-from node.cli.actions.pending_items import can_vote, list_due_assents, list_local_signers, list_unanswered_reviews
+from node.cli.actions.open_questions import list_local_signers
+from node.cli.actions.pending_items import can_vote, list_due_assents, list_unanswered_reviews
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.common_options import in_council
@@ -169,12 +171,14 @@ def _format_message(
         one_line(line.name) if answer.committee is None else f"{one_line(answer.committee)} ({one_line(line.name)})"
     )
     listed = ", ".join(one_line(name, 30) for name in names)
-    instructions = f"To vote: {page or format_vote_command(answer)}"
+    instructions = f"To vote: {page or suggest_vote(answer)}"
     if answer.endorsement is not None:
         instructions = describe_answer_command(answer.endorsement)
     elif undelegated:
         council_names = ", ".join(one_line(name, 30) for name in undelegated)
-        instructions += f". No delegate can vote for {council_names}, so its members decide its vote: moot mandate instruct {short_id(answer.ballot)} {answer.question.how}"
+        how = answer.question.how
+        command = suggest_answer(f"moot mandate instruct {short_id(answer.ballot)} {how}", answer.ballot, how)
+        instructions += f". No delegate can vote for {council_names}, so its members decide its vote: {command}"
     return (
         f"{voting_body} {'is voting on' if answer.endorsement is None else 'asks'} {quoted_title(answer.title)} "
         f"{format_end(answer)}. Still to vote: {listed}. {instructions}"

@@ -75,19 +75,10 @@ For scripts, see docs/guides/scripting.md"""
 
 
 def expand_top_alias(root: click.Context, moot: click.Group, args: list[str]) -> list[str]:
-    """Return the words that `vote ...` or `help ...` stand for. `help` alone prints the help, and exits.
-
-    Words that seem to mean something else, such as `vote list`, are returned unchanged, so that they get a hint.
-    """
-    from node.cli.terminal.hint_words import COMMON_VERBS, HINTS
-
+    """Return the words that `help ...` stands for. `help` alone prints the help, and exits."""
     alias, *rest = args
     # Help leaves out the options: one of them could take `--help` as its value, and the command would run.
     words = list(takewhile(lambda word: not word.startswith("-"), rest))
-    if alias == "vote" and isinstance(ballot := moot.get_command(root, "ballot"), click.Group):
-        verbs = {*COMMON_VERBS, *" ".join(HINTS["ballot"]).split()}
-        is_verb = words and (words[0] in verbs or find_subcommand(ballot, "ballot", words[0]))
-        return args if is_verb else ["ballot", "cast", *rest]
     if alias != "help" or root.resilient_parsing:
         return args
     if not words:
@@ -98,6 +89,16 @@ def expand_top_alias(root: click.Context, moot: click.Group, args: list[str]) ->
         root.exit()
     topic = expand_top_alias(root, moot, words)
     return [*topic, "--help"] if topic[0] in ("status", *moot.list_commands(root)) else args
+
+
+def is_ballot_verb(root: click.Context, moot: click.Group, word: str) -> bool:
+    """Return whether a word after `moot vote` seems to be a subcommand, such as `list`, and not a title."""
+    from node.cli.terminal.hint_words import COMMON_VERBS, HINTS
+
+    if word in {*COMMON_VERBS, *" ".join(HINTS["ballot"]).split()}:
+        return True
+    ballot = moot.get_command(root, "ballot")
+    return isinstance(ballot, click.Group) and find_subcommand(ballot, "ballot", word) is not None
 
 
 def find_subcommand(group: click.Group, path: str, word: str) -> list[str] | None:

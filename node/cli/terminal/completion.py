@@ -76,6 +76,7 @@ _SOURCES: Final = {
     "ballot": ("ballots",),
     "proposal": ("proposals",),
     **dict.fromkeys(("decision", "on", "show what"), ("proposals", "ballots", "talks")),
+    "vote title": ("ballots", "proposals"),
     **dict.fromkeys(("assent what", "endorse text", "review text"), ("proposals",)),
 }
 """The name of a parameter, if necessary after its command -> the API's lists that have its values."""
@@ -210,7 +211,7 @@ def _list_values(ctx: click.Context, sources: tuple[str, ...]) -> Iterable[str]:
         return
     query = caller.council or ctx.meta.get(DEFAULT_COUNCIL)
     # A member names a vote of the common council while `-c` names their own.
-    if sources != ("roll",) and ctx.command_path.split()[1] in ("mandate", "endorse", "review"):
+    if sources != ("roll",) and ctx.command_path.split()[1] in ("mandate", "endorse", "review", "vote"):
         query = None
     if query:
         councils = find_by_name(councils, query, lambda one: [one["name"]], lambda one: [one["council"]])

@@ -38,8 +38,7 @@ def is_deciding(kind: str) -> bool:
 
 def is_in_script() -> bool:
     """Return whether a script chose the running command, instead of passing on what a person typed."""
-    names = click.get_current_context().command_path.split()
-    return is_run_by_script([*names, "vote"] if "cast" in names else names)  # `moot vote` has none of the real names.
+    return is_run_by_script(click.get_current_context().command_path.split())
 
 
 def is_typed_by_person() -> bool:
@@ -56,12 +55,14 @@ class Consent:
     is_complete: whether they cover all that it signs, so that single operations need no summary.
     question: what to ask before the next signature, or None.
     answered: the questions to which the person has said yes.
+    closing_rows: rows to add to its first summary, such as who will read the answer.
     """
 
     shown: list[Summary] = field(default_factory=list)
     is_complete: bool = False
     question: str | None = None
     answered: set[str] = field(default_factory=set)
+    closing_rows: Mapping[str, str] = field(default_factory=dict)
 
     def note_shown(self, summary: Summary) -> None:
         """Record a printed summary, which the person has to confirm before the next signature."""

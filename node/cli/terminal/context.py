@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     import msgspec
 
     from node.home.config import Config
-    from node.home.keystore import Keystore
+    from node.home.keystore import Keystore, Person
 
 OFFLINE = "folkmoot.offline"
 """The key in click's context for the file that `--offline` names."""
@@ -87,6 +87,12 @@ class CommandContext:
 
 
 pass_command_context = click.make_pass_decorator(CommandContext)
+
+
+def list_home_people(caller: CommandContext) -> "list[Person]":
+    """Return the people who have keys in the node's data folder, or the one whom `--as` names."""
+    keystore = caller.keystore()
+    return [keystore.person(caller.name)] if caller.name is not None else list(keystore.people())
 
 
 def store_in_context(ctx: click.Context, option: click.Parameter, value: object) -> None:

@@ -31,12 +31,14 @@ class Plan:
     operations: what it would sign, by the stand-in id that the command was given for each.
     also: its other actions, as phrases such as `create a key for ana`.
     counts, instructed: as in `DryRunAnswer`.
+    is_running: whether a command has begun to fill it. Commands which that one calls only add to it.
     """
 
     operations: "dict[str, PlannedOperation]" = field(default_factory=dict)
     also: list[str] = field(default_factory=list)
     counts: bool | None = None
     instructed: str | None = None
+    is_running: bool = False
 
 
 def get_plan() -> Plan | None:
@@ -74,10 +76,10 @@ def dry_run_option(function: _F) -> _F:
     @wraps(function)
     def run(*args: Any, **params: Any) -> Any:
         ctx, plan = click.get_current_context(), get_plan()
-        if plan is None or ctx.invoked_subcommand is not None:
+        if plan is None or plan.is_running or ctx.invoked_subcommand is not None:
             return function(*args, **params)
         # The command's own output would report things that have not happened.
-        is_complete = False
+        plan.is_running, is_complete = True, False
         with redirect_stdout(io.TextIOWrapper(io.BytesIO(), "utf-8")), suppress(DryRunEnd):
             function(*args, **params)
             is_complete = True

@@ -74,6 +74,13 @@ def check_first_argument(root: click.Context, name: str, command: click.Command,
     raise click.UsageError(message, click.Context(command, root, name))
 
 
+def explain_ballot_verb(root: click.Context, args: Sequence[str]) -> str:
+    """Return the message for a subcommand after `moot vote`, as in `moot vote list`."""
+    hint = _format_hint(root, _interpret(root, ["vote", *args]))
+    as_title = f"If {args[0]!r} is a title, type: moot vote [OPTIONS] -- {args[0]}"
+    return f"'moot vote' has no subcommand {args[0]!r}. {hint}".strip() + f"\n{as_title}"
+
+
 def explain_unused_words(root: click.Context, name: str, args: Sequence[str]) -> str:
     """Return a hint or an empty text after the command `name` could not use its arguments, as in `moot show members`."""
     if name == "council" and len(args) > 1 and args[1] in COMMON_VERBS and _find_subject(root, args[0]):

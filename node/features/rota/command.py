@@ -6,6 +6,7 @@ from typing import Final
 
 import click
 
+from node.cli.actions.answer_hints import suggest_agreement
 from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
@@ -322,9 +323,8 @@ def propose(caller: CommandContext, weeks: int, first: str | None) -> None:
     if caller.as_json:
         return print_json(proposed._asdict())
     print_lines(f"You proposed '{draft.title}', with {pluralize(len(draft.shifts), 'shift', 'shifts')}.")
-    print_lines(
-        f"The rota applies once enough members agree. To agree: moot assent {command_argument(signer.client, signer.council.council, proposed.proposal, draft.title, 'proposal')}"
-    )
+    label = command_argument(signer.client, signer.council.council, proposed.proposal, draft.title, "proposal")
+    print_lines(f"The rota applies once enough members agree. To agree: {suggest_agreement(proposed.proposal, label)}")
     return None
 
 

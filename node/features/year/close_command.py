@@ -5,6 +5,7 @@ Once the council adopts the report, the accounting entries that it covers can no
 
 import click
 
+from node.cli.actions.answer_hints import suggest_agreement
 from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
@@ -57,5 +58,5 @@ def close(caller: CommandContext, title: str, unit: str | None) -> None:
     print_lines(
         f"You proposed the report '{one_line(title)}'. Once it is adopted, {pluralize(closing.entries, 'entry', 'entries')} can no longer be changed."
     )
-    print_lines(f"To agree: moot assent {clean_text(label)}")
+    print_lines(f"To agree: {suggest_agreement(proposal, clean_text(label))}")
     return None

@@ -1,12 +1,17 @@
 """Print everything about one ballot, as `moot ballot show` and `moot show` do."""
 
 from node.api.schemas.ballots import BallotAnswer
-from node.cli.actions.ballots.answer_hints import build_ballot_hints
-from node.cli.actions.ballots.ballots import fetch_ballot_changes, show_ballot, show_ballot_comments
-from node.cli.actions.output import get_voter_reader
+from node.api.schemas.pending import TurnAnswer
+from node.cli.actions.answer_hints import is_answer_offered, suggest_command, suggest_vote
+from node.cli.actions.ballots.ballots import BallotHints, fetch_ballot_changes, show_ballot, show_ballot_comments
+from node.cli.actions.federation.asked import find_asked
+from node.cli.actions.federation.endorsement_output import describe_answer_command
+from node.cli.actions.output import get_voter_reader, list_own_voters
+from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.wait_for_effect import describe_offline_tellers, is_counting_stopped
-from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import print_lines
+from node.cli.terminal.context import CommandContext, list_home_people
+from node.cli.terminal.formatting import one_line, print_lines, short_id
+from node.cli.terminal.selection import council_argument
 from node.client import Client
 
 
@@ -16,7 +21,7 @@ def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAns
     show_ballot(
         answer,
         get_voter_reader(caller, client, answer),
-        build_ballot_hints(caller, client, answer),
+        _build_hints(caller, client, answer),
         details,
         off=answer.state == "closed" and is_counting_stopped(client, path),
         changes=fetch_ballot_changes(client, answer),
@@ -24,3 +29,31 @@ def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAns
     show_ballot_comments(client, answer)
     if answer.state in ("waiting", "closed") and (hint := describe_offline_tellers(client, path)):
         print_lines(hint)
+
+
+def _build_hints(caller: CommandContext, client: Client, answer: BallotAnswer) -> BallotHints:
+    """Return what to suggest below a ballot. A computer without keys gets what any voter would type."""
+    if not answer.takes_votes or answer.drawn:
+        return BallotHints()
+    if answer.endorsement is not None:
+        return BallotHints(describe_answer_command(answer.endorsement) if is_answer_offered(answer.ballot) else None)
+    voters = list_own_voters(caller, client, answer) if list_home_people(caller) else answer.votes
+    if any(one.can_vote for one in voters):
+        return BallotHints(f"To vote: {suggest_vote(answer)}", is_voter=True)
+    if voters:
+        return BallotHints(is_voter=True)
+    return BallotHints(describe_answer_at_home(caller, client, answer.ballot))
+
+
+def describe_answer_at_home(caller: CommandContext, client: Client, query: str) -> str | None:
+    """Say how the user answers an open question of a council above hers. None if `query` names no such question."""
+    for line, members, _ in list_relevant_councils(client, list_home_people(caller)):
+        item = find_asked(client, line.council, query) if members else None
+        if item is None or not item.open:
+            continue
+        path, option = f"/v1/councils/{line.council}/turns", f" -c {council_argument(client, line.council)}"
+        turns = (turn for member in members for turn in client.get(path, list[TurnAnswer], membership=member))
+        if turn := next((one for one in turns if one.id == item.id and "answer" in one.can), None):
+            return f"To answer as a member of {one_line(line.name)}: {suggest_command(turn, option)}"
+        return f"To see it as a member of {one_line(line.name)}: moot show {short_id(item.id)}{option}"
+    return None

@@ -6,6 +6,7 @@ from typing import Final
 from node.api.messages.discussion.change_lines import format_differences
 from node.api.schemas import FileAnswer, ProposalAnswer, VersionAnswer
 from node.api.schemas.decisions import SuggestionAnswer
+from node.cli.actions.answer_hints import suggest_answer
 from node.cli.actions.discussion.proposals import find_latest_version, get_title
 from node.cli.terminal.formatting import clean_text, format_size, indent, one_line, reveal_text, short_id
 from node.client import Client
@@ -96,9 +97,13 @@ def describe_author(version: VersionAnswer) -> str:
 
 
 def format_assent_command(proposal: ProposalAnswer, version: VersionAnswer, label: str) -> str:
-    """Return the command that agrees to exactly this version, both at a terminal and in a script.
+    """Return the command that agrees to exactly this version. A pipe gets one that does so in a script too.
 
     label: the name for the proposal in the command.
     """
     is_meant = version is proposal.get_text() is find_latest_version(proposal)
-    return f"moot assent {label}" + ("" if is_meant else f" --version {short_id(version.version)}")
+    command = f"moot assent {label}" + ("" if is_meant else f" --version {short_id(version.version)}")
+    if is_meant or (version is proposal.get_text() and proposal.adopted is None):
+        return suggest_answer(command, proposal.proposal)
+    # The first version has the proposal's id, which stands for its present text.
+    return command if version.version == proposal.proposal else suggest_answer(command, version.version)

@@ -7,6 +7,7 @@ from node.api.schemas import Resolved
 from node.api.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.news import DecidedAnswer
+from node.cli.actions.answer_hints import is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -64,7 +65,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(f"  {one_line(describe_decision(answer.result, terminal_reader()).words, 2000)}")
     if answer.reported_by:
         print_lines(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
-    progress = fetch_progress(client, council, answer.id) if client else None
+    progress = fetch_progress(client, council, answer.version or answer.id, exact=bool(answer.version)) if client else None
     # The stages of a question that is only passed on would be those of the wrong council.
     endorsement = progress.endorsement if progress else None
     if progress and not (endorsement and endorsement.above):
@@ -98,12 +99,16 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_last_answer(client, council, answer.id, me, is_assent=False)
     print_lines(["", f"To comment: moot comment {label} --text TEXT"])
     print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
-    if answer.asks and answer.open and answer.missing:
-        print_lines(f"To answer no or abstain: moot endorse {label} no")
-    elif answer.asks and answer.open and endorsement:
-        print_lines(f"To answer yes, no or abstain: moot endorse {label} yes")
-    elif answer.asks and answer.open:
-        print_lines(f"To answer: moot mandate instruct {label} CHOICE")
+    if not (answer.asks and answer.open and is_answer_offered(answer.id)):
+        return
+    if answer.missing:
+        print_lines(f"To answer no or abstain: {suggest_answer(f'moot endorse {label} no', answer.id, 'no', council)}")
+    elif endorsement:
+        command = suggest_answer(f"moot endorse {label} yes", answer.id, "yes", council)
+        print_lines(f"To answer yes, no or abstain: {command}")
+    else:
+        command = suggest_answer(f"moot mandate instruct {label} CHOICE", answer.id, "CHOICE", council)
+        print_lines(f"To answer: {command}")
 
 
 def name_decision_command(decision: DecidedAnswer) -> str:

@@ -10,10 +10,11 @@ from typing import TYPE_CHECKING, Any
 from node.api.schemas import CouncilLine
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
+from node.cli.actions.answer_hints import suggest_answer
 from node.cli.actions.discussion.signed_texts import check_wording, confirm_missing
 from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.federation.endorsement_output import explain_answers, format_answer_time, list_relay_notes
-from node.cli.actions.federation.instructions import instruct_seat
+from node.cli.actions.federation.instructions import instruct_seat, summarize_force
 from node.cli.actions.federation.mandates import find_own_council, put_to_ballot
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.advice import is_read_at_terminal
@@ -216,9 +217,11 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
         lines = fetch_changes(signer.client, endorsement.council, [endorsement.subject] if endorsement.proposal else [])
         print_notes([*lines, indent(whole.text), *list_relay_notes(whole)] if whole.text else lines)
         confirm_missing(signer, lines)
-    signer.show_summary({"Question": f"Should {endorsement.title} come into force?", "Answer": answer})
+    is_by_ballot = params["within"] is not None or params["deadline"] is not None
+    force = {} if is_by_ballot else summarize_force(signer, endorsement.ballot or "")
+    signer.show_summary({"Question": f"Should {endorsement.title} come into force?", "Answer": answer, **force})
     params = {**params, "reason": reason or None}
-    if params["within"] is not None or params["deadline"] is not None:
+    if is_by_ballot:
         because = f", because: {reason}" if reason else ""
         title = f"{endorsement.asker} asks whether we endorse {endorsement.title}: shall we say {answer}{because}?"
         return put_to_ballot(signer, title, effect.data(), params)
@@ -257,7 +260,6 @@ def _note_missing_votes(signer: Signer, effect: "Instruct", answer: str) -> None
         ballots = plan_votes(signer, effect).ballots
     except Refused:  # An older node lacks this route, and can still take the answer.
         return
-    print_notes(
-        f"Your council is voting on this, and your answer is not a vote. To vote: moot ballot cast {short_id(id)} {answer}"
-        for id in ballots
-    )
+    for id in ballots:
+        command = suggest_answer(f"moot ballot cast {short_id(id)} {answer}", id, answer)
+        print_notes(f"Your council is voting on this, and your answer is not a vote. To vote: {command}")

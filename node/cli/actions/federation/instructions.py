@@ -14,7 +14,9 @@ from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, show_motion_status
+from node.cli.actions.open_questions import fetch_answer_force
 from node.cli.actions.signing import Signer
+from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
 from node.cli.terminal.selection import pick_operation
 from node.client import Client
@@ -67,6 +69,16 @@ def parse_instruction(
         raise Refused("instruction", "The shares add up to more than 100.")
     effect = build_instruction(ballot, split, allowed_choices)
     return effect, describe_instruction(question, Instruction(0, tuple(split), tuple(allowed_choices)))
+
+
+def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> dict[str, str]:
+    """Return the row of a summary that says whom an answer to a ballot above binds. Empty if no one reads it.
+
+    binds: the sentence, if the node has already given one for this very answer.
+    """
+    if is_at_terminal(signer.caller):
+        binds = binds or fetch_answer_force(signer.client, signer.council.council, ballot)
+    return {"Effect": binds} if binds else {}
 
 
 def instruct_seat(

@@ -11,6 +11,7 @@ import msgspec
 from node.api.schemas import CouncilLine, MemberAnswer, MotionAnswer
 from node.api.schemas.ballots import BallotLine
 from node.api.schemas.mandates import DelegateAnswer, MandateAnswer, StandAnswer
+from node.cli.actions.answer_hints import suggest_vote
 from node.cli.actions.ballots.ballots import wait_for_ballot
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -30,7 +31,6 @@ from node.cli.terminal.formatting import (
     print_json,
     print_lines,
     separate_groups,
-    short_id,
     start_group,
 )
 from node.cli.terminal.selection import list_represented, pick_council
@@ -146,7 +146,7 @@ def put_to_ballot(signer: Signer, title: str, effect: dict[str, Any], params: di
         return print_json(answer)
     print_lines(f"Vote opened: {one_line(title, 200)}")
     print_lines(f"{pluralize(answer.people, 'member')} can vote {format_end(answer)}:")
-    print_lines(make_pasteable(f"  moot ballot cast {short_id(ballot)} {answer.question.how}"))
+    print_lines(make_pasteable(f"  {suggest_vote(answer)}"))
 
 
 def describe_petition(signer: Signer, mandate: MandateAnswer, delegate_name: str, effect: dict[str, Any]) -> str | None:

@@ -1,6 +1,7 @@
 """Print what has become of a member's last answer to a motion, a text or a federation's question."""
 
 from node.api.schemas.log import ProgressAnswer
+from node.cli.actions.answer_hints import suggest_agreement
 from node.cli.terminal.formatting import clean_text, print_lines, short_id
 from node.client import Client
 
@@ -17,5 +18,5 @@ def show_last_answer(client: Client, council: str, id: str, me: str | None, *, i
         return
     print_lines(["", clean_text(progress.answer.words)], bold=True)
     if is_assent and progress.answer.asked:
-        command = f"moot assent {short_id(progress.answer.motion)}"
-        print_lines([f"  To agree: {command}", f"  To withdraw: {command} --withdraw"])
+        print_lines(f"  To agree: {suggest_agreement(progress.answer.motion)}")
+        print_lines(f"  To withdraw: moot assent {short_id(progress.answer.motion)} --withdraw")

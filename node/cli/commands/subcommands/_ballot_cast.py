@@ -19,7 +19,7 @@ from node.cli.actions.signing import Signer, connect_to_node, is_node_stopped, u
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
 from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.common_options import reason_option
-from node.cli.terminal.consent import ShownEffect, Summary, get_consent
+from node.cli.terminal.consent import ShownEffect, Summary, get_consent, is_typed_by_person
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
 from node.cli.terminal.dry_run import get_plan, skip_in_dry_run
 from node.cli.terminal.formatting import (
@@ -42,23 +42,55 @@ from node.parsing.elections import read_ticks
 from node.parsing.pledges import restore_question
 
 _PROMPT: Final = "Your vote"
+_MISSING_RULES: Final = ("not-member", "id-unknown")
+"""The refusals for a question that is not one of the user's own councils."""
 
 
-def _pick_voter_and_ballot(caller: CommandContext, query: str) -> tuple[Signer, str]:
-    """Return the signer and the ballot's id. A refusal tells a member of a council below how she answers instead."""
+def _prepare_vote(caller: CommandContext, query: str) -> tuple[Signer, BallotAnswer, CastDraft]:
+    """Return the signer, the ballot and the node's draft. A refusal says how to answer what is no vote for her."""
     try:
         signer = unlock_signer(caller, about=query)
-        return signer, pick_ballot(signer.client, signer.council.council, query, prefer_open=True)
+        path = f"{signer.path}/ballots/{pick_ballot(signer.client, signer.council.council, query, prefer_open=True)}"
+        # The node decides whether a vote can count. The choice itself stays in this process if votes are hidden.
+        draft = signer.client.post(f"{path}/draft", CastAsked(membership=signer.me.membership), CastDraft)
+        answer = signer.client.get(path, BallotAnswer)
+        if answer.endorsement is not None:
+            raise Refused(
+                "cast-endorsement",
+                "Councils answer this with a decision of their members, not through a delegate. To propose an answer: moot endorse",
+            )
     except Refused as refused:
-        if refused.rule not in ("not-member", "no-mandate", "id-unknown"):
+        if refused.rule == "no-node" or (hint := _suggest_other_answer(caller, query, refused.rule)) is None:
             raise
-        from node.cli.actions.ballots.answer_hints import describe_answer_at_home
+        reason = "This is a question of a federation, in which you have no vote of your own."
+        message = reason if refused.rule in (*_MISSING_RULES, "cast-endorsement") else refused.message
+        raise Refused(refused.rule, f"{message} {make_pasteable(hint)}") from None
+    return signer, answer, draft
 
-        if (hint := describe_answer_at_home(caller, connect_to_node(caller), query)) is None:
-            raise
-        reason = "This is a question of a federation, where only delegates vote."
-        message = f"{refused.message if refused.rule == 'no-mandate' else reason} {make_pasteable(hint)}"
-        raise Refused(refused.rule, message) from None
+
+def _suggest_other_answer(caller: CommandContext, query: str, rule: str) -> str | None:
+    """Say how the user answers or reads the federation's question that `query` names. None if it names none.
+
+    rule: why she cannot vote.
+    """
+    from node.cli.actions.answer_hints import format_script_command, format_vote_command
+    from node.cli.actions.ballots.ballot_report import describe_answer_at_home
+    from node.cli.actions.open_questions import QuestionFinder
+
+    client = connect_to_node(caller)
+    finder = QuestionFinder(client, [caller.keystore().person(caller.person())])
+    found = finder.find(query)
+    meant = finder.narrow(found, query, caller.council)
+    if len(meant) == 1 and meant[0].kind not in ("vote", "agreement"):
+        question, home = meant[0], meant[0].home
+        command = (
+            format_vote_command(finder, question, question.how)
+            if is_typed_by_person()
+            else f"{format_script_command(question)} -c {council_argument(client, home.council)}"
+        )
+        return f"To answer in {one_line(home.name)}: {command}"
+    is_unknown = not meant and rule in (*_MISSING_RULES, "no-mandate")
+    return describe_answer_at_home(caller, client, query) if is_unknown else None
 
 
 @click.command("cast", short_help="Cast your vote, or change it.")
@@ -114,17 +146,9 @@ def cast(
     from node.cli.actions.ballots.typed_choices import parse_typed_choice
     from node.parsing.choice import format_choice
 
-    signer, id_text = _pick_voter_and_ballot(caller, ballot)
+    signer, answer, draft = _prepare_vote(caller, ballot)
+    id_text, request = answer.ballot, CastAsked(membership=signer.me.membership)
     path = f"{signer.path}/ballots/{id_text}"
-    # The node decides whether a vote can count. The choice itself stays in this process if votes are hidden.
-    request = CastAsked(membership=signer.me.membership)
-    draft = signer.client.post(f"{path}/draft", request, CastDraft)
-    answer = signer.client.get(path, BallotAnswer)
-    if answer.endorsement is not None:
-        raise Refused(
-            "cast-endorsement",
-            "Councils answer this with a decision of their members, not through a delegate. To propose an answer: moot endorse",
-        )
     raw_question = answer.question
     question = restore_question(raw_question)
     show_voted_texts(signer, answer)

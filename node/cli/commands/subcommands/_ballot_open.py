@@ -6,7 +6,8 @@ import click
 
 from node.api.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, needs_all_tellers
 from node.api.schemas.ballots import BallotAnswer
-from node.cli.actions.ballots.ballots import format_vote_command, quoted_title, wait_for_ballot
+from node.cli.actions.answer_hints import suggest_vote
+from node.cli.actions.ballots.ballots import quoted_title, wait_for_ballot
 from node.cli.actions.ballots.pledge_rounds import check_options
 from node.cli.actions.motions.charter import class_options
 from node.cli.actions.signing import unlock_signer
@@ -182,7 +183,7 @@ def open_(
         print_lines(
             f"{members if answer.committee is None else f'{members} of the committee {quoted_title(answer.committee)}'} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
         )
-        print_lines(make_pasteable(f"  {format_vote_command(answer, label)}"))
+        print_lines(make_pasteable(f"  {suggest_vote(answer, label)}"))
     for note in [] if answer.drawn else [*answer.warnings, *answer.secrecy, *answer.needs]:
         if not note.startswith(SHORT_NOTICE):  # That one was shown before signing.
             print_lines(clean_text(note))

@@ -1,0 +1,111 @@
+"""Suggest the command that answers a question. A terminal gets `moot vote`, and a pipe the command for scripts."""
+
+import os
+import re
+from typing import Final
+
+import click
+
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.pending import TurnAnswer
+from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
+from node.cli.actions.signing import connect_to_node
+from node.cli.terminal.advice import is_read_at_terminal
+from node.cli.terminal.context import CommandContext, list_home_people
+from node.cli.terminal.formatting import short_id
+from node.cli.terminal.selection import TYPEABLE_TITLE, format_council_argument
+from node.support.name_matching import LATEST_WORDS, normalized_name
+
+_FINDER_KEY: Final = "folkmoot.questions"
+_SCRIPT_COMMANDS: Final = {
+    "vote": "ballot cast",
+    "agreement": "assent",
+    "approval": "endorse",
+    "instruction": "mandate instruct",
+    "tier vote": "mandate instruct --vote",
+}
+"""The words after `moot` with which a script answers each kind of question."""
+_ANSWERING: Final = re.compile(rf"moot (?:{'|'.join(_SCRIPT_COMMANDS.values())}) bafy\w+(?: (?!-)(?P<how>.*))?")
+"""Matches the command of a pending item that only asks for an answer."""
+
+
+def format_script_command(question: OpenQuestion) -> str:
+    """Return the command with which a script answers a question, without `-c`."""
+    how = "" if question.kind == "agreement" else question.how
+    return f"moot {_SCRIPT_COMMANDS[question.kind]} {short_id(question.id)} {how}".rstrip()
+
+
+def format_vote_command(finder: QuestionFinder, question: OpenQuestion, how: str) -> str:
+    """Return the shortest `moot vote` that leads to just this question, by its title if possible."""
+    title, id = question.title, short_id(question.id)
+    is_typeable = TYPEABLE_TITLE.fullmatch(title) and normalized_name(title) not in LATEST_WORDS
+    # A single word could be taken for a subcommand, as in `moot vote list`.
+    labels = {title: f"'{title}'"} if is_typeable and not re.fullmatch("[a-z-]+", title) else {}
+    option = f" -c {format_council_argument(finder.councils, question.home.council)}"
+    for query, label in (labels | {id: id}).items():
+        found = finder.find(query)
+        for council, ending in ((os.environ.get("MOOT_COUNCIL") or None, ""), (question.home.council, option)):
+            if [(one.id, one.home) for one in finder.narrow(found, query, council)] == [(question.id, question.home)]:
+                return f"moot vote {label} {how}".rstrip() + ending
+    return f"moot vote {id} {how}".rstrip() + option
+
+
+def _get_finder() -> QuestionFinder:
+    ctx = click.get_current_context()
+    if _FINDER_KEY not in ctx.meta:
+        caller = ctx.ensure_object(CommandContext)
+        ctx.meta[_FINDER_KEY] = QuestionFinder(connect_to_node(caller), list_home_people(caller))
+    finder: QuestionFinder = ctx.meta[_FINDER_KEY]
+    return finder
+
+
+def suggest_answer(piped: str, id: str, how: str = "yes", council: str | None = None) -> str:
+    """Return the command that answers the item with this id, with `-c` if it needs that.
+
+    piped: the command for output that does not go to a terminal.
+    how: the answer, or its format.
+    council: the id of the council in which to answer, if the reader could do so in several.
+    """
+    if not is_read_at_terminal():
+        return piped
+    finder = _get_finder()
+    found = [one for one in finder.narrow(finder.find(id), id, council) if one.id == id]
+    if len(found) != 1:
+        return f"moot vote {short_id(id)} {how}".rstrip()
+    return format_vote_command(finder, found[0], how)
+
+
+def suggest_vote(ballot: BallotAnswer, label: str | None = None) -> str:
+    """Return the command with which a member votes.
+
+    It leaves out a secret choice, which is asked for instead, so that the shell does not store it.
+
+    label: the name for the ballot in a pipe, by default a short id.
+    """
+    how = "" if ballot.secret else ballot.question.how
+    return suggest_answer(f"moot ballot cast {label or short_id(ballot.ballot)} {how}".rstrip(), ballot.ballot, how)
+
+
+def suggest_agreement(id: str, label: str | None = None) -> str:
+    """Return the command that agrees to a proposal or a motion. label: as for `suggest_vote`."""
+    return suggest_answer(f"moot assent {label or short_id(id)}", id)
+
+
+def suggest_command(turn: TurnAnswer, council_option: str = "", label: str | None = None) -> str:
+    """Return the `moot` command with which a member deals with a pending item.
+
+    council_option: the option that selects its council, such as ` -c Valley`.
+    label: the title to use for the item in that command, instead of its short id.
+    """
+    command = turn.command.replace(turn.id, label or short_id(turn.id)) + council_option
+    if (match := _ANSWERING.fullmatch(turn.command)) is None:
+        return command
+    how = "yes" if "agree" in turn.can else match["how"] or ""
+    return suggest_answer(command, turn.id, how, turn.council)
+
+
+def is_answer_offered(id: str) -> bool:
+    """Return whether to say how an item is answered. At a terminal, someone whose key is here has to be able to."""
+    if not is_read_at_terminal() or not list_home_people(click.get_current_context().ensure_object(CommandContext)):
+        return True
+    return any(one.id == id for one in _get_finder().find(id))

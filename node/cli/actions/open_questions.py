@@ -1,0 +1,208 @@
+"""Find what the people at this computer can answer under a title or an id, and in which council they would sign."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import TYPE_CHECKING, Literal
+
+from node.api.schemas import CharterAnswer, CouncilLine, MemberAnswer, MotionAnswer, ProposalAnswer, Resolved
+from node.api.schemas.asked import AskedItem
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.endorsements import EndorsementAnswer, EndorsementsAnswer
+from node.api.schemas.mandates import MandateAnswer, VoiceAnswer
+from node.cli.terminal.selection import PROPOSAL_KINDS
+from node.client import Client
+from node.errors import Refused
+from node.support.name_matching import find_by_name, find_by_title, is_copied_id, is_whole_title
+
+if TYPE_CHECKING:
+    from node.home.keystore import Person
+
+QuestionKind = Literal["vote", "agreement", "approval", "instruction", "tier vote"]
+"""How a question is answered. The last three are answers of a council to the federation above it.
+
+`tier vote`: an instruction that a federation's delegates give by votes, since their motion would have to wait.
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class OpenQuestion:
+    """Something that a reader can answer.
+
+    title: its title; for a motion, what it would do.
+    home: the council in which she signs.
+    origin: the id of the council that asks.
+    how: the format of an answer, such as `yes | no | abstain`. Empty for a secret vote, whose answer is asked for.
+    parent: for an instruction, the id of the council in which `home` has its seat.
+    is_draft: whether it is a proposal about which no one is asked, such as one that was sent up to the federation.
+    """
+
+    kind: QuestionKind
+    id: str
+    title: str
+    home: CouncilLine
+    origin: str
+    how: str
+    parent: str | None = None
+    is_draft: bool = False
+
+
+def list_local_signers(
+    client: Client, line: CouncilLine, people: dict[str, str], roll: list[MemberAnswer] | None = None
+) -> dict[str, str]:
+    """Return membership id -> name for those of `people` who can sign in a council, as members or as delegates.
+
+    line: the council.
+    people: `did:key` -> name.
+    roll: the council's list of members, if it was already read.
+    """
+
+    path = f"/v1/councils/{line.council}"
+    roll = client.get(f"{path}/roll", list[MemberAnswer]) if roll is None else roll
+    voices = client.get(f"{path}/voices", list[VoiceAnswer]) if any(member.sits for member in roll) else []
+    return {
+        **{voice.seat: people[voice.person] for voice in voices if voice.state == "speaks" and voice.person in people},
+        **{member.membership: people[member.person] for member in roll if member.person in people},
+    }
+
+
+def list_approval_titles(text: EndorsementAnswer) -> list[str]:
+    """Return the titles of a decision that waits for approval, without quotation marks. The shortest comes first."""
+    # A later version is called `version 2 of 'A ferry'`.
+    inner = text.title.partition("'")[2].rpartition("'")[0] if text.kind == "adopt" else ""
+    return [title for title in (inner, " ".join(text.title.replace("'", " ").split())) if title]
+
+
+class QuestionFinder:
+    """Looks up the open questions of some people who have keys on this computer."""
+
+    def __init__(self, client: Client, people: "Sequence[Person]") -> None:
+        self.client = client
+        self.councils = client.get("/v1/councils", list[CouncilLine])
+        self._names = {person.person: person.name for person in people}
+
+    @cached_property
+    def _signers(self) -> dict[str, dict[str, str]]:
+        """Council id -> the result of `list_local_signers`."""
+        current = [line for line in self.councils if line.current]
+        return {line.council: list_local_signers(self.client, line, self._names) for line in current}
+
+    @property
+    def _homes(self) -> list[CouncilLine]:
+        return [line for line in self.councils if self._signers.get(line.council)]
+
+    def find(self, query: str) -> list[OpenQuestion]:
+        """List what `query` can mean: a title, a part of one, or the start of an id. Titles of motions count last."""
+        # Separate searches keep a proposal's whole title from hiding a vote whose title only contains it.
+        matches = {
+            match.id: match
+            for kind in (("ballot",) if is_copied_id(query) else ("ballot", "proposal"))
+            for match in self.client.get("/v1/resolve", list[Resolved], what=query, kind=kind)
+        }
+        found = [one for match in matches.values() for one in self._classify(match, is_exact=is_copied_id(query))]
+        found += self._find_approvals(query, set(matches))
+        return found or list(self._find_motions(query))
+
+    def narrow(self, found: Sequence[OpenQuestion], query: str, council: str | None) -> list[OpenQuestion]:
+        """Return those of the results of `find` that `moot vote` takes. The reader has to choose if there are several.
+
+        council: the name or id after `-c`. It can be the council that asks, or the one that answers.
+        """
+        if council is not None:
+            lines = find_by_name(self.councils, council, lambda line: [line.name], lambda line: [line.council])
+            named = {line.council for line in lines}
+            found = [one for one in found if named & {one.home.council, one.origin}]
+        if votes := [one for one in found if one.kind == "vote"]:
+            return votes
+        asked = [one for one in found if not one.is_draft] or found
+        meant = [one for one in asked if is_whole_title(one.title, query)] or asked
+        # A delegate answers as a delegate, unless she names her commune.
+        by_vote = {one.id for one in meant if one.kind == "tier vote"}
+        return [one for one in meant if one.kind == "tier vote" or one.id not in by_vote]
+
+    def _classify(self, match: Resolved, *, is_exact: bool) -> Iterator[OpenQuestion]:
+        """Yield the ways of answering an item. is_exact: whether it was named by id, and so need not be open."""
+        path = f"/v1/councils/{match.council}"
+        home = next((line for line in self._homes if line.council == match.council), None)
+        if match.kind == "ballot.open" and match.open:
+            yield from self._list_ballot_answers(self.client.get(f"{path}/ballots/{match.id}", BallotAnswer), home)
+        elif home is not None and match.kind in PROPOSAL_KINDS and (match.open or is_exact):
+            standing = self.client.get(f"{path}/proposals/{match.id}", ProposalAnswer, newest=0).standing
+            is_draft = not match.open or (standing is not None and standing.draft)
+            yield OpenQuestion("agreement", match.id, match.title or "", home, home.council, "yes", is_draft=is_draft)
+        elif home is not None and match.kind in ("motion.move", "council.request"):
+            yield OpenQuestion("agreement", match.id, "", home, home.council, "yes")
+
+    def _list_ballot_answers(self, ballot: BallotAnswer, home: CouncilLine | None) -> Iterator[OpenQuestion]:
+        if not ballot.takes_votes or ballot.drawn or ballot.endorsement is not None:
+            return
+        title, how = ballot.title or "", "" if ballot.secret else ballot.question.how
+        if home is not None and any(vote.voter.membership in self._signers[home.council] for vote in ballot.votes):
+            yield OpenQuestion("vote", ballot.ballot, title, home, ballot.council, how)
+        for below in self._homes if any(vote.seat is not None for vote in ballot.votes) else []:
+            parent = self._find_way_up(below.council, ballot.council)
+            if parent is not None and fetch_answer_force(self.client, below.council, ballot.ballot) is not None:
+                question = OpenQuestion("instruction", ballot.ballot, title, below, ballot.council, how, parent)
+                is_by_vote = parent == ballot.council and self._instructs_by_vote(below)
+                yield replace(question, kind="tier vote") if is_by_vote else question
+
+    def _list_parents(self, council: str) -> list[str]:
+        mandates = self.client.get(f"/v1/councils/{council}/mandates", list[MandateAnswer])
+        return [mandate.parent for mandate in mandates if mandate.here]
+
+    def _find_way_up(self, council: str, top: str) -> str | None:
+        """Return the parent of a council that is `top`, or has a seat there. None if there is none."""
+        parents = self._list_parents(council)
+        return top if top in parents else next((one for one in parents if top in self._list_parents(one)), None)
+
+    def _instructs_by_vote(self, line: CouncilLine) -> bool:
+        from protocol.council.rules import get_rules
+
+        charter = self.client.get(f"/v1/councils/{line.council}/charter", CharterAnswer).charter
+        if not charter.get("endorsement") or not get_rules(charter["rules"]).delegates_only_propose:
+            return False
+        return any(one.sits for one in self.client.get(f"/v1/councils/{line.council}/roll", list[MemberAnswer]))
+
+    @cached_property
+    def _approvals(self) -> list[tuple[CouncilLine, EndorsementAnswer]]:
+        """The decisions from above that these people's councils can approve now, without passing them on."""
+        return [
+            (home, row.endorsement)
+            for home in self._homes
+            if self._list_parents(home.council)
+            for row in self.client.get(f"/v1/councils/{home.council}/endorsements", EndorsementsAnswer).asked
+            if not row.passes and row.endorsement.end is not None
+        ]
+
+    def _find_approvals(self, query: str, ballots: set[str]) -> Iterator[OpenQuestion]:
+        """Yield the approvals that `query` names, or whose ballot is among the ids `ballots`."""
+        named = find_by_title(
+            [text for _, text in self._approvals],
+            query,
+            list_approval_titles,
+            lambda text: [id for id in (text.subject, text.proposal, text.ballot) if id],
+        )
+        for home, text in self._approvals:
+            if text.ballot is not None and (text in named or text.ballot in ballots):
+                how = "no | abstain" if text.missing else "yes | no | abstain"
+                yield OpenQuestion("approval", text.ballot, list_approval_titles(text)[0], home, text.council, how)
+
+    def _find_motions(self, query: str) -> Iterator[OpenQuestion]:
+        for home in [] if is_copied_id(query) else self._homes:
+            motions = self.client.get(f"/v1/councils/{home.council}/motions", list[MotionAnswer])
+            # Texts and answers to the federation are found under their own titles, where yes means something else.
+            plain = [one for one in motions if one.state == "open" and one.kind not in ("adopt", "instruct")]
+            for motion in find_by_title(plain, query, lambda one: [one.effect_title, one.words]):
+                title = motion.effect_title or motion.words
+                yield OpenQuestion("agreement", motion.motion, title, home, home.council, "yes")
+
+
+def fetch_answer_force(client: Client, council: str, ballot: str) -> str | None:
+    """Return the sentence on whom a council's answers to a ballot above it bind. None if it cannot answer now."""
+    try:
+        item = client.get(f"/v1/councils/{council}/asked/{ballot}", AskedItem)
+    except Refused as refused:
+        if refused.rule != "unknown-operation":
+            raise
+        return None
+    return item.binds if item.id == ballot else None

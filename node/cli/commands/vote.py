@@ -1,0 +1,216 @@
+"""`moot vote`: answer whatever waits under a title. It finds the question, and runs the command for its kind."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any, Final
+
+import click
+
+from node.api.schemas import ProposalAnswer
+from node.api.schemas.ballots import BallotAnswer
+from node.api.schemas.log import ProgressAnswer
+from node.cli.actions.answer_hints import format_vote_command
+from node.cli.actions.open_questions import OpenQuestion, QuestionFinder, QuestionKind
+from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
+from node.cli.commands.subcommands._ballot_cast import cast
+from node.cli.terminal.common_options import reason_option
+from node.cli.terminal.consent import get_consent, is_typed_by_person
+from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
+from node.cli.terminal.formatting import one_line, print_notes, short_id
+from node.cli.terminal.prompts import ask
+from node.cli.terminal.selection import (
+    PROPOSAL_KINDS,
+    ask_choice,
+    council_option,
+    is_council_typed,
+    pick_council,
+    pick_operation,
+    wait_options,
+)
+from node.errors import Refused
+from node.support.name_matching import LATEST_WORDS, normalized_name
+
+_MAX_OTHERS: Final = 3
+_KIND_NAMES: Final[dict[QuestionKind, str]] = {
+    "vote": "a vote in {home}",
+    "agreement": "a proposal in {home}",
+    "approval": "{home}'s approval for {origin}",
+    "instruction": "{home}'s answer to {origin}",
+    "tier vote": "{home}'s answer to {origin}",
+}
+
+
+@click.command("vote", short_help="Answer a vote, a proposal, or a question of your federation.")
+@click.argument("title")
+@click.argument("answer", required=False)
+@reason_option
+@council_option
+@wait_options("the counting computers have your vote, or your council has decided")
+@signing_options
+@json_option
+@pass_command_context
+def command(caller: CommandContext, /, title: str, answer: str | None, **params: Any) -> None:
+    """Answer a vote, a proposal, or a question of your federation.
+
+    \b
+      moot vote "A ferry?" yes
+
+    The command finds what you can answer under that title, in any of your councils:
+
+    \b
+    - a vote in your commune, or in a federation where you are the delegate
+    - a proposal or a motion, to which "yes" agrees, and "no" signs nothing
+    - a decision of your federation that needs your commune's approval
+    - a vote in your federation, on which your commune can give its own answer
+
+    You first see what you will sign and who can read it, and are then asked. If a vote and something else have the
+    title, the vote is taken, and the other is mentioned. A delegate who wants to answer as a member names her commune
+    with -c.
+
+    In a script, and with --yes, --json or --passphrase-fd, the command only casts a vote, as `moot ballot cast` does.
+    For the other answers, scripts use `moot assent`, `moot endorse` and `moot mandate instruct`.
+
+    Arguments:
+        TITLE: The title, a part of it, or the first characters of the id.
+        ANSWER: Depending on the question, this can be yes or no, a ranking such as "B > A = C", a list such as "A, B",
+            or grades such as "A=5, B=3". If you leave it out, you are shown the format and asked. Do that in a secret
+            vote, to keep your answer out of your shell's history.
+
+    JSON:
+        ballot: The id of the vote.
+        cast: The id of your answer.
+        revision: How many times you have changed your answer.
+        choice: Your answer, or null in a secret vote.
+        stands: The state of your answer, such as whether it has been received.
+        fate: What has become of your last answer, such as sent, confirmed or crossed.
+        instructed: If you are a delegate, your council's instruction in words. Null if this computer knows of none.
+        counts: False if your answer contradicts that instruction, and so will not count. Otherwise true.
+    """
+    ctx = click.get_current_context()
+    question = _pick_question(caller, title) if is_typed_by_person() else None
+    if question is None:
+        ctx.invoke(cast, ballot=title, choice=answer, **params)
+        return
+    ctx.obj = caller = replace(caller, council=question.home.council)
+    get_consent().closing_rows = {"Readers": _describe_readers(caller, question)}
+    if question.kind == "vote":
+        ctx.invoke(cast, ballot=question.id, choice=answer, **params)
+    elif question.kind == "agreement":
+        _agree(caller, question, answer or _ask_answer(question), params)
+    elif question.kind == "approval":
+        _approve(caller, question, answer or _ask_answer(question), params)
+    else:
+        _instruct(question, answer or _ask_answer(question), params)
+
+
+def _pick_question(caller: CommandContext, query: str) -> OpenQuestion | None:
+    """Return the question that the reader means, and mention the others. None leaves it to `moot ballot cast`."""
+    client = connect_to_node(caller)
+    check_can_sign(caller)
+    finder = QuestionFinder(client, [caller.keystore().person(caller.person())])
+    found = [] if normalized_name(query) in LATEST_WORDS else finder.find(query)
+    meant = finder.narrow(found, query, caller.council)
+    if not meant:
+        return None
+    votes = [one for one in found if one.kind == "vote"]
+    # A default council must not choose between two votes.
+    if meant[0].kind == "vote" and len(votes) > 1 and not is_council_typed():
+        meant = votes
+    question = meant[0]
+    if len(meant) > 1:
+        question = ask_choice(meant, lambda one: _describe(finder, one), f"{query!r} matches several:") or question
+    else:
+        _mention(finder, [one for one in found if one != question and not one.is_draft])
+    return question
+
+
+def _describe(finder: QuestionFinder, question: OpenQuestion) -> str:
+    """Return a question's title and kind, such as `'A ferry', a vote in Valley`."""
+    origin = next(line.name for line in finder.councils if line.council == question.origin)
+    kind = _KIND_NAMES[question.kind].format(home=one_line(question.home.name), origin=one_line(origin))
+    return f"'{one_line(question.title, 80)}', {kind}"
+
+
+def _mention(finder: QuestionFinder, others: Sequence[OpenQuestion]) -> None:
+    for other in others[:_MAX_OTHERS]:
+        how = "yes" if other.kind == "agreement" else "CHOICE" if other.how else ""
+        print_notes(f"Also open: {_describe(finder, other)}: {format_vote_command(finder, other, how)}")
+    if len(others) > _MAX_OTHERS:
+        print_notes(f"And {len(others) - _MAX_OTHERS} more.")
+
+
+def _describe_readers(caller: CommandContext, question: OpenQuestion) -> str:
+    """Say who will see the answer."""
+    client, everyone = connect_to_node(caller), f"everyone who can read {one_line(question.home.name)}"
+    if question.kind == "agreement":
+        return everyone
+    if question.kind != "vote":
+        return f"{everyone}; {one_line(pick_council(client, question.origin).name)} gets the answer that is decided"
+    ballot = client.get(f"/v1/councils/{question.origin}/ballots/{question.id}", BallotAnswer)
+    if ballot.secret:
+        return f"{everyone} sees that you voted, but the answer is secret"
+    counters = "computers" if len(ballot.tellers) > 1 else "computer"
+    return f"the counting {counters}, and after the end {everyone}" if ballot.hidden else everyone
+
+
+def _ask_answer(question: OpenQuestion) -> str:
+    answer: str = ask(f"{one_line(question.title or short_id(question.id), 200)}  {question.how}\nYour vote")
+    return answer
+
+
+def _read_word(answer: str) -> str:
+    """Return `yes`, `no` or `abstain` for that word or its start. Raise `Refused` for anything else."""
+    for word in ("yes", "no", "abstain"):
+        if answer.strip() and word.startswith(normalized_name(answer)):
+            return word
+    raise Refused("choice", f"{answer!r} is not an answer to this. Write yes, no or abstain.")
+
+
+def _agree(caller: CommandContext, question: OpenQuestion, answer: str, params: dict[str, Any]) -> None:
+    from node.cli.commands.assent import command as assent
+
+    comment = f"moot comment {short_id(question.id)} --text TEXT"
+    if _read_word(answer) != "yes":
+        print_notes(f"Nothing was signed: only those who agree to this are counted. To say why you do not: {comment}")
+        if _has_agreed(caller, question):
+            print_notes(
+                f"You have agreed to it before. To withdraw that: moot assent {short_id(question.id)} --withdraw"
+            )
+        return
+    if params["reason"]:
+        raise click.UsageError(f"An agreement has no reason, so leave out --reason. To give one: {comment}")
+    click.get_current_context().invoke(assent, what=question.id, wait=params["wait"], seconds=params["seconds"])
+
+
+def _has_agreed(caller: CommandContext, question: OpenQuestion) -> bool:
+    signer = unlock_signer(caller)
+    me = signer.me.membership
+    if pick_operation(signer.client, question.id, question.origin).kind in PROPOSAL_KINDS:
+        proposal = signer.client.get(f"{signer.path}/proposals/{question.id}", ProposalAnswer, newest=0)
+        return any(me in version.agree for version in proposal.versions)
+    last = signer.client.get(f"{signer.path}/operations/{question.id}/progress", ProgressAnswer, membership=me).answer
+    return last is not None and last.agrees
+
+
+def _approve(caller: CommandContext, question: OpenQuestion, answer: str, params: dict[str, Any]) -> None:
+    """Answer as the pages do: if the commune has or needs a vote of its own on this, the answer counts there too."""
+    from node.cli.actions.federation.endorsements import answer_parent_council, pick_text_to_answer
+    from node.client.answer_votes import plan_votes
+    from node.client.parent_motions import build_endorsement
+
+    word, signer = _read_word(answer), unlock_signer(caller)
+    row = pick_text_to_answer(signer.client, caller, caller.council, question.id)
+    plan = plan_votes(signer, build_endorsement(row.endorsement, word, ""))
+    options = {"why": params["reason"], "vote": bool(plan.ballots or plan.opening), "within": None, "deadline": None}
+    answer_parent_council(caller, row, word, params | options)
+
+
+def _instruct(question: OpenQuestion, answer: str, params: dict[str, Any]) -> None:
+    from node.cli.commands.mandate import instruct
+
+    is_by_vote = question.kind == "tier vote"
+    if is_by_vote and (params["reason"] or params["wait"]):
+        raise click.UsageError("Leave out --reason and --wait: the delegates' answer to this question takes neither.")
+    click.get_current_context().invoke(
+        instruct, ballot=question.id, choice=answer, parent=question.parent, votes=is_by_vote, **params
+    )
