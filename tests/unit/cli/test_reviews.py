@@ -43,7 +43,8 @@ class ReviewScenario(TwoComputers):
         ask = ("endorse", "ask", title, "-c", "valley", "--in", runs, *WAIT, "--json")
         ballot = str(self.sign("vera", *ask).json["ballot"])
         self.look("ballot", "show", ballot, "-c", "valley", "--wait", "here", *SECONDS)
-        assert "- endorsements: The valley asks Mill to endorse " in self.look("doctor")
+        # The exit code would depend on whether the two nodes are connected at this moment.
+        assert "- endorsements: The valley asks Mill to endorse " in self.moot("ana", "doctor").out
         self.sign("ana", "endorse", title, "yes", "-c", "mill", *WAIT)
         return ballot
 
