@@ -84,7 +84,8 @@ def _list_texts_in_force(visit: Visit) -> list[tuple[str, str | None]]:
             lines.append(language.gettext("Ask us for its files."))
         texts.append(("\n".join(lines), attachment_text(service, council, version.id, version.body.text)))
     for text, reporter in list_texts_above(service, council, below=True):
-        lines = [f"{text.council_name}: {language.gettext('“%(title)s”', title=text.title)}"]
+        title = language.gettext("“%(title)s”", title=text.title)
+        lines = [f"{text.council_name}: {title}"]
         if reporter is not None:
             lines.append(describe_reporter(reporter, language))
         texts.append(("\n".join(lines), text.text))
