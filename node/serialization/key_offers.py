@@ -250,11 +250,11 @@ class CouncilAddress:
 
         Raises `Malformed` if it is something else, or was mistyped.
         """
-        value = _decode_text(WAY_PREFIX, "an invitation to a common council", text)
+        value = _decode_text(WAY_PREFIX, "an invitation to a federation", text)
         if len(value) != 3 or not _are_bytes(value[:1], 32) or type(value[1]) is not str:
             raise _build_content_error("an invitation to a federation")
         council, name, nodes = value
-        return cls(council, name, _read_nodes(nodes, "an invitation to a common council"))
+        return cls(council, name, _read_nodes(nodes, "an invitation to a federation"))
 
 
 def parse_seat_invitation(letter: str) -> tuple[CouncilAddress, str]:

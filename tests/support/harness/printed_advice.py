@@ -44,7 +44,7 @@ def parse_command(line: str) -> tuple[click.Command, dict[str, object]]:
                 and not isinstance(param.type, click.Path | click.File)
             ):
                 param.type.convert(value, param, context)
-        if not isinstance(command, click.Group) or not words or words[0].isupper():
+        if not isinstance(command, click.Group) or not words or words[0].isupper() or words[0] == "help":
             break
         _, command, words = command.resolve_command(context, words)
     if not isinstance(command, click.Group) and set(words) - {VALUE}:
