@@ -256,6 +256,7 @@ class AnswerNote(NamedTuple):
     id: that of the pending item.
     words: what became of the answer, in the reader's language.
     page: where to check or change it, relative to the council's address.
+    link: the label of a link to that page, if she cannot change anything there.
     """
 
     id: str
@@ -263,6 +264,7 @@ class AnswerNote(NamedTuple):
     words: str
     page: str
     can_change: bool = True
+    link: str = ""
 
 
 def _list_nothing(_: CouncilSnapshot) -> Iterator[object]:

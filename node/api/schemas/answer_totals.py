@@ -47,3 +47,9 @@ class AnswerTotals(Answer, frozen=True):
     """True if the delegate had advice when they voted, and their vote is neither `earlier` nor `choice`."""
     summary: str = ""
     """The advice and the delegate's vote in sentences. Empty if there is no answer, or if `bound` is true."""
+    voted_at: int | None = None
+    """When the delegate signed their latest vote (ms), even if an instruction replaces it; null if there is none."""
+    voted_first: bool = False
+    """True if all of these answers came after that vote, by the signers' clocks."""
+    unchanged: bool = False
+    """True if the delegate voted first, and that vote counts although it is not `choice`."""

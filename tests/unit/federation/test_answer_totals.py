@@ -19,7 +19,7 @@ from protocol.counting.elections import ApprovalElection, BudgetElection, Ranked
 from protocol.counting.rules import COUNTING_RULES
 from protocol.ids import format_operation_id
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.tellers.ballot_question import BallotQuestion
+from protocol.tellers.ballot_question import BallotQuestion, check_choice, tally_votes
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.federations import decide
@@ -48,6 +48,20 @@ def advise(question, texts):
     [
         ("approval/1", "Van; Van, Roof; Roof, Meters; Van, Meters", "Van", [0, 3, 2, 2]),
         ("approval/1", "Van; Roof", "Van, Roof", [0, 1, 0, 1]),
+        ("approval/1", "Van, Roof; Van, Roof; Van", "Van", [0, 3, 0, 2]),
+        (
+            "equal-shares-cost-add1-utilitarian/1",
+            "Battery; Battery, Roof; Battery, Meters",
+            "Battery, Meters",
+            [3, 0, 1, 1],
+        ),
+        ("score/1", "Van=3, Roof=3; Van=4, Roof=3; Van=2, Roof=2", "Battery=0, Van=4, Meters=0, Roof=3", [0, 9, 0, 8]),
+        (
+            "irv/1",
+            "Van > Meters; Van > Meters > Battery; Van > Meters > Roof; Roof > Meters",
+            "Van > Meters > Roof > Battery",
+            [0, 3, 0, 1],
+        ),
         ("approval/1", "none; none; Roof", "none", [0, 0, 0, 1]),
         ("equal-shares-cost/1", "Battery; Van; nothing", "Battery, Van", [1, 1, 0, 0]),
         ("equal-shares-points/1", "Van=9000; Roof=1; Roof=2, Meters=2", "Van=3, Meters=2, Roof=5", [0, 10, 5, 15]),
@@ -86,6 +100,58 @@ def test_advice_is_a_valid_vote_for_everyones_favourite_in_any_order(rule):
         words = format_choice(question, advice.choice)
         assert normalize_choice(question, parse_choice(question, words)) == advice.choice
         assert (words[:7], advice.totals[1]) == ("Battery", 0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rule", [name for name in COUNTING_RULES if "add1" in name or "utilitarian" in name])
+def test_leftover_money_earns_a_project_no_tick(rule):
+    chance, question, leftovers = random.Random(rule), build_question(rule), 0
+    for _ in range(60):
+        odds = [chance.choice((0.15, 0.5, 0.9)) for _ in OPTIONS]
+        votes = [[[one, 1] for one in range(4) if chance.random() < odds[one]] for _ in range(chance.randint(3, 9))]
+        support, members = [sum([one, 1] in vote for vote in votes) for one in range(4)], len(votes)
+        # Its supporters' shares of the budget cannot pay for it, even if they buy nothing else.
+        unpaid = {one for one in range(4) if support[one] * MONEY["budget"] < MONEY["costs"][one] * members}
+        unwanted = {one for one in unpaid if 2 * support[one] <= members and support[one] < max(support)}
+        assert unwanted.isdisjoint(one for one, _ in compute_advice(question, votes, b"x").choice), votes
+        leftovers += bool(unwanted.intersection(count_at_home(question, votes)["elected"]))
+    assert leftovers > 5
+
+
+def count_at_home(question, votes):
+    return tally_votes(question, [(1, one) for one in votes], len(votes), len(votes), b"x")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rule", ["score/1", "majority-judgement/1", "approval/1", "election"])
+def test_a_winner_at_home_is_ahead_of_every_loser(rule):
+    chance, compared = random.Random(rule), 0
+    for _ in range(300):
+        seats, best = chance.randint(1, 2), chance.choice((1, 2, 5)) if "/" in rule and rule != "approval/1" else 1
+        kinds = [[chance.randint(0, best) for _ in OPTIONS] for _ in range(chance.randint(2, 4))]
+        grades = chance.choices(kinds, k=chance.randint(2, 9))
+        question = BallotQuestion("score/1" if best == 1 else rule, OPTIONS, seats, {"best": best})
+        result, ticks = count_at_home(question, grades), [[one for one in range(4) if vote[one]] for vote in grades]
+        if rule == "approval/1":
+            if 2 * ticks.count([]) > len(ticks):
+                continue  # Most of them want none.
+            advised = compute_advice(BallotQuestion(rule, OPTIONS, seats), ticks, b"x").choice
+            given = [one in advised for one in range(4)]
+        elif rule == "election":
+            question = TickedElection("schulze-winning/1", [*OPTIONS, "No one"], seats, {"status_quo": 4})
+            votes = [[tier for tier in (one, [4], sorted({0, 1, 2, 3}.difference(one))) if tier] for one in ticks]
+            result["elected"] = count_at_home(question, votes)["elected"]
+            given = [one in compute_advice(question, votes, b"x").choice[0] for one in range(4)]
+        else:
+            question = BallotQuestion(rule, OPTIONS, seats, {"best": best})
+            result, given = count_at_home(question, grades), compute_advice(question, grades, b"x").choice
+            assert check_choice(question, given) is None
+        place = {one: number for number, tier in enumerate(result["ranking"]) for one in tier}
+        winners = set(result["elected"]) - {4}
+        losers = [one for one in range(4) if all(place[one] > place[winner] for winner in winners)]
+        assert all(given[winner] > given[loser] for winner in winners for loser in losers), (grades, seats)
+        compared += bool(winners and losers)
+    assert compared > 150
 
 
 class Vote:
@@ -159,8 +225,8 @@ async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_e
         assert list_ticks(asked) == []
         for words in (
             "Battery 7 Roof 3 Meters 2 Van 0",
-            "If 7 of us give exactly the same",
-            "are advice",
+            "Our answers are advice for",
+            "unless 7 of us give exactly the same one in time",
             "not secret",
         ):
             assert words in read(asked)
@@ -171,6 +237,10 @@ async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_e
         assert totals.differs
         assert totals.summary == f"7 of us answered. We chose Battery and Meters. {totals.delegate} voted for Van."
         assert list_ticks(await hall.page(vote.people[0], ballot)) == [1]
+        note = f"{totals.delegate} did not follow our advice. {totals.summary}"
+        now = await hall.page(vote.people[2])
+        assert (now.count(note), f'{vote.record}#record">What {totals.delegate} did' in now) == (1, True)
+        assert note not in await hall.page(vote.people[0])
 
         vote.finish()
         vote.answer(1, [[1, 1]])
@@ -189,6 +259,9 @@ async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_e
         ended = read(await hall.page(vote.people[2], vote.page))
         assert totals.summary in ended
         assert "You said “Battery, Roof”" in ended
+        vote.world.clock = vote.end + 5 * DAY
+        await vote.total(hall)
+        assert [note in await hall.page(vote.people[place]) for place in (2, 6)] == [False, True]  # 6 has been away.
 
 
 @pytest.mark.trio
@@ -236,6 +309,23 @@ async def test_later_answers_are_not_held_against_the_delegate_and_a_majority_st
         vote.seal()
         totals = await vote.total(hall)
         assert (totals.bound, totals.answered, totals.summary) == (True, 8, "")
+
+
+@pytest.mark.trio
+async def test_a_vote_that_came_first_is_not_called_disobedient(tmp_path):
+    vote, words = Vote(APPROVAL), "voted before our answers, and has not changed it."
+    vote.cast([1])
+    motion = vote.answer(1, [0])
+    async with open_pages(tmp_path, vote.world) as hall:
+        totals = await vote.total(hall)
+        assert (totals.differs, totals.voted_first, totals.summary.endswith(words)) == (False, True, True)
+        now = await hall.page(vote.people[1])
+        assert (words in now, "did not follow" in now) == (True, False)
+        for person in vote.people[2:8]:
+            vote.world.assent(person, motion)
+        vote.seal()
+        await vote.total(hall)
+        assert words not in await hall.page(vote.people[1])
 
 
 @pytest.mark.trio

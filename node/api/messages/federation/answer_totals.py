@@ -15,6 +15,7 @@ MEASURE_LABELS: Final = {
     "points": gettext_noop("The points for each"),
     "median": gettext_noop("The middle rating for each"),
 }
+VOTED_FIRST: Final = gettext_noop("%(name)s voted before our answers, and has not changed it.")
 
 
 def describe_totals(totals: AnswerTotals, question: BallotQuestion, language: Language) -> str:
@@ -40,7 +41,9 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
     is_for = question.options and totals.measure == "answers" and ticks
     message = gettext_noop("%(name)s voted for %(what)s.") if is_for else gettext_noop("%(name)s voted: %(what)s.")
     yield language.gettext(message, name=totals.delegate, what=format_choice(question, totals.voted, language))
-    if totals.later and totals.voted != totals.choice:
+    if totals.unchanged:
+        yield language.gettext(VOTED_FIRST, name=totals.delegate)
+    elif totals.later and totals.voted != totals.choice:
         yield language.ngettext(
             "One answer was given or changed after that vote.",
             "%(number)s answers were given or changed after that vote.",

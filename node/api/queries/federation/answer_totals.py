@@ -82,15 +82,20 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
         before = map_answers(min(cast.time, end))
         # A middle tier's ballots only give each delegate's last answer, so the advice before a change is unknown.
         is_known = tier is None or tier.middle is not council or before == answers
-        earlier = _add_up(question, ballot, before)[1].choice if is_known else None
-        advised = earlier, advice.choice
+        answered_before, advice_before = _add_up(question, ballot, before)
+        totals = replace(totals, voted_at=cast.time, voted_first=is_known and answered > 0 and not answered_before)
+        if is_bound:
+            return totals
+        earlier = advice_before.choice if is_known else None
+        advised, voted = (earlier, advice.choice), normalize_choice(question, cast.choice)
         totals = replace(
             totals,
             delegate=get_delegate_name(service, holder, council.id, delegate[0]),
             voted=cast.choice,
             later=sum(before.get(who) != answers.get(who) for who in before.keys() | answers.keys()),
             earlier=earlier,
-            differs=None not in advised and normalize_choice(question, cast.choice) not in advised,
+            differs=None not in advised and voted not in advised,
+            unchanged=totals.voted_first and advice.choice not in (None, voted),
         )
     return replace(totals, summary=describe_totals(totals, question, names.language))
 
@@ -102,17 +107,18 @@ def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tupl
     if seat is None:
         return False, top, None
     instruction = SeatVotes(service, top, ballot, PeopleNames(service, top)).find_instructions(seat).binding
-    if instruction is not None and instruction.split:
-        return True, top, None
-    return False, top, next(one.counted for one in list_delegate_votes(top, ballot) if one.seat == seat)
+    (vote,) = list_delegate_votes(top, ballot, seat)
+    is_bound = instruction is not None and bool(instruction.split)
+    return is_bound, top, vote.own if is_bound else vote.counted
 
 
 def _find_tier_answer(tier: TierQuestion, commune: Council) -> CastVote | None:
     """Return the yes by which a commune's delegate freely answered in the middle tier, with that answer as its choice."""
     seats = set(tier.middle.branch.seats_of(commune.id)) & tier.map_answers().keys()
     for one in tier.leading:
-        for vote in list_delegate_votes(tier.middle, one.ballot) if seats & one.supporters else ():
-            if vote.seat in seats and vote.instruction is None and vote.counted is not None:
+        for seat in seats & one.supporters:
+            (vote,) = list_delegate_votes(tier.middle, one.ballot, seat)
+            if vote.instruction is None and vote.counted is not None:
                 return dataclasses.replace(vote.counted, choice=one.choice)
     return None
 

@@ -8,8 +8,10 @@ from node.api.messages.ballots.opener_choices import describe_counting_choices
 from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.api.messages.discussion.attachments import find_missing_part
+from node.api.messages.federation.answer_force import describe_answer_force
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.api.queries.federation.answer_force import build_tier_force
 from node.api.queries.federation.member_answers import map_member_answers
 from node.api.queries.federation.tier_ballots import TierQuestion
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
@@ -28,9 +30,9 @@ class TierView(NamedTuple):
     own: her answer in words; empty if she only voted against the others' answers; None if she has given none.
     rows: each answer that a delegate supports, how many do, and how many have to.
     totals: the answers in her commune, or in the council that she represents.
-    insist: the commune's answer as JSON, if its delegate votes otherwise.
+    insist: the commune's yes or no as JSON, if its delegate votes otherwise.
     commune: the name of the council whose totals these are.
-    binds: whether a member's answer is also an instruction in the delegates' ballots.
+    binds: the sentence on whom the reader's answer can bind.
     is_instructed: whether such an instruction replaces the reader's vote as a delegate.
     is_dropped: whether members answered, but their commune has no answer in the middle tier, and the time is over.
     is_too_short: whether the vote above is open, but leaves no time to open the delegates' ballots.
@@ -47,7 +49,7 @@ class TierView(NamedTuple):
     insist: str | None
     has_insisted: bool
     commune: str
-    binds: bool
+    binds: str
     is_instructed: bool
     is_dropped: bool
     is_too_short: bool
@@ -85,7 +87,7 @@ def describe_tier_answer(
         json.dumps(tier.find_commune_answer(home)) if tier.list_contrary(home) else None,
         visit.me in tier.list_insisting(home) and choice in (None, tier.find_commune_answer(home)),
         "" if below is None else visit.names.council(below.council.id),
-        bool(tier.running) and not question.options,
+        describe_answer_force(build_tier_force(tier, home), language),
         any(one is not None and one.point.instruction is not None for one in compliances),
         bool(answers) and not (is_delegate or tier.is_open or _has_answered(visit, tier)),
         tier.standing.phase == "open" and not (tier.is_open or tier.ballots),

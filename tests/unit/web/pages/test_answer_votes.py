@@ -155,7 +155,9 @@ async def test_one_card_asks_until_the_answer_is_also_a_vote(tmp_path):
     asked.home.world.move(people[1], asked.build_answer("abstain"))
     async with open_hall(tmp_path, asked.home, asked.valley) as hall:
         await press(hall, asked, people[2:4])
-        assert "7 of us must give the same answer" in await read_cards(hall, people[4])
+        assert "If 7 of us give the same answer in time, or our own vote ends in a yes" in await read_cards(
+            hall, people[4]
+        )
         asked.run_until(1)
         cards = await read_cards(hall, people[0])
         assert "Please give it again. Votes so far: 2. It takes 3 to count." in cards
