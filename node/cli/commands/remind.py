@@ -31,6 +31,7 @@ from node.cli.terminal.formatting import (
     print_lines,
     short_id,
 )
+from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import pick_council
 from node.client import Client
 
@@ -97,7 +98,7 @@ def command(caller: CommandContext, ballot: str | None) -> None:
     for reminder in reminders:
         _print_reminder(reminder)
     for finding in assents:
-        print_lines(finding.message)
+        print_lines(use_page_terms(finding.message))
         if finding.advice:
             print_lines(make_pasteable(f"  {finding.advice}"))
     if endorsements is not None and (endorsements.waits or endorsements.asked):
