@@ -38,7 +38,7 @@ def get_answer_totals(service: CouncilSource, council: Council, id: bytes) -> An
     """Return the totals for the ballot `id` above a council. Raise `Refused` if it is not for them, or has none."""
     item = find_item_above(service, council, id)
     if item is None or (ballot := item.council.box.ballots.get(id)) is None:
-        raise Refused("unknown-ballot", "No common council of this council has such a ballot on this node.")
+        raise Refused("unknown-ballot", "No federation of this council has such a ballot on this node.")
     if (totals := build_answer_totals(service, council, ballot)) is None:
         raise Refused("no-totals", "There are no totals for approvals of a decision, lots, pledges or hidden votes.")
     return totals
