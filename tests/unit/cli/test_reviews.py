@@ -44,7 +44,7 @@ class ReviewScenario(TwoComputers):
         ballot = str(self.sign("vera", *ask).json["ballot"])
         self.look("ballot", "show", ballot, "-c", "valley", "--wait", "here", *SECONDS)
         # The exit code would depend on whether the two nodes are connected at this moment.
-        assert "- endorsements: The valley asks Mill to endorse " in self.moot("ana", "doctor").out
+        assert "- endorsements: The valley asks Mill to endorse " in self.mill.moot("doctor").out
         self.sign("ana", "endorse", title, "yes", "-c", "mill", *WAIT)
         return ballot
 
