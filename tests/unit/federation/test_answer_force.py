@@ -12,6 +12,8 @@ from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
+from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -67,3 +69,16 @@ async def test_as_many_equal_answers_as_promised_bind_and_one_fewer_does_not(tmp
         first = north.council.box.ballots[next(iter(votes))]
         vote = build_seat_vote(region.hall.node.service, north.council, first, barn.seat)
         assert (vote.verdict, vote.voted_first, vote.person) == ("differs", True, format_did_key(barn.people[0].key))
+
+
+async def test_a_recalled_delegates_vote_is_given_as_data(tmp_path):
+    valley = DelegateFederation("Barn", "Dock")
+    ferry, (lea, dan) = valley.open_vote(), valley.below[0].people
+    valley.vote(0, ferry, "yes")
+    valley.recall(0)
+    valley.deliver(0, ferry)
+    async with open_pages(tmp_path, valley.world) as hall:
+        council = hall.node.service.councils[valley.id]
+        vote = build_seat_vote(hall.node.service, council, council.box.ballots[ferry], valley.seats[0])
+    assert (vote.verdict, vote.person) == ("silent", format_did_key(dan.key))
+    assert [(one.person, one.said) for one in vote.former] == [(format_did_key(lea.key), "yes")]

@@ -68,6 +68,4 @@ def instruct_as_member(signer: Signer, effect: "Instruct", plan: TierVotes) -> N
     if effects := build_tier_instructions(effect.parent, plan):
         confirm_and_sign(signer, [plan_motion(signer, one) for one in effects], None)
     else:
-        print_notes(
-            ["This answer is advice for your delegate. If your council agrees on it, you can insist on it later."]
-        )
+        print_notes([plan.binds or "This answer is advice for your delegate."])
