@@ -27,8 +27,8 @@ class Reports(Protocol):
     def list_wanted(self) -> Iterable[tuple[Council, bool]]:
         """List `(council, below)` for the reports that this node needs."""
 
-    def load(self, council: Council, *, below: bool) -> bytes | None:
-        """Return the stored report, or None."""
+    def load(self, council: Council, teller: bytes, *, below: bool) -> bytes | None:
+        """Return a teller's stored report, or None if it has to be fetched again."""
 
     def save(self, council: Council, teller: bytes, data: bytes, *, below: bool) -> None:
         """Store a report, or raise `Malformed`."""
@@ -91,7 +91,7 @@ class ResultExchange:
                 await self._ask(peer, council, below=below)
 
     async def _ask(self, peer: bytes, council: Council, *, below: bool) -> None:
-        held = self._reports.load(council, below=below)
+        held = self._reports.load(council, peer, below=below)
         try:
             with trio.fail_after(_TIMEOUT_SECONDS):
                 async with await self._host.open(peer, RESULTS_PROTOCOL) as stream:

@@ -133,7 +133,8 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones,
     parent_page = fay.url
     fay.locator("#questions").get_by_role("link", name="Shall we share tools?").click()
     expect(fay.get_by_role("link", name="We answered: Yes.")).to_be_visible()
-    fay.get_by_text("The Valley: Approved, 5 to 0.").click()
+    expect(fay.locator("#head")).to_contain_text("The Valley: Approved, 5 to 0.")
+    fay.locator("#votes summary").click()
     expect(fay.locator("#votes")).to_contain_text("Mill Row Yes")
     assert find_barriers(fay) == []
     fay.get_by_role("link", name="You said: No. 1 of the 2 needed said the same.").click()

@@ -101,6 +101,8 @@ class AskedItem(_Heading, frozen=True):
     """As in `EndorsementAnswer`."""
     missing: str | None = None
     """As in `EndorsementAnswer`."""
+    version: str | None = None
+    """For a proposal, the version whose words are in `text`; otherwise null."""
     result: DecidedAnswer | None = None
     """What came of it, as in the list of decisions; null while that is not known here."""
     binds: str | None = None

@@ -32,7 +32,12 @@ from node.web.components.federation.parent_council import (
     list_waiting_proposals,
 )
 from node.web.components.federation.parting import build_parting
-from node.web.components.federation.question_rows import build_question_row, list_record, merge_tier_answers
+from node.web.components.federation.question_rows import (
+    build_question_row,
+    list_record,
+    merge_ended_answers,
+    merge_tier_answers,
+)
 from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.rendering import get_reader, render_page
@@ -67,6 +72,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
     tiers = list(list_upper_tiers(visit, council)) if council is not None and is_seated else []
     communes = [row.commune for row in seats]
     shown = delegate.name if delegate and is_seated else ""
+    debated = [] if is_inside else await _fetch_other_debates(visit, id)
     return render_page(
         visit,
         "federation.html",
@@ -93,8 +99,8 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         parting=None if is_inside else build_parting(visit, id),
         waiting=[] if skip or home is None else list_waiting_proposals(home, parent),
         surveys=hooks.list_commune_questions.collect(visit.service.faults, visit) if is_inside and not skip else [],
-        debated=[] if skip or is_inside else await _fetch_other_debates(visit, id),
-        **_describe_questions(visit, council, max(skip, 0)),
+        debated=[] if skip else debated,
+        **_describe_questions(visit, council, max(skip, 0), debated),
     )
 
 
@@ -131,12 +137,16 @@ def _find_risk(visit: Visit, parent: Council) -> str | None:
     return None if warning is None else warning.message
 
 
-def _describe_questions(visit: Visit, parent: Council | None, skip: int) -> dict[str, Any]:
-    """Return one page of the federation's questions, and the value of `skip` for the next page, if there is one."""
+def _describe_questions(visit: Visit, parent: Council | None, skip: int, debated: list[AskedLine]) -> dict[str, Any]:
+    """Return one page of the federation's questions, and the value of `skip` for the next page, if there is one.
+
+    debated: the questions further up that the page lists too.
+    """
     if parent is None:
         return {"questions": [], "older": None}
     questions = list_federation_questions(visit.service, parent, None if parent is visit.council else visit.council)
-    questions = merge_tier_answers(visit, questions)
+    listed = {parse_operation_id(one.id) for one in debated}
+    questions = merge_ended_answers(visit, parent, merge_tier_answers(visit, questions), listed)
     end = max(skip + _PAGE_LENGTH, min(sum(one.is_open for one in questions), _MAX_DEBATED))
     rows = visit.service.faults.build_each(
         "features", "a federation's question", questions[skip:end], lambda one: build_question_row(visit, parent, one)

@@ -2,23 +2,27 @@
 
 import re
 from functools import partial
+from types import SimpleNamespace
 
 import msgspec
 import pytest
 
+from node.api.queries.federation.held_reports import list_held_reports
 from node.api.queries.federation.report_exchange import ReportExchange, write_report
 from node.api.queries.federation.result_reports import decode_report, encode_report
+from node.api.queries.federation.texts_above import list_texts_above
 from node.api.queries.motions.decisions import list_decisions
 from node.councils.visitor_view import VisitorView
 from node.p2p.results import RESULTS_PROTOCOL, ResultExchange
 from node.p2p.retry_interval import RetryIntervals
 from protocol.ids import format_operation_id
-from tests.life.busy.phones import sign, sign_motion
+from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
+from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers import councils
 from tests.life.tiers.district_answers import answer_as_delegate, answer_as_member, open_vote
 from tests.life.tiers.region import build_instruction, open_region
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
-from tests.support.councils.real_charters import DAY, HOUR, build_adoption
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
 from tests.support.councils.small_councils import Person
 from tests.support.federations.sample_reports import SAMPLE_RESULTS, SAMPLE_TEXT
 
@@ -48,6 +52,11 @@ async def enact_text(region):
     top = region.top
     text = sign(top, top.list_acting()[0], "proposal.open", {"title": 0, "text": 1}, texts=(TEXT, "It is 12 cents."))
     sign_motion(top, top.list_acting(), build_adoption(text), text)
+    return await endorse(region, text)
+
+
+async def endorse(region, text):
+    top = region.top
     await region.wait()
     for commune in region.communes:
         (relay,) = commune.above.council.box.running
@@ -65,6 +74,19 @@ def report_to_laptop(region):
     ReportExchange(laptop).save(laptop.councils[district.council.id], district.world.teller.node, report, below=True)
 
 
+def list_node(region, name):
+    """Let the reader list a node, which then gets the logs of her commune and her district."""
+    mill = region.communes[0]
+    sign(mill, mill.people[1], "node.enrol", build_listing(mill.council.head.persons()[mill.people[1].key], name))
+
+
+async def show(region, title):
+    mill = region.communes[0]
+    await region.sync()
+    (claim,) = await read_commands(region.hall, mill.people[1], title, [("show", title, "-c", mill.id)])
+    return claim.words
+
+
 async def read(region, node, path, part=None):
     page = await region.read(region.communes[0].people[1], path, node=node)
     return [" ".join(one.read()) for one in page.select(part)] if part else " ".join(page.read())
@@ -77,6 +99,9 @@ async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_
         for node in (region.hall, region.laptop):
             now = await read(region, node, "")
             assert ("Riverland: Chosen: Van" in now, now.count(VOTE)) == (True, 1)
+            # The district's ballot on its answer missed the quorum.
+            (listed,) = await read(region, node, f"/federation/{region.communes[0].above.id}", "#questions")
+            assert (f"{VOTE} Riverland: Chosen: Van" in listed, "without a decision" in listed) == (True, False)
         text = await enact_text(region)
         report_to_laptop(region)
         for node in (region.hall, region.laptop):
@@ -86,7 +111,9 @@ async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_
                 f"{TEXT} Riverland: This has been in force.*What do we buy. Riverland: Chosen: Van", decided
             )
             assert (decided.count(TEXT), decided.count(VOTE), decided.count("unchecked")) == (1, 1, 2 * is_reported)
-            assert (await read(region, node, f"/question/{vote}")).startswith("Riverland: Chosen: Van.")
+            page = await read(region, node, f"/question/{vote}")
+            assert (page.startswith("Riverland: Chosen: Van."), page.count("Chosen: Van")) == (True, 1)
+            assert f"{TEXT} In force" in await read(region, node, f"/federation/{region.communes[0].above.id}")
             assert TEXT in (await read(region, node, "/decided", "#parts"))[0].partition("In force from Riverland")[2]
             assert "It is 12 cents." in await read(region, node, f"/question/{text}")
 
@@ -104,6 +131,67 @@ async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_
         north = region.communes[0].above
         invitation = await region.read(north.list_acting()[0], "/communes", north)
         assert f"Riverland: “{TEXT}” It is 12 cents." in " ".join(" ".join(invitation.read()).split())
+
+
+async def test_a_text_keeps_one_true_row_from_the_vote_on_it_until_the_district_leaves(tmp_path):
+    async with open_region(tmp_path) as region:
+        top, mill = region.top, region.communes[0]
+        author, overview = top.list_acting()[0], f"/federation/{mill.above.id}"
+        for name in (top.name, "hall"):
+            list_node(region, name)
+        text = sign(top, author, "proposal.open", {"title": 0, "text": 1}, texts=(TEXT, "It is 12 cents."))
+        await region.wait(3 * DAY)
+        terms = {"proposal": text, "pins": [text], "effect": build_adoption(text)}
+        body = {"title": 0, "question": PLAIN, "deadline": region.now + 7 * DAY, **terms}
+        vote = open_planned_ballot(top, author, body, {"needs": [format_operation_id(text)], "texts": [TEXT]})
+        await answer_as_delegate(region, mill.people[0], vote, "yes")
+        for who in mill.people:
+            await answer_as_member(region, who, vote, "yes")
+        await region.wait(6 * DAY + 20 * HOUR)  # North's two ballots on its answer miss their quorum.
+        (listed,) = await read(region, region.hall, overview, "#questions")
+        assert (f"{TEXT} To be decided in Riverland" in listed, listed.count(TEXT)) == (True, 1)
+        assert "Nothing was decided" not in await read(region, region.hall, "/decided")
+
+        for who in top.list_acting():
+            sign(top, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote)
+        await region.wait(DAY)
+        await endorse(region, text)
+        report_to_laptop(region)
+        (decided,) = await read(region, region.laptop, "/decided", "#rows")
+        assert (decided.count(TEXT), "answer" in decided.lower()) == (1, False)
+        (own,) = (await region.read(author, "/decided", top)).select("#rows")
+        own = " ".join(own.read())
+        assert (f"{TEXT} It is 12 cents. Enough councils agreed" in own, own.count(TEXT)) == (True, 1), own
+        assert "Riverland: This has been in force" in await show(region, TEXT)
+
+        body = {"proposal": text, "replaces": text, "text": 0}
+        version = sign(top, author, "proposal.amend", body, text, texts=("It is 19 cents.",))
+        sign_motion(top, [author], {"kind": "adopt", "proposal": text, "version": version, "replaces": text}, version)
+        shown = await show(region, TEXT)
+        assert ("It is 19 cents." in shown, "● Delegates" in shown) == (True, True)
+        assert not re.search("say yes|has been in force", shown)
+
+        await region.enact(mill.above, {"kind": "part", "parent": top.council.id})
+        for node in (region.hall, region.laptop):
+            decided = await read(region, node, "/decided")
+            assert f"{TEXT} Riverland: This does not apply here: we are no longer part of Riverland." in decided
+            assert "In force from Riverland" not in decided
+
+
+async def test_a_committee_of_the_district_is_named_also_when_it_is_overruled(tmp_path):
+    async with open_region(tmp_path) as region:
+        north = region.communes[0].above
+        seats, people = [one.seat for one in north.below[:2]], north.list_acting()[:2]
+        await region.enact(north, {"kind": "form", "committee": "Works", "remit": "Buy things", "members": seats})
+        body = {"title": 0, "question": PLAIN, "deadline": region.now + 7 * DAY, "committee": "Works"}
+        vote = open_planned_ballot(north, people[0], body, {"needs": [], "texts": [VOTE]})
+        for who in people:
+            sign(north, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote)
+        await region.wait(8 * DAY)
+        assert "The committee “Works” of North: Approved" in await read(region, region.hall, "/decided")
+        await region.enact(north, {"kind": "overrule", "ballot": vote})
+        assert "the committee’s decision was overturned" in await read(region, region.hall, "/decided")
+        assert f"{VOTE} Ended without a decision" in await read(region, region.hall, f"/federation/{north.id}")
 
 
 async def test_a_region_that_shares_no_debate_reports_only_its_texts_down_the_tiers(tmp_path, monkeypatch):
@@ -157,7 +245,7 @@ async def test_a_false_report_is_bounded_and_escaped_and_replaces_nothing_that_c
         (vote, b'"decided"', b'"unheard of"'),
     ):
         data = encode_report([result], [])
-        assert [len(decode_report(b"", one).results) for one in (data, data.replace(honest, false))] == [1, 0]
+        assert [len(decode_report(one).results) for one in (data, data.replace(honest, false))] == [1, 0]
 
     async with open_region(tmp_path) as region:
         mill, service, change = region.communes[0], region.laptop.node.service, msgspec.structs.replace
@@ -167,8 +255,51 @@ async def test_a_false_report_is_bounded_and_escaped_and_replaces_nothing_that_c
             change(vote, id=ids[1], title="Checkable", time=region.now, council=mill.above.id),
             change(vote, id=ids[2], title="Tomorrow", time=region.now + DAY),
         ]
-        report = encode_report(results, [change(SAMPLE_TEXT, title="<b>Bold</b>")])
+        texts = [change(SAMPLE_TEXT, title="<b>Bold</b>"), change(SAMPLE_TEXT, id=ids[2], time=region.now + DAY)]
+        report = encode_report(results, texts)
+        list_node(region, "hall")
+        await region.wait()
+        await region.wait()
+        await region.sync()
         ReportExchange(service).save(service.councils[mill.council.id], mill.world.teller.node, report, below=False)
         page = await region.laptop.page(mill.people[1], "/decided")
         assert (page.count("&lt;b&gt;Bold"), page.count("unchecked")) == (2, 2)
         assert not re.search("<b>Bold|Checkable|Tomorrow", page)
+
+        # A copy of the region's log that gets no news, as after a reading pass, must not hide the reports.
+        await submit(region.laptop.node, all_envelopes(region.top.world))
+        await enact_text(region)
+        report_to_laptop(region)
+        home = service.councils[mill.council.id]
+        (row,) = (one for one in list_decisions(service, home, above=True) if one.title == TEXT)
+        assert (row.outcome.state, TEXT in {one.text.title for one in list_texts_above(service, home)}) == (
+            "holds",
+            True,
+        )
+
+
+async def test_one_teller_cannot_hide_change_or_pin_what_the_others_report(tmp_path):
+    vote, change = SAMPLE_RESULTS[0], msgspec.structs.replace
+    invented = [change(vote, id=format_operation_id(number.to_bytes(32)), title="Invented") for number in range(399)]
+    honest, false = encode_report([vote], []), encode_report([*invented, change(vote, title="Changed")], [SAMPLE_TEXT])
+    async with open_region(tmp_path) as region:
+        service, mill = region.laptop.node.service, region.communes[0]
+        home, reports = service.councils[mill.council.id], ReportExchange(service)
+        liar, *others = tellers = [bytes([number]) * 32 for number in range(3)]
+        council = SimpleNamespace(
+            id=home.id, head=SimpleNamespace(tellers=[SimpleNamespace(node=one) for one in tellers])
+        )
+
+        def receive(teller, data):
+            reports.save(council, teller, data, below=False)
+            (held,) = list_held_reports(service, home)
+            return {one.title for one in held.report.results.values()}, len(held.report.texts)
+
+        receive(liar, encode_report(invented, []))
+        assert receive(others[0], honest) == ({"Invented", vote.title}, 0), "one against one, nothing is hidden"
+        receive(others[1], honest)
+        assert receive(liar, false) == ({vote.title}, 0)
+        assert reports.load(council, liar, below=False) == false
+        await region.wait(4 * DAY)
+        assert reports.load(council, liar, below=False) is None, "it is fetched again"
+        assert receive(others[0], encode_report([], [SAMPLE_TEXT])) == (set(), 1), "tellers that are off do not count"

@@ -39,6 +39,8 @@ async def test_silence_in_a_district_is_not_shown_as_opposition(tmp_path: Path) 
         assert "For: South. Not enough communes agreed in North." in await read(region, mill.people[1])
         page = await read(region, mill.people[1], f"/question/{format_operation_id(text)}")
         assert "North too few agreed" in page
+        page = await read(region, mill.people[1], f"/federation/{top.id}")
+        assert ("A tariff Not accepted" in page, "A tariff too few agreed" in page) == (True, True)
 
 
 async def test_those_who_leave_are_warned_and_a_district_below_its_minimum_asks_nothing(tmp_path: Path) -> None:

@@ -6,7 +6,7 @@ from node.api.messages.phrases import format_one_line
 from node.api.messages.reader_context import Reader, StatusText
 from node.api.schemas.ballots import ResultLine
 from node.api.schemas.endorsements import BindingAnswer, EndorsementAnswer, EndorserAnswer
-from node.api.schemas.news import TextOutcome
+from node.api.schemas.news import DecidedAnswer, TextOutcome
 from node.i18n.languages import Language, gettext_noop
 
 _SIDE_TEXTS = {
@@ -19,7 +19,7 @@ _SIDE_TEXTS = {
 _OUTCOME_TEXTS = {
     "holds": gettext_noop("This has been in force since %(date)s, here too."),
     "replaced": gettext_noop("This was in force here too, until another text replaced it."),
-    "refused": gettext_noop("This did not come into force, and %(council)s is discussing it again."),
+    "refused": gettext_noop("This did not come into force."),
     "soon": gettext_noop("Enough councils agree, so this will come into force here too."),
     "answered": gettext_noop("%(council)s has its answer. The outcome further up is not known here."),
     "lapsed": gettext_noop(
@@ -70,7 +70,7 @@ def describe_parent_result(name: str, result: ResultLine, language: Language, ma
     matter: the subject, if the decision only applies to the councils that have handed that subject to the parent.
     """
     if result.returned:
-        return language.gettext((_OUTCOME_TEXTS if result.waits else _EFFECT_OUTCOME_TEXTS)["refused"], council=name)
+        return language.gettext((_OUTCOME_TEXTS if result.waits else _EFFECT_OUTCOME_TEXTS)["refused"])
     if result.waits and matter:
         return language.gettext(
             "%(name)s decided this. It is only for the communes that have handed over “%(matter)s”, and enough of them have to agree.",
@@ -89,7 +89,13 @@ def get_text_outcome(answer: BindingAnswer) -> TextOutcome:
     """Return the part of a text's status that does not say how single councils answered."""
     endorsement = answer.endorsement
     taken_back = (endorsement.matter or "") if answer.taken_back else None
-    return TextOutcome(answer.state, endorsement.since, endorsement.kind == "adopt", endorsement.ending, taken_back)
+    is_text = endorsement.kind == "adopt"
+    return TextOutcome(answer.state, endorsement.since, is_text, endorsement.ending, taken_back, answer.has_left)
+
+
+def get_decision_outcome(decision: DecidedAnswer) -> TextOutcome | None:
+    """Return what came of a text from above, by a report or else by the logs. None for other decisions."""
+    return decision.outcome or (None if decision.above is None else get_text_outcome(decision.above))
 
 
 def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
@@ -100,6 +106,8 @@ def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
 def describe_text_outcome(outcome: TextOutcome, council: str, reader: Reader) -> str:
     """Describe whether a text of the council above with this name is in force in the reader's council."""
     language = reader.language
+    if outcome.has_left and outcome.state in ("holds", "soon"):
+        return language.gettext("This does not apply here: we are no longer part of %(council)s.", council=council)
     if outcome.taken_back is not None and outcome.state in ("holds", "soon"):
         return language.gettext(
             "This does not apply here: the subject “%(matter)s” was taken back from %(council)s.",

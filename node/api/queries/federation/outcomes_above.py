@@ -1,6 +1,7 @@
 """Find what came of the questions that councils above put to a council, from their logs or else from reports."""
 
 from collections.abc import Iterable, Iterator
+from functools import cached_property
 from heapq import merge
 from typing import Final
 from weakref import WeakKeyDictionary
@@ -8,12 +9,13 @@ from weakref import WeakKeyDictionary
 from msgspec.structs import replace
 
 from node.api.messages.federation.answer_title import read_tier_instruction
-from node.api.messages.federation.referrals import is_referred
+from node.api.messages.federation.referrals import find_entry_referral, is_referred
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballot_results import is_voted_down
+from node.api.queries.ballots.ballot_results import find_epoch_effect
 from node.api.queries.federation.binding_decisions import build_endorsement_result, find_entry_time
-from node.api.queries.federation.councils_above import list_tiers_above
-from node.api.queries.federation.result_reports import ReportedResult, list_held_reports
+from node.api.queries.federation.councils_above import has_current_log, list_tiers_above
+from node.api.queries.federation.held_reports import list_held_reports
+from node.api.queries.federation.result_reports import ReportedResult
 from node.api.queries.motions.ballot_decisions import build_ballot_decision, list_counted_ballots
 from node.api.schemas.news import DecidedAnswer
 from node.councils.history_index import list_endorsements_about
@@ -48,20 +50,53 @@ class OutcomesAbove:
         if id not in self._built:
             logged = [(council, child) for council, child in self._tiers if id in council.box.ballots]
             outcomes = (self._build_logged(council, council.box.ballots[id], child) for council, child in logged)
-            self._built[id] = next(filter(None, outcomes), None) if logged else self._build_reported(id)
+            row = next(filter(None, outcomes), None)
+            is_current = any(has_current_log(self._service, council.id) for council, _ in logged)
+            # A count is final, even in an old copy of the log.
+            is_checked = is_current or (row is not None and row.brief is not None)
+            self._built[id] = row if is_checked else self._build_reported(id) or row
         return self._built[id]
+
+    def find_for_subject(self, subject: bytes) -> DecidedAnswer | None:
+        """Return the outcome of the last time that the members were asked about a version or an effect, or None."""
+        asked = (one for council, _ in self._tiers for one in list_endorsements_about(council, subject))
+        return max(filter(None, (self.find(one.id) for one in asked)), key=lambda row: row.time, default=None)
+
+    def find_final(self, question: bytes) -> DecidedAnswer | None:
+        """Return the outcome of the ballot `question`, or else of the endorsement that it led to, or None."""
+        if (row := self.find(question)) is not None:
+            return row
+        for council, _ in self._tiers:
+            if question in council.box.ballots and (subject := _find_voted(council, council.box.ballots[question])):
+                return self.find_for_subject(subject)
+        asking = self._reported_votes.get(format_operation_id(question))
+        return None if asking is None else self.find(asking)
+
+    def list_votes(self, id: bytes) -> list[str]:
+        """List the ids of the delegates' votes on the subject of the endorsement `id`, the oldest first."""
+        subjects = (council.box.ballots[id].body.endorses for council, _ in self._tiers if id in council.box.ballots)
+        subject = next(subjects, None)
+        reported = [vote for vote, asking in self._reported_votes.items() if asking == id]
+        return self._logged_votes.get(subject or b"", reported)
+
+    @cached_property
+    def _logged_votes(self) -> dict[bytes, list[str]]:
+        """A version or an effect's digest -> the ids of the votes on it."""
+        votes = dict[bytes, list[str]]()
+        for council, _ in self._tiers:
+            for ballot in council.box.ballots.values():
+                if (subject := _find_voted(council, ballot)) is not None:
+                    votes.setdefault(subject, []).append(format_operation_id(ballot.id))
+        return votes
+
+    @cached_property
+    def _reported_votes(self) -> dict[str, bytes]:
+        """The id of a vote -> the ballot that then asked the member councils."""
+        return {vote: id for held in self._reports for id, one in held.report.results.items() for vote in one.votes}
 
     def is_settled(self, question: bytes) -> bool:
         """Return whether there is an outcome for the ballot `question`, or for the question that it leads to."""
-        if self.find(question) is not None:
-            return True
-        ballots = (council.box.ballots.get(question) for council, _ in self._tiers)
-        if (ballot := next(filter(None, ballots), None)) is None:
-            return False
-        if ballot.adopts is not None and ballot.final is not None:
-            later = (one for council, _ in self._tiers for one in list_endorsements_about(council, ballot.adopts))
-            return any(self.find(one.id) for one in later)
-        return self.is_step(ballot)
+        return self.find_final(question) is not None or self.is_step_above(question)
 
     def is_step(self, ballot: Ballot) -> bool:
         """Return whether a ballot only decided on an answer to a question that now has its outcome."""
@@ -79,7 +114,8 @@ class OutcomesAbove:
         row = build_endorsement_result(self._service, council, ballot, child) if child is self._home else None
         if row is None or row.above is None:
             return None
-        if is_relay(list_relayed_ballots(self._service.councils, ballot)[-1]):
+        top = list_relayed_ballots(self._service.councils, ballot)[-1]
+        if is_relay(top) or not has_current_log(self._service, top.council):
             reported = self._build_reported(ballot.id)
             if reported is not None and reported.outcome is not None and reported.outcome.state != "answered":
                 return replace(reported, title=row.title, words=row.words, above=row.above)
@@ -104,7 +140,10 @@ class OutcomesAbove:
                     by=name if is_parents else None,
                     council=result.council,
                     council_name=name,
-                    outcome=result.outcome,
+                    committee=result.committee,
+                    outcome=replace(result.outcome, has_left=True)
+                    if result.outcome and held.is_past
+                    else result.outcome,
                     reported_by=held.name_reporter(self._service),
                 )
         return None
@@ -112,7 +151,7 @@ class OutcomesAbove:
     def _may_stand(self, result: ReportedResult) -> bool:
         """Return whether a report is from the past, and is about nothing that this node could check."""
         service, id = self._service, parse_operation_id(result.id)
-        is_checkable = parse_operation_id(result.council) in service.councils or id in self._home
+        is_checkable = has_current_log(service, parse_operation_id(result.council)) or id in self._home
         return result.time <= service.clock() and not is_checkable
 
 
@@ -122,6 +161,15 @@ def _skip_repeated(ballots: Iterable[tuple[int, bytes]]) -> Iterator[tuple[int, 
         if id not in seen:
             seen.add(id)
             yield latest, id
+
+
+def _find_voted(council: Council, ballot: Ballot) -> bytes | None:
+    """Return the version or the digest of the effect that a counted vote could put to the member councils, or None."""
+    if ballot.endorsing or ballot.final is None:
+        return None
+    settled = find_epoch_effect(council, ballot)
+    referral = None if settled is None else find_entry_referral(council, settled[1])
+    return ballot.adopts if referral is None else referral.subject
 
 
 def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[int, bytes]]:
@@ -150,11 +198,12 @@ def _build_vote(
         return None
     if any(is_referred(council.settled[id][1]) for id in ballot.certificates if id in council.settled):
         return None
-    if read_tier_instruction(service, council, ballot) is not None and is_voted_down(ballot):
+    row = build_ballot_decision(service, council, PeopleNames(service, council), ballot)
+    if read_tier_instruction(service, council, ballot) is not None and not (row.brief and row.brief.adopted):
         return None  # Each answer has a ballot, and only the one that won is news.
     name = " ".join(council.charter.name.split())
     return replace(
-        build_ballot_decision(service, council, PeopleNames(service, council), ballot),
+        row,
         by=name if is_parent else None,
         council=format_operation_id(council.id),
         council_name=name,

@@ -6,19 +6,17 @@ from typing import Final
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from node.api.messages.federation.binding_decisions import get_text_outcome
-from node.api.queries.federation.councils_above import is_debate_readable, list_paths
+from node.api.messages.federation.binding_decisions import get_decision_outcome
+from node.api.queries.federation.councils_above import has_logs_above, is_debate_readable
+from node.api.queries.federation.held_reports import list_held_reports, load_recent_report, save_report
 from node.api.queries.federation.outcomes_above import OutcomesAbove
 from node.api.queries.federation.result_reports import (
     MAX_NAME_LENGTH,
     MAX_RESULTS,
     MAX_TITLE_LENGTH,
+    MAX_VOTES,
     ReportedResult,
-    decode_report,
     encode_report,
-    list_held_reports,
-    load_report,
-    save_report,
 )
 from node.api.queries.federation.texts_above import list_texts_above
 from node.api.schemas.news import DecidedAnswer
@@ -45,8 +43,7 @@ class ReportExchange:
         """Yield `(council, below)` for each report that would tell of a council whose log is not here."""
         councils, node = self._view.councils, self._service.node
         for council in list(councils.values()):
-            tiers = [council, *(path[-1] for path in list_paths(self._view, council))]
-            if all(id in councils for one in tiers for id in one.head.parents):
+            if has_logs_above(self._view, council):
                 continue
             # A parent's teller knows all that the council's own could add, but may be out of reach.
             if node in council.head.listed():
@@ -54,14 +51,13 @@ class ReportExchange:
             if any(link.council in councils for link in council.head.seats.values()):
                 yield council, True
 
-    def load(self, council: Council, *, below: bool) -> bytes | None:
-        """Return the stored report, or None."""
-        report = load_report(self._service, council, below=below)
-        return None if report is None else report.data
+    def load(self, council: Council, teller: bytes, *, below: bool) -> bytes | None:
+        """Return a teller's stored report, or None if it has to be fetched again."""
+        return load_recent_report(self._service, council, teller, below=below)
 
     def save(self, council: Council, teller: bytes, data: bytes, *, below: bool) -> None:
-        """Store a teller's report, unless a better one is here. Raise `Malformed` if it is none."""
-        save_report(self._service, council, decode_report(teller, data), below=below)
+        """Store a teller's report. Raise `Malformed` if it is none."""
+        save_report(self._service, council, teller, data, below=below)
 
     def write(self, id: bytes, peer: bytes, *, below: bool) -> bytes | None:
         """Return the report on the councils above the council `id`. None if `peer` may not have it."""
@@ -88,7 +84,9 @@ def write_report(service: VisitorView, council: Council, *, below: bool) -> byte
             break
         with service.faults.isolate("features", "a result to report"):
             if (row := outcomes.find(id)) is not None and not outcomes.is_step_above(id):
-                results += [_summarize(row, one) for one in (_list_ids_below(service, council, row) if below else [id])]
+                votes = outcomes.list_votes(id) if not below or _is_readable_below(service, council, row) else []
+                ids = _list_ids_below(service, council, row) if below else [id]
+                results += [_summarize(row, one, votes) for one in ids]
     return encode_report(results, [one.text for one in list_texts_above(service, council, below=below)])
 
 
@@ -97,11 +95,16 @@ def _list_ids_below(service: VisitorView, council: Council, row: DecidedAnswer) 
     id = parse_operation_id(row.id)
     if row.brief is None:
         return [one.id for one in list_endorsements_about(council, id) if is_relay(one)]
-    parent = service.councils.get(parse_operation_id(row.council)) if row.by and row.council else None
-    return [id] if parent is not None and is_debate_readable((council, parent)) else []
+    return [id] if _is_readable_below(service, council, row) else []
 
 
-def _summarize(row: DecidedAnswer, id: bytes) -> ReportedResult:
+def _is_readable_below(service: VisitorView, council: Council, row: DecidedAnswer) -> bool:
+    """Return whether a row is from a parent whose debate the members of the member councils of `council` may read."""
+    parent = None if row.council is None else service.councils.get(parse_operation_id(row.council))
+    return parent is not None and parent.id in council.head.parents and is_debate_readable((council, parent))
+
+
+def _summarize(row: DecidedAnswer, id: bytes, votes: list[str]) -> ReportedResult:
     """Return an outcome without the answers of single councils, and without the names of those who pledged."""
     assert row.council is not None
     return ReportedResult(
@@ -111,5 +114,7 @@ def _summarize(row: DecidedAnswer, id: bytes) -> ReportedResult:
         council_name=(row.council_name or "")[:MAX_NAME_LENGTH],
         time=row.time,
         vote=None if row.brief is None else replace(row.brief, here=UNSET),
-        outcome=row.outcome or (None if row.above is None else get_text_outcome(row.above)),
+        outcome=get_decision_outcome(row),
+        committee=row.committee and row.committee[:MAX_NAME_LENGTH],
+        votes=tuple(votes[-MAX_VOTES:]),
     )

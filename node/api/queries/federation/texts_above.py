@@ -5,10 +5,11 @@ from typing import NamedTuple
 
 from node.api.messages.discussion.attachments import attachment_text, format_version_title
 from node.api.queries.endings import is_ending
-from node.api.queries.federation.councils_above import is_debate_readable, list_paths
+from node.api.queries.federation.councils_above import has_current_log, is_debate_readable, list_paths
 from node.api.queries.federation.endorsement_subjects import find_epoch_in_force
+from node.api.queries.federation.held_reports import list_held_reports
 from node.api.queries.federation.matters import is_bound_by
-from node.api.queries.federation.result_reports import MAX_NAME_LENGTH, MAX_TITLE_LENGTH, TextAbove, list_held_reports
+from node.api.queries.federation.result_reports import MAX_NAME_LENGTH, MAX_TITLE_LENGTH, TextAbove
 from node.api.schemas.news import DecidedAnswer, TextOutcome
 from node.councils.history_index import list_endorsements_about
 from node.councils.visitor_view import CouncilSource
@@ -47,14 +48,16 @@ def list_texts_above(service: CouncilSource, home: Council, *, below: bool = Fal
 
     below: list only those that the members of its member councils may read.
     """
-    found = dict[str, BindingText]()
+    found, reports = dict[str, BindingText](), [one for one in list_held_reports(service, home) if not one.is_past]
     for path in list_paths(service, home):
-        for text in _list_logged(service, (home, *path), below=below):
-            found.setdefault(text.id, BindingText(text))
-    for held in list_held_reports(service, home):
+        if not reports or has_current_log(service, path[-1].id):
+            for text in _list_logged(service, (home, *path), below=below):
+                found.setdefault(text.id, BindingText(text))
+    for held in reports:
         for text in held.report.texts:
             is_readable = not below or (text.is_endorsed and home.head.refers)
-            if is_readable and parse_operation_id(text.council) not in service.councils:
+            is_checkable = has_current_log(service, parse_operation_id(text.council))
+            if is_readable and text.time <= service.clock() and not is_checkable:
                 found.setdefault(text.id, BindingText(text, held.name_reporter(service)))
     return sorted(found.values(), key=lambda one: (-one.text.time, one.text.id))
 

@@ -65,7 +65,9 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(f"  {one_line(describe_decision(answer.result, terminal_reader()).words, 2000)}")
     if answer.reported_by:
         print_lines(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
-    progress = fetch_progress(client, council, answer.version or answer.id, exact=bool(answer.version)) if client else None
+    progress = (
+        fetch_progress(client, council, answer.version or answer.id, exact=bool(answer.version)) if client else None
+    )
     # The stages of a question that is only passed on would be those of the wrong council.
     endorsement = progress.endorsement if progress else None
     if progress and not (endorsement and endorsement.above):

@@ -1,7 +1,7 @@
 """Trace how a parent council's question was answered.
 
-The trace starts with what one member wanted, continues with how the member's council voted, and ends with what the
-parent council decided.
+The trace starts with what one member wanted, continues with how the member's council voted, and ends with the votes
+in the parent council.
 """
 
 from typing import NamedTuple
@@ -21,7 +21,7 @@ from protocol.ids import parse_operation_id
 
 
 class PathStep(NamedTuple):
-    """One line in the summary of a parent council's ballot: the reader's choice, our council's vote, or the result.
+    """One line in the summary of a parent council's ballot: the reader's choice, our council's vote, or all votes.
 
     words: the sentence to show.
     address: the page with the details.
@@ -34,16 +34,11 @@ class PathStep(NamedTuple):
 
 
 def build_decision_path(
-    visit: Visit,
-    ballot: BallotAnswer,
-    seat: VoterAnswer | None,
-    result_text: str,
-    parent: str,
-    totals: AnswerTotals | None,
+    visit: Visit, ballot: BallotAnswer, seat: VoterAnswer | None, parent: str, totals: AnswerTotals | None
 ) -> list[PathStep]:
     """Return the steps that a page shows to explain how a parent council's ballot was decided.
 
-    They are, in order: the choice that the reader supported, how this council voted, and the overall result.
+    They are, in order: the choice that the reader supported, how this council voted, and how all voted.
 
     seat: this council's entry among the ballot's voters, None if it has none.
     parent: the parent council's id.
@@ -67,16 +62,8 @@ def build_decision_path(
     if seat is not None and seat.seat is not None:
         address = f"{visit.path}/federation/{parent}/delegate" if adopted is None else _get_item_path(visit, adopted)
         steps.append(PathStep(words.describe_seat_vote(seat.seat, language, totals=totals), address))
-    if ballot.endorsement is not None:
-        return [*steps, PathStep(result_text, "#councils")]
-    return [
-        *steps,
-        PathStep(
-            f"{visit.names.council(parse_operation_id(parent))}: {result_text}",
-            None,
-            tuple(_list_votes(ballot, language)),
-        ),
-    ]
+    votes = () if ballot.endorsement is not None else tuple(_list_votes(ballot, language))
+    return [*steps, PathStep(language.gettext("Votes"), None, votes)]
 
 
 def _has_voted(visit: Visit, item: WordAnswer) -> bool:

@@ -75,7 +75,7 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
         (decision,), (words,) = list_decisions_below(tmp_path, top, place=place)
         assert (decision.title, decision.kind) == ("Heat the hall", "returned")
         assert words == (
-            "The valley: This did not come into force, and The valley is discussing it again. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
+            "The valley: This did not come into force. Against: Mill (“It wakes my children.”). For: Barn and Quay. "
             "Councils that agree: 2 of 3. It takes 2. People they represent: 6 of 11. It takes 8."
         )
 
@@ -165,7 +165,7 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
     top.count(asked)
     above, below = describe_results()
     assert above == "We decided this, but it is not in force: too few of our communes agreed."
-    assert below == "This did not come into force, and The valley is discussing it again."
+    assert below == "This did not come into force."
 
 
 @pytest.mark.trio
@@ -185,7 +185,7 @@ async def test_federation_pages_show_the_outcome_of_an_endorsement(tmp_path: Pat
             top.answer(place, again, "yes")
         top.count(again)
         await hall.hears()
-        assert "is now in force: enough of our communes agreed" in await hall.page(VALLEY[0], "/decided")
+        assert "Enough councils agreed, and this took effect" in await hall.page(VALLEY[0], "/decided")
         assert "but it is not in force" not in await hall.page(VALLEY[0], "/proposals")
 
 

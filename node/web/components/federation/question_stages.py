@@ -1,0 +1,53 @@
+"""Say in a few words what came of a question that a federation passed on from further up."""
+
+from typing import Final
+
+from node.api.messages.federation.binding_decisions import get_decision_outcome
+from node.api.messages.overview import describe_decision, describe_reporter
+from node.api.queries.ballots.ballot_states import is_undecided
+from node.api.schemas.news import DecidedAnswer, TextOutcome
+from node.i18n.languages import gettext_noop
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.voting.ballot import Ballot
+
+STAGE_TEXTS: Final = {
+    "delegates": gettext_noop("With the delegates"),
+    "voting": gettext_noop("The delegates vote"),
+    "communes": gettext_noop("With the communes"),
+    "agreed": gettext_noop("Agreed, but not yet in force"),
+    "in force": gettext_noop("In force"),
+    "replaced": gettext_noop("Replaced by another text"),
+    "decided": gettext_noop("Decided by the delegates"),
+    "answered": gettext_noop("The outcome further up is not known here"),
+    "refused": gettext_noop("Not accepted"),
+    "lapsed": gettext_noop("Ended without a decision"),
+}
+_OUTCOME_STAGES: Final = {"holds": "in force", "soon": "agreed"}
+"""The values of `TextOutcome.state` that differ from the stage."""
+
+
+def describe_stage_above(visit: Visit, original: Ballot | None, result: DecidedAnswer | None) -> str:
+    """Return the stage of a question in the council that decides it.
+
+    original: its ballot there, if that is here and the reader may know of it.
+    """
+    language = visit.names.language
+    if original is not None and is_undecided(visit.service, visit.service.councils[original.council], original):
+        return language.gettext("To be decided in %(name)s", name=visit.names.council(original.council))
+    if result is None:
+        return language.gettext(STAGE_TEXTS["answered"])
+    if (outcome := get_decision_outcome(result)) is None:
+        return describe_decision(result, get_reader(visit)).words
+    words = language.gettext(_choose_stage_text(outcome))
+    return words if result.reported_by is None else f"{words} · {describe_reporter(result.reported_by, language)}"
+
+
+def _choose_stage_text(outcome: TextOutcome) -> str:
+    if outcome.state == "holds" and outcome.ending:
+        return gettext_noop("Ended")
+    if outcome.state == "holds" and (outcome.has_left or outcome.taken_back is not None):
+        return gettext_noop("In force, but not for us")
+    if outcome.state == "replaced" and not outcome.is_text:
+        return STAGE_TEXTS["in force"]  # Most of a charter that has been changed since still applies.
+    return STAGE_TEXTS[_OUTCOME_STAGES.get(outcome.state, outcome.state)]
