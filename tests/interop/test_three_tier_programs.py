@@ -4,10 +4,11 @@ import pytest
 from folkmoot import Refused
 from folkmoot.testing import people
 
-from node.demo.village import Home
+from node.demo.village import PASSPHRASE, Home
 from scripts.npm import assemble
 from tests.interop import test_javascript_deciding as javascript
 from tests.support.nodes.example_programs import QUICK
+from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = javascript.pytestmark
 
@@ -52,7 +53,9 @@ def test_texts_go_up_and_votes_are_answered(tmp_path):
         grit, salt = (ana.at(mill).propose_up(ana.at(mill).propose(title, "In winter.")) for title in ("Grit", "Salt"))
         delegate.propose_up(grit, matter="roads")
         script("proposeUp", salt, matter="roads")
-        moot("ben", "propose", "--up", "Sand", "--text", "In winter.", "--matter", "roads", "-c", mill)
+        terminal = Terminal(ana.home, {"ana": PASSPHRASE, "ben": PASSPHRASE})
+        terminal.run(Step("moot --as ben propose --up Sand --text 'In winter.' --matter roads -c Mill"))
+        assert terminal.screen.index("Sign this?") < terminal.screen.index("passphrase")
         assert [one["effect"]["matter"] for one in delegate.get("/motions") if one["kind"] == "adopt"] == ["Roads"] * 3
 
         ana.at(region).open_ballot("A ferry?", lasts="7d")
@@ -60,9 +63,10 @@ def test_texts_go_up_and_votes_are_answered(tmp_path):
         answer = ("mandate", "instruct", "A ferry?")
         with pytest.raises(Refused, match="without --share"):
             moot("ben", *answer, "--vote", "--share", "50", "no", "-c", valley)
-        ballots = moot("ben", *answer, "no", "--vote", "-c", valley)["ballots"]
-        assert moot("cleo", *answer, "no", "--vote", "-c", valley)["ballots"] == ballots
-        moot("ana", *answer, "yes", "-c", mill)
+        assert "You answered no" in terminal.run(Step("moot --as ben vote 'A ferry?' no"))
+        ballots = moot("cleo", *answer, "no", "--vote", "-c", valley)["ballots"]
+        terminal.run(Step("moot --as ana vote 'A ferry?' yes -c Mill"))
+        assert "binds our delegate in Valley" in terminal.screen
         for id, side, other in zip(ballots, ("yes", "no"), ("no", "yes"), strict=True):
             ballot = cleo.at(valley).get(f"/ballots/{id}")
             assert ballot["effect"]["split"] == [[1, 1, side]]

@@ -104,8 +104,11 @@ def suggest_command(turn: TurnAnswer, council_option: str = "", label: str | Non
     return suggest_answer(command, turn.id, how, turn.council)
 
 
-def is_answer_offered(id: str) -> bool:
-    """Return whether to say how an item is answered. At a terminal, someone whose key is here has to be able to."""
+def is_answer_offered(id: str, council: str | None = None) -> bool:
+    """Return whether to say how an item is answered. At a terminal, someone whose key is here has to be able to.
+
+    council: the id of the council in which they would have to answer, or None for any.
+    """
     if not is_read_at_terminal() or not list_home_people(click.get_current_context().ensure_object(CommandContext)):
         return True
-    return any(one.id == id for one in _get_finder().find(id))
+    return any(one.id == id and council in (None, one.home.council) for one in _get_finder().find(id))

@@ -19,7 +19,9 @@ if TYPE_CHECKING:
     from protocol.council.operations.base import Body
     from protocol.log.operation import Content
 
-_READING_POSTS: Final = re.compile(r".*/(draft|consequences|replacements|said/\w+/votes|book/bank|node/proofs)")
+_READING_POSTS: Final = re.compile(
+    r".*/(draft|consequences|replacements|(said|endorsements)/\w+/votes|book/bank|node/proofs)"
+)
 """The paths at which `POST` changes nothing."""
 _CHECKS: Final = re.compile(
     r"/v1/(resolve|councils(/\w+(/(agreeing|charter|consequences|draft|mandates|motions|roll|seats|stands|voices)(/\w+)?|/ballots/\w+/draft)?)?)"

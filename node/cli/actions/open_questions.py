@@ -84,12 +84,11 @@ class QuestionFinder:
     @cached_property
     def _signers(self) -> dict[str, dict[str, str]]:
         """Council id -> the result of `list_local_signers`."""
-        current = [line for line in self.councils if line.current]
-        return {line.council: list_local_signers(self.client, line, self._names) for line in current}
+        return {line.council: list_local_signers(self.client, line, self._names) for line in self.councils}
 
     @property
     def _homes(self) -> list[CouncilLine]:
-        return [line for line in self.councils if self._signers.get(line.council)]
+        return [line for line in self.councils if self._signers[line.council]]
 
     def find(self, query: str) -> list[OpenQuestion]:
         """List what `query` can mean: a title, a part of one, or the start of an id. Titles of motions count last."""
@@ -108,7 +107,9 @@ class QuestionFinder:
 
         council: the name or id after `-c`. It can be the council that asks, or the one that answers.
         """
-        if council is not None:
+        if council is None:
+            found = [one for one in found if not one.home.put_away]
+        else:
             lines = find_by_name(self.councils, council, lambda line: [line.name], lambda line: [line.council])
             named = {line.council for line in lines}
             found = [one for one in found if named & {one.home.council, one.origin}]

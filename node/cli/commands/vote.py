@@ -77,14 +77,7 @@ def command(caller: CommandContext, /, title: str, answer: str | None, **params:
             vote, to keep your answer out of your shell's history.
 
     JSON:
-        ballot: The id of the vote.
-        cast: The id of your answer.
-        revision: How many times you have changed your answer.
-        choice: Your answer, or null in a secret vote.
-        stands: The state of your answer, such as whether it has been received.
-        fate: What has become of your last answer, such as sent, confirmed or crossed.
-        instructed: If you are a delegate, your council's instruction in words. Null if this computer knows of none.
-        counts: False if your answer contradicts that instruction, and so will not count. Otherwise true.
+    The same object as `moot ballot cast` prints.
     """
     ctx = click.get_current_context()
     question = _pick_question(caller, title) if is_typed_by_person() else None
@@ -120,7 +113,9 @@ def _pick_question(caller: CommandContext, query: str) -> OpenQuestion | None:
     if len(meant) > 1:
         question = ask_choice(meant, lambda one: _describe(finder, one), f"{query!r} matches several:") or question
     else:
-        _mention(finder, [one for one in found if one != question and not one.is_draft])
+        # A delegate is not told at every vote that she could also answer it at home.
+        others = [one for one in found if one.id != question.id or (one.kind == "vote" and question.kind != "vote")]
+        _mention(finder, [one for one in others if not one.is_draft])
     return question
 
 

@@ -23,6 +23,9 @@ from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import CHEAP, PASSPHRASE
 from tests.support.pages.page_client import PageClient
 
+_AGREEMENT = re.compile(r"moot vote ('[^']*'|bafy\w+) yes")
+"""Matches the command that agrees to a proposal, which is no offer to vote."""
+
 
 class _Screen(io.BytesIO):
     def isatty(self) -> bool:
@@ -72,7 +75,7 @@ def _run(words: list[str], may_refuse: bool) -> str:
     with redirect_stdout(stream), redirect_stderr(stream), pytest.raises(SystemExit) as end:
         cli.main(words)
     assert end.value.code in (0, int(may_refuse)), (words, screen.getvalue())
-    return "" if end.value.code else screen.getvalue().decode()
+    return "" if end.value.code else _AGREEMENT.sub(r"moot assent \1", screen.getvalue().decode())
 
 
 def _split_entries(output: str) -> Iterator[str]:

@@ -57,8 +57,8 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         assert read_screen(mill, "show", overview.partition("moot show ")[2].split()[0]) == question
         assert read_screen(mill, "show", "Water") == question
         assert "matches several" in mill.moot("show", "Water").err
-        assert "moot endorse 'Water rules' CHOICE CHOICE is yes, no or abstain." in read_screen(mill, "endorse")
-        assert "moot endorse 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
+        assert "moot vote 'Water rules' CHOICE CHOICE is yes, no or abstain." in read_screen(mill, "endorse")
+        assert "moot vote 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
         assert "moot endorse bafyrei" in valley.look("endorse")
         assert "waits for the communes" in read_screen(mill, "endorse", "Water rules")
         assert "waits for the member councils" in valley.look("endorse", "Water rules")
@@ -68,7 +68,8 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         idea = read_screen(mill, "show", "A ferry", "-c", "mill")
         assert "It was taken up to The valley, word for word. ✓ Proposed ─ " in idea
         assert "●" not in valley.look("show", "Water rules", "-c", "mill")
-        valley.decide(*question.rpartition("moot ")[2].split())
+        assert question.endswith("moot vote 'Water rules' yes")
+        valley.decide("endorse", "Water rules", "yes")
         wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))
 
         assert "! Counting 1 of 1 reached" in read_screen(mill, "federation", "show")

@@ -30,12 +30,14 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
     cast = ("-c", "valley", "ballot", "cast", "A ferry")
     free = valley.sign("ben", *cast, "yes", "--json").json
     assert (free["instructed"], free["counts"]) == (None, True)
-    valley.sign("ana", "mandate", "instruct", "A ferry", "no")
+    terminal = Terminal(valley.mill.path, {"ana": PASSPHRASE, "ben": PASSPHRASE})
+    assert "moot vote 'A ferry?' CHOICE\n" in terminal.run(Step("moot --as ana show 'A ferry' -c valley"))
+    terminal.run(Step("moot --as ana vote ferry no -c valley"))
+    assert "You are:  ana, member\nQuestion: A ferry? (The valley)" in terminal.screen
     plan = valley.mill.moot("--as", "cleo", "mandate", "instruct", "A ferry", "no", "--wait", "--dry-run", "--json")
     assert [one["kind"] for one in plan.json["operations"]] == ["motion.assent"]
     valley.sign("cleo", "mandate", "instruct", "A ferry", "no", *WAIT)
 
-    terminal = Terminal(valley.mill.path, {"ben": PASSPHRASE})
     terminal.run(Step("moot --as ben -c valley ballot cast 'A ferry' yes", ["Vote anyway? [y/N]: n"]), 1)
     assert terminal.screen.startswith(
         "Council:  The valley\nYou are:  ben, delegate of Mill\nQuestion: A ferry?\nAnswer:   yes\n"
@@ -47,7 +49,8 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
         planned = valley.mill.moot("--as", "ben", *cast, choice, "--dry-run", "--json").json
         assert (planned["counts"], planned["instructed"]) == (counts, "no")
         assert planned["operations"][0]["values"]["ballot"] == free["ballot"]
-    terminal.run(Step("moot --as ben mandate instruct 'A ferry' yes", ["Sign this? [y/N]: n"]), 1)
+    terminal.run(Step("moot --as ben vote 'A ferry' yes -c mill", ["Sign this? [y/N]: n"]), 1)
+    assert "You are:  ben, member" in terminal.screen
 
     valley.sign("ana", "ballot", "open", "Sell to the ferry company?", "--in", "30d", "-c", "mill", *WAIT)
     partial = ("ballot", "cast", "ferry", "yes")
@@ -75,7 +78,7 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
         valley.sign(who, "mandate", "instruct", "Which paint", choice)
     advice = "Advice: 2 of us answered. We chose Red."
     assert advice in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
-    shown = terminal.run(Step("moot --as ben -c valley ballot cast 'Which paint'", ["Your vote: "]))
+    shown = terminal.run(Step("moot --as ben vote 'Which paint'", ["Your vote: "]))
     assert f"{advice}\nHow many chose each: Red 2, Blue 1, Green 1\n" in shown
     assert "You voted for Mill in 'Which paint?': Red" in shown
     valley.sign("ben", "-c", "valley", "ballot", "cast", "Which paint", "Blue")

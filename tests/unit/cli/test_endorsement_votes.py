@@ -14,11 +14,12 @@ from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
+from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.slow
 
 
-def test_an_answer_is_a_vote_only_on_request(tmp_path):
+def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
     asked, home = AskedCommunes(12, clock=time.time_ns() // 1_000_000 - HOUR), Home(tmp_path / "home")
     for name, who in zip(("ana", "ben"), asked.home.people, strict=False):
         keystore = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size, who=who: who.device_seed()[:size])
@@ -32,7 +33,8 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path):
         def answer(name, *words):
             return home.sign("--as", name, "endorse", asked.id, *words, "-c", "Cedar")
 
-        answer("ana", "yes", "--vote", "--dry-run")
+        terminal = Terminal(home.path, {}, warm=real_time_moot)
+        assert "Would sign ballot.open" in terminal.run(Step(f"moot --as ana vote {asked.id} yes --dry-run"))
         (warning,) = answer("ana", "yes").err.splitlines()
         assert warning.startswith("Warning: this computer is offline.")
         assert not ballots

@@ -92,6 +92,23 @@ def test_an_item_names_the_command_that_answers_it(mill) -> None:
     assert "To see it: moot show 'Heat the workshop'" in mill.moot("ballot", "show", "heat").err
 
 
+@pytest.mark.slow
+def test_a_person_agrees_with_vote_and_a_script_does_not(mill, real_time_moot) -> None:
+    terminal = Terminal(mill.path, {"ana": PASSPHRASE}, warm=real_time_moot)
+    mill.sign("propose", "How to plant trees", "--text", "Oaks.")
+    assert "moot assent 'How to plant trees'" in terminal.run(Step("moot vote trees yes --yes"), 1)
+    assert "Nothing was signed" in terminal.run(Step("moot vote trees no"))
+    assert terminal.run(Step("moot vote trees yes --dry-run")).count("Would sign motion.move") == 1
+    shown = terminal.run(Step("moot vote how '#1' --dry-run"))
+    assert "Also open: 'How to plant trees', a proposal in Mill: moot vote 'How to plant trees' yes" in shown
+    assert "Would sign ballot.cast" in shown
+    terminal.run(Step(f"moot vote trees yes {' '.join(WAIT)}", ["Agree? [y/N]: y"]))
+    summary, _, rest = terminal.screen.partition("Agree?")
+    assert "Readers: everyone who can read Mill" in summary
+    assert "moot key unlock\nana's passphrase: " in rest
+    assert mill.moot("show", "trees", "--json").json["state"] == "adopted"
+
+
 def test_a_request_from_a_file_appears_in_the_overview(mill, tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     with run_in_thread(tmp_path / "ben") as (ben, _, _):

@@ -196,7 +196,7 @@ def test_a_terminal_agrees_to_equal_texts_together(group: Group, warm_moot: Prel
     terminal.run(Step(f"moot --as eve assent Gate {' '.join(WAIT)}", ["Agree? [y/N]: y"]))
     assert group.read("Gate")["state"] == "adopted"
     change = group.amend("ida", "Gate", "Red.")
-    assert f"moot assent 'Gate' --version {change[:15]}" in terminal.run(Step("moot --as eve assent Gate"), 1)
+    assert f"moot vote {change[:15]} yes" in terminal.run(Step("moot --as eve assent Gate"), 1)
     assert group.sign("ana", "ballot", "open", "Red?", "--proposal", "Gate", "--adopt", "--in", "1h")["pins"] == [
         change
     ]

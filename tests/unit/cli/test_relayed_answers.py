@@ -34,9 +34,11 @@ def test_origin_and_copied_words_come_before_the_signature(tmp_path, real_time_m
     build_laptop(tmp_path, TITLE, TEXT)
     terminal = Terminal(tmp_path, {"ben": PASSPHRASE}, warm=real_time_moot)
     with run_in_thread(tmp_path):
-        terminal.run(Step("moot endorse Heat yes"))
+        terminal.run(Step("moot vote Heat yes"))
     shown = terminal.screen.partition("Sign this?")[0]
-    assert all(one in shown for one in ("Union asks for an answer", TEXT, "cannot compare it")), shown
+    assert all(
+        one in shown for one in ("Union asks for an answer", TEXT, "cannot compare it", "our delegate has no say")
+    ), shown
 
 
 def test_person_cannot_say_yes_without_the_wording_but_a_script_is_only_warned(tmp_path, real_time_moot):
@@ -44,7 +46,7 @@ def test_person_cannot_say_yes_without_the_wording_but_a_script_is_only_warned(t
     terminal = Terminal(tmp_path, {"ben": PASSPHRASE}, warm=real_time_moot)
     with run_in_thread(tmp_path):
         assert "Warning: this says yes" in home.sign("endorse", relay, "yes", "--in", "1d").err
-        for command in (f"endorse {relay} yes", f"mandate instruct {relay} yes", "ballot cast shall yes -c Mill"):
+        for command in (f"vote {relay} yes", f"mandate instruct {relay} yes", "ballot cast shall yes -c Mill"):
             assert "because District passed this on" in terminal.run(Step(f"moot {command}"), 1)
         assert "new rules" not in terminal.run(Step(f"moot endorse {relay} no"))
 

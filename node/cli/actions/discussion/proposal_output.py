@@ -23,6 +23,7 @@ from node.cli.actions.discussion.version_output import (
 )
 from node.cli.actions.federation.reviews import describe_review
 from node.cli.actions.output import describe_motion_details
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, format_time, indent, one_line, pluralize, print_lines, short_id
 from node.cli.terminal.page_terms import use_page_terms
 from node.texts.changes import format_changes
@@ -71,7 +72,8 @@ def show_proposal(answer: ProposalAnswer, reader: Reader, view: ProposalView) ->
             f"For and against, summed up by {clean_text(summary.author.name)}, {format_time(summary.time)}  {short_id(summary.summary)}"
         )
         print_lines(indent(summary.text or "(text missing)"), hang=0)
-    show_strongly_affected(answer.touched, reader, view.label if answer.state == "open" else None)
+    is_offered = answer.state == "open" and (view.can_agree or not is_read_at_terminal())
+    show_strongly_affected(answer.touched, reader, view.label if is_offered else None)
     for motion in answer.motions if view.details else ():
         print_lines("")
         print_lines(f"To {clean_text(motion.words)}  {short_id(motion.motion)}")

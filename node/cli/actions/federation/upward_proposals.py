@@ -3,15 +3,17 @@
 import re
 
 from node.api.schemas import ProposalAnswer
+from node.api.schemas.mandates import MandateAnswer
 from node.api.schemas.seats import SeatsAnswer
 from node.api.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
-from node.cli.actions.federation.matters import pick_matter
+from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.consent import get_consent
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import indent, one_line, print_notes
-from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
+from node.cli.terminal.selection import PROPOSAL_KINDS, list_represented, pick_operation
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
 from node.support.name_matching import find_by_name
@@ -92,17 +94,40 @@ def send_up(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> None:
     signer.caller.print_answer(answer, [words])
 
 
+def preview_taking_up(signer: Signer, destination: str, title: str, text: str, matter: str) -> bool:
+    """Show a delegate what she signs in the parent for a new text, before its first signature needs her passphrase.
+
+    Return whether that was shown. It is not if `destination` is further up, or if she is not the delegate there.
+    """
+    mandates = signer.client.get(f"{signer.path}/mandates", list[MandateAnswer]) if signer.asks else []
+    person = signer.caller.keystore().person(signer.name).person
+    if not any(one.parent == destination and one.here for one in mandates):
+        return False
+    if not list_represented(signer.client, destination, {person}):
+        return False
+    _show_taking_up(unlock_signer(signer.caller, destination), one_line(title), text, matter, None)
+    return True
+
+
+def _show_taking_up(delegate: Signer, title: str, text: str, matter: str, onward: str | None) -> None:
+    """Show a text and what taking it up means, once. onward: the name of its destination, if that is further up."""
+    agreeing = {"Agree to": format_title("adopt", title=title), **({"Matter": one_line(matter)} if matter else {})}
+    summary = agreeing if onward is None else {"Pass on": title, "To": one_line(onward)}
+    if summary in get_consent().shown:
+        return
+    delegate.show_summary(summary)
+    if onward is None and not matter and (handed := get_matters(delegate.client, delegate.council.council).here):
+        subjects = ", ".join(one_line(row.matter) for row in handed)
+        print_notes([f"Without --matter, this text is for all communes. Subjects that were handed up: {subjects}."])
+    print_notes([indent(text)])
+
+
 def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, str]:
     """Take a text up as far as the signer is the delegate. Return its id in the parent, and a sentence."""
     status, title = plan.status, one_line(plan.status.title or "")
     delegate, original = unlock_signer(signer.caller, status.parent), read_original(signer, plan)
-    passing = {"Pass on": title, "To": one_line(status.destination_name)}
-    agreeing = {"Agree to": format_title("adopt", title=title), **({"Matter": one_line(matter)} if matter else {})}
-    delegate.show_summary(passing if goes_further(plan) else agreeing)
-    if plan.matters and not matter:
-        subjects = ", ".join(map(one_line, plan.matters))
-        print_notes([f"Without --matter, this text is for all communes. Subjects that were handed up: {subjects}."])
-    print_notes([indent(original[1].decode(errors="replace"))])
+    text = original[1].decode(errors="replace")
+    _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
     copy = take_up(delegate, plan, original, matter)
     if not goes_further(plan):
         return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."
