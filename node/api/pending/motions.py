@@ -10,6 +10,7 @@ from urllib.parse import quote
 from node.api.messages import hooks
 from node.api.messages.motions.motions import describe_motion
 from node.api.messages.motions.objections import list_objections
+from node.api.messages.motions.stepping_down import asks_to_step_down
 from node.api.messages.phrases import format_task
 from node.api.pending.feature import (
     NO_MEMBERS,
@@ -23,6 +24,7 @@ from node.api.pending.feature import (
 )
 from node.api.pending.overtaken_rules import STILL_AGREE
 from node.api.queries.ballots.already_voted import PriorVotes
+from node.api.queries.federation.mandate_renewal import offer_mandate_ballot
 from node.api.queries.federation.parent_membership import find_prior_join_motion, get_shared_page
 from node.api.queries.federation.seat_repair import find_repair
 from node.api.queries.members.margin import find_return, list_outdated_signers
@@ -33,10 +35,12 @@ from node.i18n.languages import gettext_noop
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt, Rekey, Remove
-from protocol.council.operations.seats import Believe, Instruct, Resume, SeatChild, Suspend
+from protocol.council.operations.seats import Believe, Instruct, Recall, Resume, SeatChild, Suspend
 from protocol.ids import format_operation_id
 
+_STEPS_DOWN: Final = gettext_noop("%(name)s asks to step down, and needs our agreement: %(words)s.")
 _LACKS_SHARES: Final = gettext_noop("Everyone has answered, but this needs more shares: %(words)s.")
+_NEEDS_VOTE: Final = gettext_noop("Everyone has answered, but too few agree: %(words)s. You can put it to a vote.")
 
 
 class _Alike(NamedTuple):
@@ -144,6 +148,7 @@ def _build_item(
     too_few = not awaited and not count.met and not council.head.forming
     has_passed = council.passed(motion.id)
     kind, by = ("keys", concerned) if isinstance(motion.effect, Rekey) else ("motion", mover)
+    steps_down = isinstance(motion.effect, Recall) and asks_to_step_down(council, motion.id, motion.effect.person)
     notices = [] if concerned is None else [ActionRequest("mine", [concerned], motion.time, mover, description)]
     if (returned_at := find_return(council, motion, snapshot.now)) is not None and not has_passed:
         outdated = list_outdated_signers(council, motion, snapshot.now)
@@ -161,10 +166,10 @@ def _build_item(
         (
             *notices,
             ActionRequest(
-                "stuck", count.yes, motion.time, by, description, says=_LACKS_SHARES if count.lacks_shares else None
+                "stuck", count.yes, motion.time, by, description, says=_explain_stuck(snapshot, motion, count)
             )
             if too_few
-            else ActionRequest(kind, awaited, motion.time, by, description),
+            else ActionRequest(kind, awaited, motion.time, by, description, says=_STEPS_DOWN if steps_down else None),
         ),
         can={"motion.assent": NO_MEMBERS if has_passed else eligible - count.done, "comment.write": snapshot.members},
         undoable={"motion.assent": NO_MEMBERS if has_passed else count.yes | alike.apart},
@@ -177,6 +182,15 @@ def _build_item(
         page=get_shared_page(snapshot.service, council, motion.effect),
         is_optional=too_few and not count.yes,
     )
+
+
+def _explain_stuck(snapshot: CouncilSnapshot, motion: Motion, count: MotionCount) -> str | None:
+    """Return the sentence for a motion that everyone has answered and too few support. None for the usual one."""
+    if isinstance(motion.effect, Recall):
+        offer = offer_mandate_ballot(snapshot.service, snapshot.council, motion.effect, len(count.yes))
+        if offer is not None and offer.running is None:
+            return _NEEDS_VOTE
+    return _LACKS_SHARES if count.lacks_shares else None
 
 
 def _find_subject_member(motion: Motion) -> bytes | None:

@@ -1,6 +1,6 @@
 """The page of our delegate in a parent council: her term and record, and how to renew, replace or recall her."""
 
-from typing import Final, NamedTuple
+from typing import Final
 
 import msgspec
 from litestar import Response, get, post
@@ -18,6 +18,7 @@ from node.api.queries.federation.mandate_renewal import (
     find_reappointment,
     find_waiting_mandate,
     get_voting_time,
+    offer_mandate_ballot,
     plan_renewal,
     plan_term,
     select_substitutes,
@@ -47,18 +48,10 @@ from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.operations.seats import Mandated, Recall
-from protocol.council.voting.ballot_terms import get_petition_threshold
 from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
 from protocol.light_client.mandate import MAX_DELEGATES
 
 _PAGE_LENGTH: Final = 6
-
-
-class BallotOffer(NamedTuple):
-    """A vote on a mandate. ends: when a new one would end, in ms. running: the id of one that is open already."""
-
-    ends: int
-    running: str | None
 
 
 class BallotPlan(msgspec.Struct, frozen=True):
@@ -133,23 +126,11 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         renewal=Term(renewal.since, renewal.until) if renewal else None,
         reappointment=None if reappointment is None else format_operation_id(reappointment),
         renewed=encode_delegates(renewal.delegates) if renewal else None,
-        renewal_ballot=_offer_ballot(visit, renewal) if renewal else None,
-        recall_ballot=_offer_ballot(visit, Recall(id, consents[0].person)) if consents else None,
+        renewal_ballot=offer_mandate_ballot(visit.service, visit.council, renewal) if renewal else None,
+        recall_ballot=offer_mandate_ballot(visit.service, visit.council, Recall(id, consents[0].person))
+        if consents
+        else None,
     )
-
-
-def _offer_ballot(visit: Visit, effect: Mandated | Recall) -> BallotOffer | None:
-    """Return the vote to offer on a renewal or a recall, if any.
-
-    Where only some members may start votes, a renewal gets none, since the others could not start one on a recall.
-    """
-    council, rules = visit.council, visit.council.charter.ballots
-    is_restricted = rules.supporters > 1 or bool(council.head.offices.get(rules.openers))
-    if is_restricted and get_petition_threshold(effect, council.charter) is None:
-        return None
-    running = find_mandate_ballot(visit.service, council, effect)
-    ends = visit.service.clock() + 1000 * get_voting_time(council, effect)
-    return BallotOffer(ends, None if running is None else format_operation_id(running))
 
 
 def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -> bool:
@@ -196,7 +177,11 @@ def draft_recall_ballot(visit: VisitDependency, parent: FromPath[str], person: F
     name = next((one.name for one in mandate.delegates if one.person == person), None)
     if name is None:
         raise Refused("mandate-changed", "That person is not a delegate.")
-    title = visit.names.language.gettext("Recall %(name)s from %(council)s?", name=name, council=mandate.parent_name)
+    language, council = visit.names.language, mandate.parent_name
+    if parse_did_key(person) == visit.person:
+        title = language.gettext("Let %(name)s step down in %(council)s?", name=name, council=council)
+    else:
+        title = language.gettext("Recall %(name)s from %(council)s?", name=name, council=council)
     return _plan_ballot(visit, Recall(parse_operation_id(parent), parse_did_key(person)), title)
 
 

@@ -15,6 +15,7 @@ from node.api.messages.motions.charter_notes import get_name
 from node.api.messages.motions.earlier_state import EarlierState, find_signed_effect
 from node.api.messages.motions.effect_formats import EffectFormats, Items, read_charter
 from node.api.messages.motions.effect_sentences import TABLE, word_sentence
+from node.api.messages.motions.stepping_down import asks_to_step_down
 from node.api.messages.people import PeopleNames, normalize_appearance
 from node.api.messages.phrases import format_epoch_code
 from node.councils.foreign_subjects import find_asking_council
@@ -289,6 +290,10 @@ class CouncilFormats(EffectFormats):
     def format_next_delegate(self, _: bytes) -> str:
         """Name the delegate after a recall."""
         return self.join([self.format_person(one) for one in self._old_delegates if one != self.effect["person"]][:1])
+
+    def format_own_request(self, person: bytes) -> bool:
+        """Return whether a delegate asks for her own recall."""
+        return self._id is not None and asks_to_step_down(self._council, self._id, person)
 
     def format_new_devices(self, delegates: Delegates) -> Items:
         """List the delegates who stay, but with another device."""

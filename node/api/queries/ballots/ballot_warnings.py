@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from node.api.queries.ballots.acceptance_time import find_acceptance_time
-from node.api.queries.federation.mandate_renewal import list_former_keys
+from node.api.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
 from node.api.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import Language
@@ -36,7 +36,7 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
             for one in _list_possible_delegates(effect)
             if one.device in former
         ]
-    return [*filter(None, warnings)]
+    return [*filter(None, warnings), *list_lost_mandates(service, council, effect, language)]
 
 
 def describe_reversal(council: Council, ballot: Ballot, language: Language) -> str:

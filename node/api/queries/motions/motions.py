@@ -12,6 +12,7 @@ from node.api.messages.motions.motions import describe_motion
 from node.api.messages.people import PeopleNames
 from node.api.queries.discussion.comments import list_comments
 from node.api.queries.federation.late_instructions import find_referral_failure
+from node.api.queries.federation.mandate_renewal import list_lost_mandates
 from node.api.queries.motions.decision_status import describe_not_in_force, find_end_reason
 from node.api.queries.motions.obsolete_motions import find_superseded_reason
 from node.api.queries.motions.overtaken_rules import find_overtaken_change
@@ -85,6 +86,9 @@ def build_motion_answer(
     elif counts_all:
         threshold_text = f"{threshold_text if needed == threshold.needed(total) else 'more than 1/2'} of all members, including those who are away"
     wording = word_effect(service, council, names, effect, fact.id)
+    notes = describe_open_motion(council, names, fact.id)
+    if settled is None:
+        notes += list_lost_mandates(service, council, effect, names.language)
     answer = MotionAnswer(
         motion=format_operation_id(fact.id),
         council=format_operation_id(council.id),
@@ -95,7 +99,7 @@ def build_motion_answer(
         effect=effect_data(effect.data()),
         effect_title=wording.title,
         effect_rows=wording.rows,
-        effect_notes=[] if obsolete_reason else describe_open_motion(council, names, fact.id),
+        effect_notes=[] if obsolete_reason else notes,
         mover=names.person(fact.membership),
         time=fact.time,
         reason=attachment_text(service, council, fact.id, body.reason),
