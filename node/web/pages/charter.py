@@ -1,7 +1,5 @@
 """The page of a council's office holders, and the signed charters with which phones compare a change."""
 
-from typing import Any
-
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
@@ -10,8 +8,10 @@ from node.api.messages.phrases import EARLIER_TASK_NAMES, TASKS
 from node.api.messages.phrases import format_task as called
 from node.api.queries import councils
 from node.api.schemas.councils import OfficeAnswer
+from node.web.components.motions.offices import list_candidates
+from node.web.pages.new_ballot_or_proposal import find_appointment_deadline
 from node.web.rendering import get_reader, render_page
-from node.web.visits import Visit, VisitDependency
+from node.web.visits import VisitDependency
 from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange, Office
 from protocol.ids import digest as compute_digest
@@ -44,18 +44,13 @@ def show_tasks(
         chosen=next(
             (office for office in offices if office.office == task), OfficeAnswer(task, []) if task in TASKS else None
         ),
-        members=_list_people(visit),
+        members=list_candidates(visit),
+        has_communes=bool(visit.council.head.seats),
+        vote_ends=find_appointment_deadline(visit),
         task=task,
         ticked=who or [],
         needed=count.needed,
         of=count.of,
-    )
-
-
-def _list_people(visit: Visit) -> list[Any]:
-    return sorted(
-        (member for member in councils.list_members(visit.service, visit.council) if not member.sits),
-        key=lambda member: member.name.casefold(),
     )
 
 

@@ -10,7 +10,7 @@ from node.api.schemas import PersonAnswer
 from node.api.schemas.ballots import BallotLine
 from node.web.components.motions.committees import is_in_committee
 from node.web.components.tellers.counting_status import get_counting_status
-from node.web.pages.new_ballot_or_proposal import can_open_ballot, suggest_ballot_deadlines
+from node.web.pages.new_ballot_or_proposal import can_open_ballot, find_appointment_deadline, suggest_ballot_deadlines
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 
@@ -74,6 +74,7 @@ def _render_form(visit: Visit, how: str, called: str, remit: str, ticked: list[s
         members=sorted(people, key=lambda one: one.name.casefold()),
         taken=sorted(visit.council.coming().committees),
         can_draw=can_open_ballot(visit),
+        vote_ends=find_appointment_deadline(visit),
         ends=ends,
         usual=usual,
     )

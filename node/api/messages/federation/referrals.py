@@ -13,7 +13,7 @@ from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.state import DecidedEffect, ProposedEffect
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.waiting_effects import has_to_wait
-from protocol.council.operations.kinds import Adopt, CharterChange, Move
+from protocol.council.operations.kinds import Adopt, CharterChange, Elect, Move
 
 _OUTDATED_BALLOT: Final = (
     lapse_reasons.TOO_FEW_ASKED,
@@ -67,6 +67,8 @@ def needs_endorsement(council: Council, effect: ProposedEffect | DecidedEffect) 
     """Return whether a motion's effect would wait for the member councils if it were decided now."""
     if isinstance(effect, Adopt | CharterChange):
         return council.head.refers
+    if isinstance(effect, Elect):
+        return False  # Its result fills an office, which binds no council.
     return has_to_wait(council.head, effect, by_ballot=False)
 
 

@@ -22,6 +22,13 @@ class OfficeChoices(NamedTuple):
     holders: dict[str, list[PersonAnswer]]
 
 
+def list_candidates(visit: Visit) -> list[PersonAnswer]:
+    """List by name who can be given a role. In a federation, a commune holds it, and its delegate acts for it."""
+    members = visit.council.head.members.items()
+    people = (visit.names.person(id) for id, member in members if member.seat is None or member.has_vote)
+    return sorted(people, key=lambda person: person.name.casefold())
+
+
 def list_office_choices(visit: Visit) -> OfficeChoices:
     """Return the offices that a form offers."""
     holders = {line.office: line.members for line in councils.list_offices(visit.service, visit.council)}

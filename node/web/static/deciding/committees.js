@@ -1,6 +1,7 @@
 // @ts-check
 // The forms that propose, draw, change and end committees. Each step reads a form into motions' effects, or a ballot.
 import { whole } from "../base/amounts.js";
+import { needsVote, voteOnAppointment } from "./appointments.js";
 import { parseOperation } from "../base/ids.js";
 
 const MAX_MEMBERS = 100, MAX_GROUP_SEATS = 33;
@@ -74,6 +75,9 @@ const STEPS = { propose, change, end, proposeBoard, draw };
 export async function proposeCommittee({ path, say, send }, data, fields, form) {
   const read = STEPS[data.step](data, fields, form), motions = [];
   if ("ballot" in read) return send({ task: ["new_ballot_or_proposal", "publishBallot"], input: read.ballot, shown: read.ballot.texts[0], names: [] });
+  if (needsVote(data, fields)) {
+    return voteOnAppointment({ send }, data, read.effects[0], data.title.replace("{name}", () => data.name ?? oneLine(fields.get("called"))));
+  }
   for (const effect of read.effects) motions.push(await say("motion.move", { effect }));
   return { go: motions.length > 1 ? `${path}/us?show=roles` : `${path}/m/${motions[0]}` };
 }

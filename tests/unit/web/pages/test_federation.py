@@ -6,11 +6,13 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 
 from node.api.messages.json_data import effect_data
 from node.api.messages.people import PeopleNames
 from node.api.queries.motions.related_items import list_related_items
+from node.parsing.office_elections import build_ticked_question
 from node.web.components.federation.picture_labels import omit_shared_words
 from protocol.codec import decode
 from protocol.council.operations.seats import Recall
@@ -21,7 +23,7 @@ from tests.support.federations.delegate_federations import DelegateFederation, r
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation
 from tests.support.federations.federations import VALLEY, build_mandate
 from tests.support.pages.page_client import PageClient, open_pages
-from tests.vectors.council_histories import run_tellers
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 DAY = 86_400_000
@@ -169,6 +171,57 @@ async def test_commune_is_quiet_after_three_missed_questions_until_it_is_heard(t
             await hall.hears()
             quiet = re.findall("No word from ([^<]+)", await hall.page(VALLEY[0], get_path(valley)))
             assert quiet == (["Elm"] if number == 2 else [])
+
+
+async def test_delegate_steps_down_only_while_she_agrees_to_her_own_motion(tmp_path: Path) -> None:
+    valley = DelegateFederation("Barn", named=True)
+    world, (delegate, member) = valley.below[0].world, valley.below[0].people
+    title = "Let Barn 1 step down as our delegate in The valley"
+    async with open_first_commune(tmp_path, valley) as hall:
+        for who, label in ((delegate, "Step down"), (member, "Propose to recall Barn 1")):
+            assert label in await hall.page(who, get_path(valley, "/delegate"))
+        motion = world.move(delegate, Recall(valley.id, delegate.key).data())
+        path = f"/m/{format_operation_id(motion)}"
+        await hall.hears()
+        assert title in await hall.page(member)
+        world.say(delegate, "motion.withdraw", {"assent": motion}, (motion,))
+        await hall.hears()
+        assert "Recall Barn 1 from The valley" in await hall.page(member, path)
+        for who in (delegate, member):
+            world.assent(who, motion)
+        world.epoch()
+        await hall.hears()
+        assert f"Decided: {title}" in await hall.page(member, path)
+
+
+@pytest.mark.parametrize("kind", ["elect", "office", "form"])
+async def test_communes_instruct_in_a_vote_that_fills_a_role_or_committee(tmp_path: Path, kind: str) -> None:
+    valley = DelegateFederation("Barn", "Dock", "Elm", named=True)
+    (delegate, member), (barn, dock, _) = valley.below[0].people, valley.seats
+    question, ours, theirs = {"rule": "majority-simple/1"}, "yes", "no"
+    effect = {"kind": "office", "office": "treasurer", "members": [dock]}
+    if kind == "form":
+        effect = {"kind": "form", "committee": "Ferry", "remit": "The timetable.", "members": [dock]}
+    elif kind == "elect":
+        question = msgspec.to_builtins(build_ticked_question(["Barn", "Dock"], 1, 7, for_command=False))
+        effect = {"kind": "elect", "office": "treasurer", "candidates": [barn, dock, None]}
+        ours, theirs = [[1], [2], [0]], [[0], [2], [1]]
+    ballot = open_ballot(valley.world, valley.tellers, question, effect=effect)
+    async with open_first_commune(tmp_path, valley) as hall:
+        for form in ("/new", "/tasks", "/committee"):
+            assert 'data-name="Dock"' in await hall.page(delegate, valley.path(form))
+        page = await hall.page(member, f"/question/{format_operation_id(ballot)}")
+        assert re.search("If this vote passes.*Dock.*Commune by commune", read_part(page))
+        assert "In force" not in page, "the result needs no endorsement"
+        for place in range(3):
+            valley.vote(place, ballot, theirs)
+            valley.instruct(place, ballot, split=[[1, 1, ours]])
+            valley.deliver(place, ballot)
+        cast_in_ballot(valley.world, ballot, VALLEY[0], ours)
+        valley.count(ballot)
+        await copy_logs(hall, valley)
+        roles = await hall.page(delegate, valley.path("/us?show=roles"))
+        assert "Dock" in read_part(roles, "committees" if kind == "form" else "roles")
 
 
 @pytest.mark.parametrize("recalls", [False, True])
