@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from protocol.ids import parse_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
-from tests.pages.tabs import open_tab
+from tests.pages.tabs import open_us_row
 from tests.support.councils.small_councils import Person
 
 MINE = "You agree. Now it is up to the others."
@@ -23,9 +23,7 @@ def agree_at_terminal(hall: RunningHall, council: str, who: Person, phone: Page)
 @pytest.mark.long
 def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones, hall: RunningHall) -> None:
     sam = phones.of(SAM, council="Civic Row")
-    open_tab(sam, "Us")
-    sam.get_by_role("link", name="Questions about our decisions").click()
-    reviews = sam.url
+    open_pending_item(sam, "We review this for The Glen.")
     sam.get_by_text("Ask a question").click()
     assert find_barriers(sam) == []
     sam.get_by_label("What should we ask?").fill("Who pays for the ferry?")
@@ -41,7 +39,8 @@ def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones,
     expect(ola.get_by_text(MINE)).to_be_visible()
     agree_at_terminal(hall, "The Glen", PAM, ola)
 
-    sam.goto(reviews)
+    sam = phones.of(SAM, council="Civic Row")
+    open_us_row(sam, "What we review")
     expect(sam.get_by_text("Whoever takes it.")).to_be_visible()
     sam.get_by_text("Ask for a second reading").click()
     sam.get_by_label("Why?").fill("Nobody said that the ferry is loud.")

@@ -11,7 +11,7 @@ from node.api.messages.phrases import format_task
 from node.api.messages.reader_context import capitalize
 from node.api.queries import councils
 from node.api.queries.federation.mandates import list_mandates
-from node.api.queries.federation.reviews import list_reviews
+from node.api.queries.federation.reviews import list_reviews, only_reviews
 from node.api.queries.federation.seats import is_common_council, list_parents
 from node.api.queries.federation.unheard_seats import list_unbelieving_parents
 from node.api.schemas import MemberAnswer
@@ -70,7 +70,7 @@ def _render_overview(visit: Visit) -> Response[str]:
     if len(members) > _MAX_FACES:
         me = format_operation_id(visit.me)
         members = sorted(members, key=lambda member: member.membership != me)[: _MAX_FACES - 1]
-    applicants = list_applicants(visit)
+    applicants, reviews = list_applicants(visit), list_reviews(visit.service, council)
     unanswered = [
         applicant.request.request
         for applicant in applicants
@@ -93,7 +93,8 @@ def _render_overview(visit: Visit) -> Response[str]:
         roles=_list_roles(visit),
         parents=_list_parents(visit),
         communes=is_common_council(council),
-        reviewed=bool(list_reviews(visit.service, council)),
+        reviewed=bool(reviews),
+        only_reviews=only_reviews(reviews, council, visit.me),
         chat_problem=_describe_chat_problem(visit),
         lacks_backup=_lacks_backup(visit),
         counting=_describe_counting(visit),

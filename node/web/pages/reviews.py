@@ -5,7 +5,7 @@ It shows the questions that our reviewer asks about our texts, and those that we
 
 from litestar import Response, get
 
-from node.api.queries.federation.reviews import list_reviews as views
+from node.api.queries.federation.reviews import list_reviews, only_reviews
 from node.web.rendering import render_page
 from node.web.visits import VisitDependency
 from protocol.ids import format_operation_id
@@ -14,7 +14,7 @@ from protocol.ids import format_operation_id
 @get("/c/{council:str}/reviews", sync_to_thread=False)
 def show_reviews(visit: VisitDependency) -> Response[str]:
     """Show our texts that another council reviews, and those that we review, with the questions and answers."""
-    reviews, own_id = views(visit.service, visit.council), format_operation_id(visit.council.id)
+    reviews, own_id = list_reviews(visit.service, visit.council), format_operation_id(visit.council.id)
     reader = format_operation_id(visit.council.head.members[visit.me].person)  # For a seat, this is its council.
     return render_page(
         visit,
@@ -22,6 +22,7 @@ def show_reviews(visit: VisitDependency) -> Response[str]:
         "us",
         ours=[review for review in reviews if review.council == own_id],
         is_reviewer=any(review.reviewer == reader for review in reviews),
+        only_reviews=only_reviews(reviews, visit.council, visit.me),
         theirs=[review for review in reviews if review.reviewer == own_id and review.council != own_id],
     )
 

@@ -3,7 +3,7 @@
 The reviewing council can ask questions about a text, or send it back, which delays its coming into force.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -15,7 +15,7 @@ from node.api.queries.ballots.ballot_states import find_standing
 from node.api.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
 from node.councils.visitor_view import CouncilSource
 from protocol.council.council import Council
-from protocol.ids import format_operation_id
+from protocol.ids import Membership, format_operation_id
 from protocol.light_client.reviews import TextReview, apply_review, compute_question_id
 
 State = Literal["proposed", "waiting", "returned", "endorsed", "in force"]
@@ -52,6 +52,12 @@ def list_reviews(service: CouncilSource, council: Council) -> list[ReviewAnswer]
         names = PeopleNames(service, author)
         reviews += [_build_review(service, names, reviewed, subject) for subject in _list_subjects(reviewed)]
     return reviews
+
+
+def only_reviews(reviews: Sequence[ReviewAnswer], council: Council, me: Membership) -> bool:
+    """Return whether a member is on the reviewer's side in all of these reviews, at home or as its delegate."""
+    own = {format_operation_id(council.id), format_operation_id(council.head.members[me].person)}
+    return bool(reviews) and all(review.reviewer in own for review in reviews)
 
 
 def find_review(service: CouncilSource, council: Council, subject: bytes) -> ReviewAnswer | None:

@@ -227,11 +227,22 @@ async def test_text_under_review_shows_what_delays_it(tmp_path):
     federation = ReviewedFederation()
     top = federation.top
     _, version = top.adopt()
-    federation.says("ask", version, "Who pays?")
+    coalition, reviewer = federation.coalition, federation.coalition.people[0]
+    async with open_hall(tmp_path / "reviewer", coalition, top) as hall:
+        assert "We review this for The valley." in await hall.page(reviewer)
+        assert "What we review" in await hall.page(reviewer, "/us")
+        assert "Ask a question" in await hall.page(reviewer, "/reviews")
+        assert re.search(
+            "Ask a question.*Ask for a second reading", read_part(await hall.page(reviewer, address(version)), "review")
+        )
+        federation.says("ask", version, "Who pays?")
+        await hear(hall, coalition, top)
+        assert "We review this for" not in await hall.page(reviewer)
     top.endorse(version)
     async with open_hall(tmp_path, top) as hall:
         page = await hall.page(top.people[0], address(version))
     assert "Agreed, but not yet in force" in page
+    assert "Ask a question" not in page
     assert "Who pays? It cannot come into force" in read_part(page, "review")
 
 
