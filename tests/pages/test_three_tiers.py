@@ -47,7 +47,7 @@ def found_region(hill: Commune, dock: Commune, clock: Clock) -> None:
     for who in (NIA, OTTO):
         phone = dock.open(who)
         card = phone.locator(QUESTIONS, has_text="Your answer counts for both questions.")
-        expect(card).to_be_visible()
+        expect(card).to_contain_text(re.compile("asks to join Region.*What the river and the road.*Code of", re.DOTALL))
         expect(phone.locator(QUESTIONS)).to_have_count(1)
         assert who is not NIA or find_barriers(phone) == []
         press_button(phone, "Yes")
@@ -116,5 +116,10 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
 
         follow_links(otto, "Go to Valley", "Go to Dock", "Us", "Valley")
         otto.locator("a[href$='/delegate']").first.click()
-        otto.get_by_text("Propose to recall Otto").click()
+        otto.get_by_text("Step down", exact=True).click()
+        expect(otto.get_by_text("Otto would also stop representing Valley in Region.")).to_be_visible()
+        press_button(otto, "Ask the others")
+        expect(otto.get_by_role("heading", name="Let Otto step down as our delegate in Valley?")).to_be_visible()
+        press_button(otto, "Put it to a vote")
+        otto.wait_for_url("**/b/*")
         expect(otto.get_by_text("Otto would also stop representing Valley in Region.")).to_be_visible()

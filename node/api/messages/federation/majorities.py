@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import NamedTuple, Protocol
 
 from node.api.messages.people import PeopleNames
+from node.federation.inner_seats import list_inner_seats
 from node.i18n.english import Language
 from protocol.council.charter import Charter
 from protocol.council.council import Council
@@ -20,10 +21,15 @@ class Commune(Protocol):
     def people(self) -> int | None:
         """Its size, by its own count."""
 
+    @property
+    def is_federation(self) -> bool:
+        """Whether it has shown that it has communes itself."""
+
 
 class _Seat(NamedTuple):
     name: str
     people: int | None
+    is_federation: bool = False
 
 
 class Majorities(NamedTuple):
@@ -34,9 +40,19 @@ class Majorities(NamedTuple):
     people_needed: int
     people: int
     blockers: str
+    of_federations: bool = False
 
     def describe(self, language: Language) -> str:
         """Name both majorities, without a full stop."""
+        if self.of_federations:
+            return language.ngettext(
+                "Needs %(number)s member federation, with %(needed)s of the %(people)s people",
+                "Needs %(number)s member federations, with %(needed)s of the %(people)s people",
+                self.needed,
+                number=self.needed,
+                needed=language.number(self.people_needed),
+                people=language.number(self.people),
+            )
         return language.ngettext(
             "Needs %(number)s commune, with %(needed)s of the %(people)s people",
             "Needs %(number)s communes, with %(needed)s of the %(people)s people",
@@ -50,7 +66,16 @@ class Majorities(NamedTuple):
 def list_voting_communes(council: Council, names: PeopleNames) -> Sequence[Commune]:
     """List the communes that a federation would ask today about a matter that binds them all."""
     seats, voters = council.head.seats, council.head.list_voters()
-    return [_Seat(names.council(link.council), link.people) for seat, link in seats.items() if seat in voters]
+    return [
+        _Seat(names.council(link.council), link.people, bool(list_inner_seats(names.service, council, link)))
+        for seat, link in seats.items()
+        if seat in voters
+    ]
+
+
+def are_federations(communes: Sequence[Commune]) -> bool:
+    """Return whether all of these are federations. Their members would take "commune" to mean their own."""
+    return bool(communes) and all(one.is_federation for one in communes)
 
 
 def count_majorities(charter: Charter, communes: Sequence[Commune], language: Language) -> Majorities | None:
@@ -60,7 +85,7 @@ def count_majorities(charter: Charter, communes: Sequence[Commune], language: La
     people, threshold = sum(one.people or 1 for one in communes), charter.endorsement.threshold
     needed, people_needed = threshold.needed(len(communes)), threshold.needed(people)
     blockers = describe_blockers(communes, needed, people_needed, language)
-    return Majorities(needed, len(communes), people_needed, people, blockers)
+    return Majorities(needed, len(communes), people_needed, people, blockers, are_federations(communes))
 
 
 def describe_newcomer(council: Council, names: PeopleNames, name: str, people: int | None) -> list[str]:
@@ -103,6 +128,8 @@ def describe_blockers(communes: Sequence[Commune], needed: int, people_needed: i
         return ""
     spare = sum(one.people or 1 for one in communes) - people_needed
     blockers = sorted(one.name for one in communes if needed >= len(communes) or (one.people or 1) > spare)
+    if len(blockers) == len(communes) and are_federations(communes):
+        return language.gettext("Any member federation can block a decision alone.")
     if len(blockers) == len(communes):
         return language.gettext("Any commune can block a decision alone.")
     if not blockers:

@@ -14,7 +14,7 @@ from node.api.messages.motions.effect_sentences import EffectWording
 from node.api.messages.motions.effect_wording import word_effect
 from node.api.messages.motions.frozen_wording import SHEET_TEXTS, SHEET_TITLES, get_variant, list_sheet_lines
 from node.api.messages.motions.rule_changes import list_new_behaviours
-from node.api.messages.people import PeopleNames
+from node.api.messages.people import PeopleNames, find_name_at_home
 from node.api.messages.tellers.tellers import describe_handover
 from node.councils.council_service import CouncilService
 from node.councils.visitor_view import ANY_READER, VisitorView
@@ -91,6 +91,12 @@ def _list_local_notes(asked: AskedEffect) -> Iterator[str]:
                 names = (PeopleNames(service, home).find_member_name(one.person) for home in service.councils.values())
                 if (name := next(filter(None, names), role)) != role:
                     yield f"{role}: {name}"
+        case Mandated(delegates=[first, *_]):
+            known = PeopleNames(service, council)
+            if not (known.find_member_name(first.person) or find_name_at_home(service, first.person)):
+                yield known.language.gettext(
+                    "We cannot see this person’s name: only their own commune knows it. Our delegate can ask."
+                )
 
 
 def _list_warnings(sheet: EffectSheet, language: Language) -> Iterator[str]:

@@ -75,6 +75,7 @@ def list_future_endorsers(service: CouncilSource, council: Council, matter: str)
                     words="has not been asked yet",
                     here=member.person in service.councils,
                     councils=[],
+                    is_federation=_has_seats(service, council, Membership(seat)),
                 )
             )
     return sorted(endorsers, key=lambda endorser: (endorser.name.casefold(), endorser.council))
@@ -98,7 +99,8 @@ def _build_endorser_answer(
             for answer in _ANSWER_TEXTS:
                 if answer == given.split[0][1]:
                     state, instruction = answer, given
-    too_few_agreed = state == "no" and (child_ballot is not None or _has_seats(service, council, seat))
+    is_federation = _has_seats(service, council, seat)
+    too_few_agreed = state == "no" and (child_ballot is not None or is_federation)
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
     elif instruction is not None:
@@ -124,6 +126,7 @@ def _build_endorser_answer(
         here=child_council is not None,
         councils=councils,
         too_few_agreed=too_few_agreed,
+        is_federation=is_federation,
     )
 
 

@@ -19,6 +19,7 @@ from node.api.schemas.federation_margin import FederationWarning
 from node.api.schemas.federation_start import StartApplicant, StartPlan
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
+from node.federation.inner_seats import list_inner_seats
 from node.federation.teller_offers import CommuneOffer, list_offers
 from node.i18n.english import TERMINAL_LANGUAGE
 from node.i18n.languages import Language
@@ -102,7 +103,10 @@ def plan_start(
         for id, _, teller, _ in reversed(offers)
     }
     absent = {offer.council for offer in offers if offer.teller.node not in connected}
-    answers = [_describe_applicant(one, one in seated, computers.get(one.link.council, "none")) for one in applicants]
+    answers = [
+        _describe_applicant(local, council, one, one in seated, computers.get(one.link.council, "none"))
+        for one in applicants
+    ]
     could_have_more = len(_choose_tellers([offer.teller for offer in offers])) > len(tellers)
     least, most = max(1, council.charter.size.min), council.charter.size.max - 1  # The founder leaves last.
     terms = [sorted([one.link.council, one.code.encode()] for one in seated), [teller.key for teller in tellers]]
@@ -137,7 +141,9 @@ def _list_warnings(
             yield describe_doubled_tellers(language, one.name)
 
 
-def _describe_applicant(applicant: _Applicant, is_chosen: bool, computer: _Computer) -> StartApplicant:
+def _describe_applicant(
+    local: NodeContext, council: Council, applicant: _Applicant, is_chosen: bool, computer: _Computer
+) -> StartApplicant:
     return StartApplicant(
         council=format_operation_id(applicant.link.council),
         name=applicant.name,
@@ -148,6 +154,7 @@ def _describe_applicant(applicant: _Applicant, is_chosen: bool, computer: _Compu
         rescued=applicant.belief is not None,
         obstacle=applicant.obstacle,
         computer=computer,
+        is_federation=bool(list_inner_seats(local.service, council, applicant.link)),
     )
 
 

@@ -141,6 +141,11 @@ async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_pa
         for address in (get_delegate_path(home, district), f"/m/{format_operation_id(motion)}"):
             assert "would also stop representing District in Region." in await pages.page(other, address)
         assert "representing Province in Union." in await pages.page(she, get_delegate_path(home, district))
+        assert "Put it to a vote" in await pages.page(other, f"/m/{format_operation_id(motion)}")
+        ballot = open_ballot(home.world, home.tellers, {"rule": "majority-simple/1"}, effect=recall)
+        await pages.hears()
+        assert "representing District in Region." in await pages.page(other, f"/b/{format_operation_id(ballot)}")
+        assert "We are voting on this now." in await pages.page(other, f"/m/{format_operation_id(motion)}")
         for who in (she, *home.people[2:]):
             home.world.assent(who, motion)
         home.world.epoch()
@@ -148,6 +153,21 @@ async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_pa
         await deliver(pages, tiers)
         assert [(await pages.asks(she, get_path(tier)))[0] for tier in tiers] == [200, 403, 403, 403, 403]
         assert (await pages.asks(None, calendar))[0] == 403
+
+
+async def test_communes_read_whom_they_approve_and_who_decides_above(tmp_path):
+    mill, barn, district, region = tiers = build_region(200, 200)
+    ballot = district.ask(
+        district.decide(
+            build_mandate(district.world, region.world, mill.people[0], device=7, until=get_end(mill, district))
+        )["subject"]
+    )
+    async with open_hall(tmp_path, tiers) as pages:
+        for commune, is_named in ((mill, True), (barn, False)):
+            page = await pages.page(commune.people[1], f"{get_path(commune)}/question/{format_operation_id(ballot)}")
+            assert ("We cannot see this person’s name" not in page) == is_named
+        rules = f"/federation/{format_operation_id(region.id)}/rules"
+        assert "1 of 1 member federations" in await pages.page(mill.people[0], get_path(district) + rules)
 
 
 async def test_offered_term_is_valid_a_minute_later(tmp_path):

@@ -214,7 +214,9 @@ async def test_a_decision_is_in_force_until_its_own_rules_change(tmp_path):
 )
 async def test_communes_that_can_block_alone_are_named(sizes, words):
     charter = build_setup_charter(endorsement={"threshold": ["at_least", 2, 3], "notice": 0})
-    communes = [SimpleNamespace(name=name, people=size) for name, size in zip("ABC", sizes, strict=False)]
+    communes = [
+        SimpleNamespace(name=name, people=size, is_federation=False) for name, size in zip("ABC", sizes, strict=False)
+    ]
     assert count_majorities(charter, communes, Language()).blockers == words
 
 
