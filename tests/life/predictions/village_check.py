@@ -95,7 +95,13 @@ def _check_coverage(v: Village, claims: list[Claim]) -> Iterator[Fault]:
 
 
 def _may_refuse(v: Village) -> bool:
-    """Return whether a node may refuse a vote, since it could be left out by one liar, or make the ballot lapse."""
+    """Return whether a node may refuse a vote, since it could be left out by one liar, or make the ballot lapse.
+
+    A question that was settled in another way needs no votes, although a count without a quorum would list them.
+    """
+    state = v[LAPTOP].council.coming()
+    if v.text in state.adopted or (v.body and not state.committees):
+        return True
     attempt, profile = v.ballot.current, v.profile
     closed = {one.teller for one in attempt.closes.values()}
     attended = {one.teller for one in attempt.closes.values() if one.attended or not profile.f}

@@ -28,8 +28,15 @@ def risks_lapse(ballot: Ballot) -> bool:
     return bool(ballot.profile.f) and ballot.current.number > _count_open_extensions(ballot)
 
 
+def is_called_off(ballot: Ballot) -> bool:
+    """Return whether a majority has asked to withdraw a ballot. A teller would get that before any new vote."""
+    return not ballot.drawn and ballot.called_off() == "council"
+
+
 def may_be_extended(ballot: Ballot) -> bool:
     """Return whether the current attempt can still end in an extension that takes votes."""
+    if is_called_off(ballot):
+        return False
     attended = {close.teller for close in ballot.current.closes.values() if close.attended}
     return ballot.current.number < _count_open_extensions(ballot) and len(attended) <= 2 * ballot.profile.f
 
