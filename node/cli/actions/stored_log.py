@@ -20,7 +20,7 @@ MAY_OFFER_NODE: Final = "folkmoot.may-offer-node"
 """The key in click's context for the command's `CommandContext`, if a person can be asked to start the node for it."""
 _READS: Final = re.compile(
     r"GET /v1/(councils|federation|joining|reading-passes|resolve|traces)(/.*)?"
-    r"|POST /v1/(trace|councils/\w+/(book/bank|consequences|effect-words|replacements))"
+    r"|POST /v1/(comparisons|trace|councils/\w+/(book/bank|consequences|effect-words|replacements))"
 )
 """The requests that the log alone can answer. Drafts are not among them, so nothing is signed in vain."""
 
