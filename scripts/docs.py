@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from scripts import api
+from scripts.audit_reference import AUDIT, audit_reference
 from scripts.charter_reference import CHARTER, charter_reference
 from scripts.command_reference import command_reference
 from scripts.error_reference import error_reference
@@ -37,6 +38,7 @@ def main() -> None:
     LIBRARY.write_text(library_reference())
     CHARTER.write_text(charter_reference(), "utf-8")
     PROTECTIONS.write_text(protection_reference())
+    AUDIT.write_text(audit_reference(), "utf-8")
     for path, text in fill_figures().items():
         path.write_text(text, "utf-8")
     if not arguments.no_site:
