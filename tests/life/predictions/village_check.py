@@ -90,7 +90,8 @@ def _check_coverage(v: Village, claims: list[Claim]) -> Iterator[Fault]:
     if len(v.voted) < len(v.asked):
         yield from law.judge_coverage(claims, ("poster",), "offer")
         yield from law.judge_coverage(claims, ("poster", "chat"), "end")
-    if v.reader.name not in v.voted:
+    # If his phone was only removed during an extension, his earlier vote stands.
+    if v.reader.name not in v.voted and not (v.phones[v.reader.name] and v.ballot.current.number):
         yield from law.judge_coverage(claims, ("/now", "moot", "email", "calendar", "push"), "end")
 
 
