@@ -114,9 +114,12 @@ class Reader:
         """
         waiting.wait_for(self.client, self.council, ids, None if timeout is None else read_wait(timeout, "timeout"))
 
-    def certificate(self, ballot: str) -> bytes:
-        """Return the file that proves a ballot's result, for `folkmoot_protocol.read_certificate`."""
-        path = f"/v1/councils/{self.council}/ballots/{ballot}/certificate"
+    def certificate(self, ballot: str, *, with_casts: bool = False) -> bytes:
+        """Return the file that proves a ballot's result, for `folkmoot_protocol.read_certificate`.
+
+        with_casts: include the votes, so that anyone can count again. In an open vote, they show who voted how.
+        """
+        path = f"/v1/councils/{self.council}/ballots/{ballot}/certificate{'?casts=true' if with_casts else ''}"
         return waiting.retry(lambda: self.client.download(path), self._patience)
 
     def close(self) -> None:

@@ -2,9 +2,10 @@
 
 import re
 import unicodedata
-from collections.abc import Collection, Set
+from collections.abc import Collection, Iterable, Set
 from typing import Final
 
+from node.documents.certificate_file import get_title_and_text
 from node.errors import Refused
 from node.parsing.opened_ballots import list_candidates
 from protocol.council.assembly.agenda import AgendaItem
@@ -12,22 +13,27 @@ from protocol.council.assembly.evidence import ONLY_VOTE, read_announced_item
 from protocol.council.operations.assemblies import OpenItem
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.kinds import parse_body
-from protocol.council.voting.certificate import WHOSE_TELLERS, Certificate, CertificateFindings
+from protocol.council.voting.certificate import NO_VOTES, WHOSE_TELLERS, Certificate, CertificateFindings
 from protocol.council.voting.decision_record import is_decision_adopted
 from protocol.council.voting.seal import SEAL_ALPHABET, SEAL_LENGTH, compute_seal, format_seal
 from protocol.errors import Refusal
 from protocol.ids import format_did_key, format_operation_id
 from protocol.log.operation import decode_envelope
+from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 EFFECT_UNPROVED: Final = "Not proved: that this took effect."
+EFFECT_LIMIT: Final = "That the decision took effect, and that it was not changed later."
+_ASK_FOR_LOG: Final = "  A recent log of the council shows that. Ask a member for one: moot export FILE"
+SEAL_MATCHES: Final = "It has the seal that you typed."
+_ASK_FOR_VOTES: Final = "  A member can save them with it: moot certificate get TITLE --with-casts -o FILE. In an open vote, that shows who voted how. If councils voted, and not people, ask for a trace."
 _LOOKALIKES: Final = str.maketrans("oil", "011")
 _WEIGHTY_EFFECTS: Final = ("admit", "charter", "rekey", "remove", "shares", "tellers")
 """Changes for which a majority of those who voted may not be enough."""
-_WRONG_SEAL: Final = Refusal(
+WRONG_SEAL: Final = Refusal(
     "certificate-seal",
     "it does not have the seal that you typed. Check your typing. If the council had other counting computers at the time, ask it for its earlier seal.",
 )
-_NO_SEAL: Final = "That this is the council that you mean: anyone can use its name. Add --seal with the council's seal. Do not take the seal from the person who gave you this file."
+NO_SEAL: Final = "That this is the council that you mean: anyone can use its name. Add --seal with the council's seal. Do not take the seal from the person who gave you this file."
 
 
 def parse_seals(text: str) -> frozenset[str]:
@@ -72,6 +78,19 @@ def _identify_winners(body: OpenBallot, elected: Collection[int]) -> list[str]:
     ]
 
 
+def _describe_sole_teller(certificate: Certificate, findings: CertificateFindings) -> str:
+    """Say what a dishonest teller could have done to a result, in a council that tolerates none."""
+    who = "the only counting computer was" if len(certificate.tellers) == 1 else "all counting computers were"
+    harm = "made up this result" if NO_VOTES in findings.unproved else "left out votes, invented voters"
+    return f"That {who} honest. Alone, one could have {harm} or signed a second result. A check on a member's computer compares the file with the council's log. With four counting computers, one alone cannot do this."
+
+
+def add_next_steps(unproved: Iterable[str]) -> list[str]:
+    """Return the lines of what is not proved, with the step that would prove it below those that do not name one."""
+    steps = {NO_VOTES: [_ASK_FOR_VOTES], EFFECT_LIMIT: [_ASK_FOR_LOG]}
+    return [line for claim in unproved for line in (claim, *steps.get(claim, ()))]
+
+
 def complete_findings(
     certificate: Certificate,
     findings: CertificateFindings,
@@ -89,7 +108,7 @@ def complete_findings(
         return findings
     record = certificate.fields()
     if seals and compute_seal(record["council"], record["tellers"]) not in seals:
-        return CertificateFindings((), (), _WRONG_SEAL)
+        return CertificateFindings((), (), WRONG_SEAL)
     body = parse_body(decode_envelope(certificate.opening).operation)
     assert isinstance(body, OpenBallot)
     result = record.get("result") or {}
@@ -99,8 +118,9 @@ def complete_findings(
         item = read_announced_item(certificate.assembly, body)
     call = None if certificate.assembly is None else decode_envelope(certificate.assembly.call).operation
     is_convened = call is not None and call.kind == "assembly.convene"
+    title, text = get_title_and_text(certificate)
     limits = {
-        _NO_SEAL: not seals,
+        NO_SEAL: not seals,
         "That the lots were drawn fairly: the council's log shows that.": has_lots,
         "That the candidates' names are those of the members who would get the role.": list_candidates(body),
         "That enough of all members, and of all shares if they have any, were in favour for this change to take effect.": (
@@ -112,14 +132,19 @@ def complete_findings(
         "That everyone read the invitation.": isinstance(body, OpenItem),
         "The wording of the proposal that was voted on, because it is not in the file.": has_text,
         "That there were no other votes that are not in the file. Ask a member to show you the minutes.": in_assembly_file,
-        "That the decision took effect, and that it was not changed later.": True,
+        "The title of the vote, because it is not in the file.": title is None,
+        "The text of the question, because it is not in the file.": text is None and body.text is not None,
+        _describe_sole_teller(certificate, findings): TELLER_PROFILES[certificate.charter["tellers"]].f == 0,
+        EFFECT_LIMIT: True,
     }
+    texts = " and the ".join(name for name, one in (("title", title), ("text of the question", text)) if one)
     return CertificateFindings(
         (
             *findings.proved,
             *_identify_winners(body, result.get("elected", ())),
             *([] if item is None else _describe_item(item)),
-            *(["It has the seal that you typed."] if seals else []),
+            *([f"What was put to the vote had the {texts} shown here."] if texts else []),
+            *([SEAL_MATCHES] if seals else []),
         ),
         (
             *(claim for claim in findings.unproved if not (seals and claim == WHOSE_TELLERS)),

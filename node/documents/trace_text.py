@@ -6,7 +6,7 @@ node.
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
-from typing import Any
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -20,6 +20,7 @@ from protocol.council.voting.decision_record import get_required_result_by_heads
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.trace import TraceStep, VerifiedTrace
+from protocol.light_client.trace_leg import TracedCouncil
 from protocol.tellers.question_fields import BallotQuestion
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
@@ -199,22 +200,45 @@ def _describe_step(step: TraceSummaryStep, parent: TraceSummaryStep | None) -> s
     return f"The delegate of {step.name} {action}, with a mandate from its members: {count}."
 
 
-def list_unproven_claims(summary: TraceSummary) -> list[str]:
-    """Return warnings about the councils in a trace whose signatures do not fully prove their decision.
+class TraceLimit(NamedTuple):
+    """Something that a trace does not prove.
 
-    A council gets a warning if it has had only one teller (computer that counts and signs results), or if its members
-    replaced the tellers without the tellers' signatures.
-
-    summary: the trace, which shows how a decision came about, council by council.
+    claim: the short form, for the `claims` of `--json`.
+    explanation: what could have happened, and what helps. It can stand alone.
     """
-    warnings = [
-        f"{step.name} has, or had, only one teller. Anyone with its key could sign false results in its name."
-        for step in summary.steps
-        if step.sole
+
+    claim: str
+    explanation: str
+
+
+def list_trace_limits(trace: VerifiedTrace) -> list[TraceLimit]:
+    """List the reasons why the signatures in this trace do not fully prove its councils' decisions.
+
+    A seal removes none of them. It says nothing of the first council's earlier epochs, or of the other councils.
+    """
+    councils = [step.line for step in trace.steps]
+    limits = [_describe_sole_teller(council) for council in councils if any(link.sole for link in council.links)]
+    limits += [
+        TraceLimit(
+            f"The members of {council.name} once replaced its tellers without their signatures. Two thirds of the members signed this.",
+            f"That {council.name} accepts its new counting computers: members replaced the old ones, which did not sign that. Ask a member.",
+        )
+        for council in councils
+        if any(link.by_members for link in council.links)
     ]
-    warnings += [
-        f"The members of {step.name} once replaced its tellers without their signatures. Two thirds of the members signed this."
-        for step in summary.steps
-        if step.replaced
-    ]
-    return warnings
+    opening = trace.steps[0].opening
+    if opening is not None and opening.operation.kind == "assembly.open":
+        claim = "That this vote counts. The proof of the whole assembly shows that, and its other votes."
+        limits.append(TraceLimit(claim, claim))
+    return limits
+
+
+def _describe_sole_teller(council: TracedCouncil) -> TraceLimit:
+    name, latest = council.name, council.links[-1]
+    claim = f"{name} has, or had, only one teller. Anyone with its key could sign false results in its name."
+    if latest.sole:
+        who = "Its only counting computer" if len(latest.tellers) == 1 else "One of its counting computers"
+        explanation = f"That {name} really decided this. {who} could have made it up alone. Its members can compare this file with its log. With four counting computers, one alone cannot do this."
+    else:
+        explanation = f"That the earlier history of {name} is true. Before it had {len(latest.tellers)} counting computers, one alone could have signed false decisions, or handed over to false successors. Its members can compare this file with its log."
+    return TraceLimit(claim, explanation)

@@ -13,11 +13,9 @@ from typing import IO, Final, NamedTuple
 from node.councils.orphaned_operations import move_bundles
 from node.errors import Refused
 from node.home.config import Config
-from node.serialization.log_export import check_log, is_log, pack_as_bundle
+from node.serialization.log_export import LOG_NAME, ZIP_MAGIC, check_log, is_log, pack_as_bundle
 from node.support import private_files
 
-_LOG_NAME: Final = "council.log"
-_ZIP_MAGIC: Final = b"PK\x03\x04"
 _BEGINNING_BYTES: Final = 256
 
 
@@ -38,7 +36,7 @@ def is_log_file(file: Path) -> bool:
             beginning = stream.read(_BEGINNING_BYTES)
     except OSError:
         return False
-    return beginning.startswith(_ZIP_MAGIC) or is_log(beginning)
+    return beginning.startswith(ZIP_MAGIC) or is_log(beginning)
 
 
 def restore_log(config: Config, file: Path) -> RestoredLog:
@@ -53,9 +51,8 @@ def restore_log(config: Config, file: Path) -> RestoredLog:
             if result.unknown_rules:
                 message = f"The council uses rules that this version of Folkmoot does not know ({result.unknown_rules}). Install the latest version, and try again."
                 raise Refused("verify-rules", message)
-            if result.faults or not result.operations:
-                reason = result.faults[0] if result.faults else "It has no operations."
-                message = f"{file} is damaged or lacks older records, so nothing was restored. Use another member's copy. {reason}"
+            if result.faults:
+                message = f"{file} is damaged or lacks older records, so nothing was restored. Use another member's copy. {result.faults[0]}"
                 raise Refused("verify", message)
             stream.seek(0)
             private_files.write(Path(folder, "log.bundle"), b"".join(pack_as_bundle(stream, result)))
@@ -70,17 +67,17 @@ def restore_log(config: Config, file: Path) -> RestoredLog:
 @contextmanager
 def _open_log(file: Path) -> Iterator[IO[bytes]]:
     with file.open("rb") as stream:
-        is_archive = stream.read(len(_ZIP_MAGIC)) == _ZIP_MAGIC
+        is_archive = stream.read(len(ZIP_MAGIC)) == ZIP_MAGIC
         stream.seek(0)
         if not is_archive:
             yield stream
             return
         with zipfile.ZipFile(stream) as archive:
             # People unpack the download and pack its folder again.
-            entry = next((entry for entry in archive.infolist() if Path(entry.filename).name == _LOG_NAME), None)
+            entry = next((entry for entry in archive.infolist() if Path(entry.filename).name == LOG_NAME), None)
             if entry is None:
-                raise Refused("file", f"{file} is a ZIP file without a {_LOG_NAME}. Name a backup, or a council's log.")
+                raise Refused("file", f"{file} is a ZIP file without a {LOG_NAME}. Name a backup, or a council's log.")
             if entry.flag_bits & 1:
-                raise Refused("file", f"{file} has a password. Unpack it, and name the {_LOG_NAME} in it.")
+                raise Refused("file", f"{file} has a password. Unpack it, and name the {LOG_NAME} in it.")
             with archive.open(entry) as packed:
                 yield packed

@@ -39,6 +39,7 @@ from .decision_record import compute_voters_digest, decision_message, read_decis
 
 __all__ = [
     "MAX_CERTIFICATE",
+    "NO_VOTES",
     "WHOSE_TELLERS",
     "Certificate",
     "CertificateFindings",
@@ -49,6 +50,7 @@ __all__ = [
 
 WHOSE_TELLERS: Final = "That the computers that signed this result belong to this council. Ask a member whom you trust."
 """The finding for a reader who does not know the tellers' keys."""
+NO_VOTES: Final = "That the votes add up to this result, because they are not in the file."
 
 
 @dataclass(frozen=True, slots=True)
@@ -219,7 +221,7 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
     # Earlier versions left the keys out if nothing was opened. Without them no one can tell which votes are valid.
     lacks_keys = bool(body.secret) and certificate.keys is None and "votes" not in fields
     if certificate.casts is None or certificate.closes is None or certificate.roll is None or lacks_keys:
-        unproved.append("That the votes add up to this result, because they are not in the file.")
+        unproved.append(NO_VOTES)
         return CertificateFindings(tuple(proved), tuple(unproved))
     refusal = count_again(certificate, charter, body, opening)
     if refusal is not None:

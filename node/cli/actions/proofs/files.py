@@ -1,0 +1,88 @@
+"""Find out which kind of file a reader has, and check it."""
+
+import io
+import zipfile
+import zlib
+from collections.abc import Iterator, Set
+from dataclasses import replace
+from functools import partial
+from itertools import chain
+from pathlib import PurePosixPath
+from typing import IO, Final
+
+from node.cli.actions.proofs.log_validity import add_details
+from node.cli.actions.proofs.report import FileKind, ProofReport
+from node.errors import Refused
+from node.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReader, check_log
+from protocol.codec import encode
+from protocol.council.assembly.assembly_file import is_assembly_file
+
+_CHUNK_BYTES: Final = 1 << 16
+_KINDS: Final = "a council's log, the proof of a vote or an assembly, or a trace"
+
+
+def check_file(stream: IO[bytes], seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
+    """Check a log, also in a ZIP file, a certificate, the proof of an assembly or a trace.
+
+    Raise `Refused` or `Malformed`, or return a report with a refusal, unless the file is valid.
+
+    seals: those that the reader typed.
+    title: the decision in a log that the reader asks about.
+    """
+    beginning = stream.read(_CHUNK_BYTES)
+    if beginning.startswith(ZIP_MAGIC):
+        return _check_archive(beginning + stream.read(), seals, title, details=details)
+    kind = _guess_kind(beginning)
+    if kind == "log":
+        chunks = chain([beginning], iter(partial(stream.read, _CHUNK_BYTES), b""))
+        return check_log_chunks(chunks, seals, title, details=details)
+    if title is not None:
+        raise Refused("verify-decision", "Only a council's log has decisions to choose from. Leave out --decision.")
+    if kind == "trace":
+        from node.cli.actions.proofs.traces import check_trace, report_trace
+
+        return report_trace(check_trace(beginning + stream.read()), seals)
+    from node.cli.actions.proofs.votes import check_votes
+
+    return check_votes(beginning + stream.read(), seals)
+
+
+def check_log_chunks(chunks: Iterator[bytes], seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
+    """Check a log that arrives in pieces. The other arguments are those of `check_file`."""
+    from node.cli.actions.proofs.logs import report_log
+
+    checked = check_log(ChunkReader(chunks), keeps_operations=True)
+    report = report_log(checked, seals, title)
+    return add_details(report, checked) if details else report
+
+
+def _guess_kind(beginning: bytes) -> FileKind:
+    """Tell a file's kind by its first bytes, so that a damaged one is refused as what it was. Raise `Refused` if none."""
+    if not beginning:
+        raise Refused("archive", "The file is empty.")
+    if encode("folkmoot bundle") in beginning[:256]:
+        raise Refused("archive", f"This is a bundle, which carries news between computers. Name {_KINDS}.")
+    if beginning[:1] == b"\x58" and beginning[2:3] == b"\xa5":  # A byte string that contains a map with five keys.
+        return "log"
+    if is_assembly_file(beginning):
+        return "assembly"
+    if beginning[1:].startswith(encode("own")):
+        return "trace"
+    if beginning.lstrip()[:1] == b"{" or beginning[1:].startswith((encode("keys"), encode("roll"), encode("sort"))):
+        return "certificate"
+    raise Refused("archive", f"This is not a file that Folkmoot can check. Name {_KINDS}.")
+
+
+def _check_archive(data: bytes, seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
+    """Check the log in the ZIP file of "Download everything"."""
+    try:
+        with zipfile.ZipFile(io.BytesIO(data)) as archive:
+            entry = next((one for one in archive.infolist() if PurePosixPath(one.filename).name == LOG_NAME), None)
+            if entry is None or entry.flag_bits & 1:
+                raise Refused("archive", f"This ZIP file has no {LOG_NAME}, or has a password. Name {_KINDS}.")
+            with archive.open(entry) as log:
+                report = check_log_chunks(iter(partial(log.read, _CHUNK_BYTES), b""), seals, title, details=details)
+    except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError) as error:
+        raise Refused("archive", "This ZIP file is damaged or incomplete. Copy the file again.") from error
+    limit = f"Any other file in this ZIP file: only its {LOG_NAME} was checked."
+    return report if report.refusal else replace(report, unproved=[*report.unproved, limit])

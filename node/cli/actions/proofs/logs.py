@@ -1,0 +1,146 @@
+"""Check a council's exported log, and say which decisions it proves."""
+
+from collections.abc import Sequence, Set
+from dataclasses import replace
+from typing import Any, Final
+
+from node.api.messages.motions.effect_lines import list_decided_lines
+from node.api.messages.reader_context import Reader, capitalize
+from node.api.messages.status import describe_decision
+from node.api.queries.motions.decisions import list_decisions
+from node.api.queries.tellers.seals import compute_council_seal, list_earlier_seals
+from node.api.schemas.news import DecidedAnswer
+from node.cli.actions.proofs.log_validity import report_validity
+from node.cli.actions.proofs.report import MAX_TITLE, NO_TITLE, ProofReport, describe_owner, quote_wording
+from node.cli.terminal.formatting import now_ms, one_line, pluralize
+from node.councils.council_service import CouncilService
+from node.councils.exported_council import open_exported_council
+from node.documents.minutes import format_long_time
+from node.documents.proof_limits import NO_SEAL, SEAL_MATCHES, WRONG_SEAL
+from node.errors import Refused
+from node.i18n.english import PRINTED_LANGUAGE
+from node.serialization.log_export import LogCheck
+from node.support.name_matching import find_by_title
+from protocol.council.charter import TELLER_PROFILES
+from protocol.council.council import Council
+from protocol.ids import format_operation_id, parse_operation_id
+
+_LATEST: Final = 5
+"""How many decisions are shown, unless the reader asks for one."""
+
+
+def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofReport:
+    """Return the report on a checked log, whose operations were kept.
+
+    seals: those that the reader typed.
+    title: the title or id of the decision that the reader asks about, or None for the latest ones.
+    """
+    report, council = report_validity(checked), checked.state
+    if report.refusal is not None or council is None:
+        return report
+    own_seals = [compute_council_seal(council), *list_earlier_seals(council)]
+    if seals and seals.isdisjoint(own_seals):
+        refusal = Refused("verify-seal", f"This log proves nothing about your council: {WRONG_SEAL.message}")
+        return ProofReport("log", {**report.fields, "ok": False}, seals=own_seals, refusal=refusal)
+    with open_exported_council(council, checked.envelopes, now_ms()) as source:
+        decisions = list_decisions(source, council)
+        shown = decisions[:_LATEST] if title is None else _find_decisions(decisions, title)
+        wordings = [None if title is None else _find_wording(source, council, decision) for decision in shown]
+        unreadable = source.faults.counts.total()
+    decided = [line for pair in zip(shown, wordings, strict=True) for line in _describe_decision(*pair)]
+    if title is not None and not shown:
+        decided.append(f"No decision in this file has the title “{one_line(title, MAX_TITLE)}”.")
+    elif title is None and shown:
+        decided.append(
+            f"Shown: {len(shown)} of {len(decisions)}, the newest first, without admissions. For any one, with its wording, add --decision TITLE."
+        )
+    if unreadable:
+        decided.append(f"{pluralize(unreadable, 'decision')} could not be described.")
+    name, shown_seals = council.charter.name, [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
+    rows = [_to_json(*pair) for pair in zip(shown, wordings, strict=True)]
+    return replace(
+        report,
+        fields={**report.fields, "name": name, "decisions": rows},
+        summary=f"This is a council's history, up to {format_long_time(checked.last_time)}. It is valid that far.",
+        seals=own_seals,
+        whose=[
+            *describe_owner(name, format_operation_id(council.id), shown_seals, seals),
+            f"  Members at the end of the file: {len(council.head.members)}",
+        ],
+        decided=decided or ["Nothing yet, apart from admitting members."],
+        proved=[
+            report.summary,
+            *(["The titles and wordings shown are those that the members signed or voted on."] if shown else []),
+            *([SEAL_MATCHES] if seals else []),
+        ],
+        unproved=_list_limits(council, seals, own_seals[0]),
+        checked=council,
+    )
+
+
+def _find_decisions(decisions: Sequence[DecidedAnswer], title: str) -> list[DecidedAnswer]:
+    return find_by_title(decisions, title, lambda one: [one.title, _format_title(one)], lambda one: [one.id])
+
+
+def _find_wording(source: CouncilService, council: Council, decision: DecidedAnswer) -> str | None:
+    """Return the text that was adopted, or else that of the question. Empty if it has one that cannot be shown."""
+    id = parse_operation_id(decision.on or decision.id)
+    ballot = council.box.ballots.get(id)
+    if ballot is not None and ballot.body.effect is not None and ballot.body.effect.get("kind") == "adopt":
+        id = ballot.body.effect["version"]
+    envelope = source.find_envelope(council.id, id)
+    index = None if envelope is None else envelope.operation.body.get("text")
+    if not isinstance(index, int):
+        return None
+    content = source.find_attachment(council.id, id, index)
+    return "" if content is None else content.data.decode("utf-8", "replace")
+
+
+def _format_title(decision: DecidedAnswer) -> str:
+    if decision.title:
+        return f"“{one_line(decision.title, MAX_TITLE)}”"
+    return NO_TITLE if decision.sort == "ballot" and decision.kind is None else capitalize(decision.words)
+
+
+def _is_standing(decision: DecidedAnswer) -> bool:
+    """Return whether a decision has taken effect, and nothing in the log has ended it."""
+    result = decision.brief
+    if result is not None and (not result.is_decision or result.waits or result.returned or result.ended):
+        return False
+    return decision.ended is None and not decision.waits and decision.kind not in ("referred", "returned")
+
+
+def _describe_decision(decision: DecidedAnswer, wording: str | None) -> list[str]:
+    if decision.agreed is None or decision.waits or decision.kind == "referred":
+        outcome = describe_decision(decision, Reader(now_ms(), None, PRINTED_LANGUAGE)).words
+    else:
+        outcome = f"Decided without a vote: {pluralize(decision.agreed, 'member')} agreed."
+    lines = [f"{format_long_time(decision.time)}: {outcome}", *list_decided_lines(decision, PRINTED_LANGUAGE)]
+    if _is_standing(decision):
+        lines.append("It still stands at the end of this file.")
+    elif decision.ended is not None and decision.ended not in outcome:
+        lines.append(f"It no longer stands: {decision.ended}.")
+    if wording == "":
+        lines.append("Its wording cannot be shown: it was deleted, is not in the file, or is very long.")
+    quoted = ["  Its wording:", *quote_wording(wording)] if wording else []
+    return [_format_title(decision), *(f"  {line}" for line in lines), *quoted]
+
+
+def _to_json(decision: DecidedAnswer, wording: str | None) -> dict[str, Any]:
+    return {"decision": decision, "stands": _is_standing(decision), "wording": wording or None}
+
+
+def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[str]:
+    is_ever_alone = any(TELLER_PROFILES[link.profile].f == 0 for link in council.branch.links)
+    limits = {
+        NO_SEAL: not seals,
+        "That the later counting computers are the council's: you typed an earlier seal. Ask for the present one.": (
+            bool(seals) and latest_seal not in seals
+        ),
+        "That nothing was decided later. An old copy is just as valid. Ask a member for a new one: moot export FILE": True,
+        "That this is the council's only history. Its counting computers and its early members could have signed another, with the same id and seal. A check on a member's computer compares the two.": True,
+        "That every vote was counted. One counting computer could sign alone, for all or part of this time, and could have left votes out. Each voter can check their own: moot trace TITLE": (
+            is_ever_alone and bool(council.box.ballots)
+        ),
+    }
+    return [limit for limit, applies in limits.items() if applies]

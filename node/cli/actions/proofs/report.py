@@ -1,0 +1,126 @@
+"""The answer about any checked file: whose it is, what was decided, what is proved, and what is not."""
+
+from collections.abc import Iterable, Sequence, Set
+from dataclasses import dataclass, replace
+from typing import Any, Final, Literal
+
+from node.cli.actions.own_copy import CheckedFile, compare_with_own_copy
+from node.cli.terminal.context import CommandContext
+from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, print_notes
+from node.documents.proof_limits import add_next_steps
+from node.errors import Refused
+
+FileKind = Literal["log", "certificate", "assembly", "trace"]
+
+MAX_TITLE: Final = 200
+NO_TITLE: Final = "(the title is not in the file)"
+_MAX_WORDING_LINES: Final = 40
+
+
+@dataclass(frozen=True, slots=True)
+class ProofReport:
+    """What a check found. Its lines may contain any text from the file, and are cleaned when they are printed.
+
+    summary: what kind of file this is, and what is proved, in short. Empty if nothing is.
+    seals: those in the file.
+    fields: the keys of `--json` that belong to this kind of file.
+    checked: the contents to compare with this computer's copy. None unless their signatures are valid.
+    footer: details that few readers need.
+    faults, refusal: why the command fails after it has printed the rest, in detail and in short.
+    """
+
+    kind: FileKind
+    fields: dict[str, Any]
+    summary: str = ""
+    seals: Sequence[str] = ()
+    whose: Sequence[str] = ()
+    decided: Sequence[str] = ()
+    proved: Sequence[str] = ()
+    unproved: Sequence[str] = ()
+    checked: CheckedFile | None = None
+    footer: Sequence[str] = ()
+    faults: Sequence[str] = ()
+    refusal: Refused | None = None
+
+
+def refuse_unknown_rules(rules: str) -> Refused:
+    """Return the refusal for a file that could only be checked in part."""
+    return Refused(
+        "verify-rules",
+        f"The council uses rules that this version of Folkmoot does not know ({clean_text(rules)}). Install the latest version to check everything.",
+    )
+
+
+def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str]) -> list[str]:
+    """Say whose file this is. Its name is only a claim, unless it has a seal that the reader typed."""
+    name = one_line(name, MAX_TITLE)
+    lines = [name if typed else f"A council that calls itself {name}", f"  Its id: {council}"]
+    for seal in seals:
+        note = "as you typed it" if seal in typed else "not the one that you typed" if typed else "not compared"
+        lines.append(f"  Seal in this file: {seal} ({note})")
+    return lines
+
+
+def quote_wording(text: str) -> list[str]:
+    """Return a member's text with a mark before each line, so that none can pass for a finding."""
+    lines = [f"  > {line}" for line in text.splitlines() if line.strip()]
+    if len(lines) <= _MAX_WORDING_LINES:
+        return lines
+    return [*lines[:_MAX_WORDING_LINES], f"  Only the first {_MAX_WORDING_LINES} lines are shown."]
+
+
+def list_findings(proved: Sequence[str], unproved: Sequence[str]) -> list[str]:
+    """Return the lines of what is proved and what is not, each under its heading."""
+    return [*_list_section("Proved:", proved), *_list_section("Not proved:", add_next_steps(unproved))]
+
+
+def _list_section(heading: str, lines: Sequence[str], indent: str = "  ") -> list[str]:
+    return [heading, *(f"{indent}{line}" for line in lines)] if lines else []
+
+
+def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
+    """Return the report with what this computer's own copy says about the file, if anything."""
+    if report.checked is None:
+        return report
+    councils, sentences = compare_with_own_copy(caller, report.checked)
+    if not councils:
+        return replace(report, whose=[*sentences, *report.whose])
+    return replace(
+        report,
+        fields={**report.fields, "own_copy": councils},
+        whose=["Compared with this computer's copy:", *(f"  {one}" for one in sentences), *report.whose],
+    )
+
+
+def report_to_json(report: ProofReport) -> dict[str, Any]:
+    """Return the report as `--json` prints it."""
+    findings = {"proved": list(report.proved), "unproved": list(report.unproved)}
+    return {**findings, **report.fields, "kind": report.kind, "seals": list(report.seals)}
+
+
+def print_report(caller: CommandContext, report: ProofReport, *, indent: str = "  ") -> None:
+    """Compare a checked file with this computer's copy, and print the report. Then raise its refusal if it has one.
+
+    indent: for the lines on whose file it is and what was decided.
+    """
+    report = add_comparison(caller, report)
+    if caller.as_json:
+        print_json(report_to_json(report))
+    else:
+        print_lines(map(clean_text, _list_lines(report, indent)))
+    print_notes(map(clean_text, report.faults))
+    if report.refusal is not None:
+        raise report.refusal
+
+
+def _list_lines(report: ProofReport, indent: str) -> list[str]:
+    note = ["This list is about the file alone. For what this computer's copy adds, see above."]
+    sections = [
+        [report.summary] if report.summary else [],
+        _list_section("Whose it is:", report.whose, indent),
+        _list_section("What was decided:", report.decided, indent),
+        list_findings(report.proved, ()),
+        list_findings((), [*(note if "own_copy" in report.fields else []), *report.unproved]),
+    ]
+    lines = [line for section in sections if section for line in ("", *section)][1:]
+    return [*lines, *([""] if report.footer and report.whose else []), *report.footer]

@@ -1,0 +1,84 @@
+"""Check a trace, which follows a result down through the councils to one vote, and word the findings."""
+
+from collections.abc import Set
+from typing import Final, NamedTuple
+
+import msgspec
+
+from node.cli.actions.proofs.report import ProofReport, describe_owner
+from node.cli.terminal.formatting import clean_text
+from node.documents.minutes import format_long_time
+from node.documents.proof_limits import EFFECT_LIMIT, NO_SEAL, WRONG_SEAL
+from node.documents.trace_text import TraceLimit, TraceSummary, describe_trace, list_trace_limits, summarize_trace
+from node.errors import Refused
+from protocol.council.voting.seal import compute_seal
+from protocol.errors import Malformed, Refusal
+from protocol.light_client.trace import VerifiedTrace, read_trace, verify_trace
+
+SIGNATURES_CHECKED: Final = "This computer has checked every signature since each council was founded."
+
+
+class CheckedTrace(NamedTuple):
+    """A valid trace. size: that of its file, in bytes."""
+
+    verified: VerifiedTrace
+    summary: TraceSummary
+    limits: list[TraceLimit]
+    size: int
+
+
+def check_trace(data: bytes) -> CheckedTrace:
+    """Verify a trace. Raise `Refused` with the reason if it is invalid."""
+    try:
+        verified = verify_trace(read_trace(data))
+    except Malformed as fault:
+        message = f"This file is incomplete, changed or of another kind: {clean_text(fault.message)}"
+        raise Refused(fault.rule, message) from fault
+    if isinstance(verified, Refusal):
+        raise Refused(verified.rule, f"This trace is not valid, so it proves nothing: {clean_text(verified.message)}")
+    return CheckedTrace(verified, summarize_trace(verified), list_trace_limits(verified), len(data))
+
+
+def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine: bool = False) -> ProofReport:
+    """Return the report on a valid trace. Raise `Refused` if its first council has none of the `seals` that were typed.
+
+    is_mine: whether it ends with the reader's vote.
+    """
+    step, top = trace.verified.steps[0], trace.summary.steps[0]
+    assert step.decided is not None, "a trace begins with a ballot"
+    assert step.opening is not None
+    seal = compute_seal(step.decided.council, step.decided.tellers)
+    if seals and seal not in seals:
+        raise Refused("trace-seal", f"This trace proves nothing about your council: {WRONG_SEAL.message}")
+    sentences = describe_trace(trace.summary, is_mine)
+    if trace.summary.choice is None:
+        sentences[-1] = "The trace does not go down to a person's vote."
+    signers = "Its counting computer" if top.tellers == 1 else f"{top.signed} of its {top.tellers} counting computers"
+    claims = [limit.claim for limit in trace.limits]
+    return ProofReport(
+        "trace",
+        {**msgspec.to_builtins(trace.summary), "ok": True, "mine": is_mine, "claims": claims, "bytes": trace.size},
+        summary="This is the trace of one vote: which answers led to its result. Its signatures are valid.",
+        seals=[seal],
+        whose=describe_owner(top.name, top.council, [seal], seals),
+        decided=[
+            *(f"{'  ' * depth}{sentence}" for depth, sentence in enumerate(sentences)),
+            f"Voting was to end on {format_long_time(step.opening.operation.body['deadline'])}.",
+        ],
+        proved=[
+            f"{signers} signed the result of {top.name}.",
+            *(["Each answer shown was counted in the result above it."] if trace.summary.steps[1:] else []),
+            *(["The vote at the end was signed, and counted."] if trace.summary.choice is not None else []),
+            *(["The titles shown are those that were put to the vote."] if top.title is not None else []),
+            SIGNATURES_CHECKED,
+            *([f"It has the seal that you typed. That seal only covers this result of {top.name}."] if seals else []),
+        ],
+        unproved=[
+            *([] if seals else [NO_SEAL]),
+            *(limit.explanation for limit in trace.limits),
+            "That all votes add up to these results: a trace follows only one of them. A council's log has them all.",
+            "The wording of any question or proposal: a trace only shows titles. A council's log has the wording.",
+            EFFECT_LIMIT,
+        ],
+        checked=trace.verified,
+    )

@@ -1,0 +1,246 @@
+"""Check the certificate of one vote, or the proof of an assembly with all its votes, and word the findings."""
+
+from collections.abc import Sequence, Set
+from dataclasses import replace
+from typing import Any, Final
+
+from node.cli.actions.proofs.report import (
+    MAX_TITLE,
+    NO_TITLE,
+    ProofReport,
+    describe_owner,
+    list_findings,
+    quote_wording,
+    refuse_unknown_rules,
+)
+from node.cli.terminal.formatting import clean_text, one_line, pluralize
+from node.documents.assembly_proof import count_needed_turnout, describe_conditions, describe_invitation, is_withdrawn
+from node.documents.certificate_file import describe_certificate, list_agenda_titles, read_certificate_file
+from node.documents.minutes import format_long_time
+from node.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
+from node.errors import Refused
+from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
+from protocol.council.charter import UnknownRules
+from protocol.council.voting.certificate import NO_VOTES, Certificate, CertificateFindings, verify_certificate
+from protocol.council.voting.seal import compute_seal
+from protocol.errors import Malformed
+
+_UNFINISHED: Final = "That there was no later vote on this item: the votes in the file do not finish it."
+_NO_FINDINGS: Final = CertificateFindings((), ())
+
+
+def check_votes(
+    data: bytes, seals: Set[str], tellers: frozenset[bytes] | None = None, *, repeats_findings: bool = False
+) -> ProofReport:
+    """Check a certificate, CBOR or JSON, or the proof of an assembly. The report has a refusal if it is invalid.
+
+    seals, tellers: the seals and the tellers' keys that the reader typed.
+    repeats_findings: whether each vote of an assembly also lists the findings that all have in common.
+    """
+    is_assembly = is_assembly_file(data)
+    try:
+        if is_assembly:
+            return _check_assembly(data, seals, tellers, repeats_findings)
+        return _check_certificate(read_certificate_file(data), seals, tellers)
+    except UnknownRules as rules:
+        report = _refuse(refuse_unknown_rules(str(rules)))
+    except Malformed as fault:
+        report = _refuse(Refused(fault.rule, f"This file is incomplete, changed or of another kind: {fault.message}"))
+    return replace(report, kind="assembly") if is_assembly else report
+
+
+def _refuse(refusal: Refused, findings: CertificateFindings = _NO_FINDINGS) -> ProofReport:
+    reason = {"rule": refusal.rule, "message": refusal.message}
+    return ProofReport(
+        "certificate",
+        {"ok": False, "refusal": reason, "reads": None},
+        proved=findings.proved,
+        unproved=findings.unproved,
+        refusal=Refused(refusal.rule, clean_text(refusal.message)),
+    )
+
+
+def _check_certificate(certificate: Certificate, seals: Set[str], tellers: frozenset[bytes] | None) -> ProofReport:
+    summary: dict[str, Any] | UnknownRules
+    try:
+        summary = describe_certificate(certificate)
+    except UnknownRules as rules:
+        summary = rules
+    findings = complete_findings(certificate, verify_certificate(certificate, tellers), seals)
+    if findings.refusal is not None:
+        report = _refuse(Refused(findings.refusal.rule, f"This certificate proves nothing: {findings.refusal.message}"))
+        return report if isinstance(summary, UnknownRules) else replace(report, fields=_to_json(findings, summary))
+    if isinstance(summary, UnknownRules):
+        return _refuse(refuse_unknown_rules(str(summary)), findings)
+    if certificate.assembly is None:
+        conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
+    else:
+        conditions = list(describe_conditions(certificate))
+    recount = "it has no votes to count again" if NO_VOTES in findings.unproved else "its votes give this result"
+    return ProofReport(
+        "certificate",
+        _to_json(findings, summary),
+        summary=f"This is the proof of one vote. Its signatures are valid, and {recount}.",
+        seals=_list_seals([certificate]),
+        whose=_describe_council([certificate], summary, seals),
+        decided=[*_describe_result(summary), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
+        proved=findings.proved,
+        unproved=findings.unproved,
+        checked=certificate,
+        footer=[f"Record {summary['record']}", *_describe_tellers(summary, is_known=tellers is not None)],
+    )
+
+
+def _check_assembly(
+    data: bytes, seals: Set[str], tellers: frozenset[bytes] | None, repeats_findings: bool
+) -> ProofReport:
+    file = read_assembly_file(data)
+    findings = verify_assembly(file, tellers)
+    votes, problems = [], list(findings.problems)
+    unfinished = {doubt.item for doubt in findings.doubts if doubt.kind == "later"}
+    for vote in findings.votes:
+        completed = complete_findings(
+            vote.certificate, vote.findings, seals, in_assembly_file=True, item=vote.agenda_item
+        )
+        if vote.item in unfinished and completed.refusal is None:
+            completed = replace(completed, unproved=(_UNFINISHED, *completed.unproved))
+        if completed.refusal is not None and vote.findings.refusal is None:
+            problems.append(f"Item {vote.item + 1}: {completed.refusal.message}")
+        votes.append((replace(vote, findings=completed), describe_certificate(vote.certificate)))
+    valid = [vote for vote, _ in votes if vote.findings.refusal is None]
+    summaries = [summary for vote, summary in votes if vote.findings.refusal is None]
+    titles = list_agenda_titles(valid[0].certificate) if valid else []
+    unvoted = sorted(set(range(len(titles))) - {vote.item for vote, _ in votes})
+    proved = _list_shared([vote.findings.proved for vote in valid])
+    unproved = _list_shared([vote.findings.unproved for vote in valid])
+    shared = set() if repeats_findings else {*proved, *unproved}
+    decided = [line for vote, summary in votes for line in _describe_vote(vote, summary, valid, shared)]
+    for item in unvoted:
+        title = one_line(titles[item] or NO_TITLE, MAX_TITLE)
+        decided += [f"Item {item + 1}", title, "  The file has no vote on this item."]
+    rows = [_vote_to_json(vote, summary, findings.votes) for vote, summary in votes]
+    certificates, by_tellers = [vote.certificate for vote in valid], {str(one["tellers"]): one for one in summaries}
+    warning = Refused("assembly-file", f"Read this before you rely on the file: {clean_text(' '.join(problems))}")
+    verdict = (
+        "It has problems: see the end." if problems else f"It has {pluralize(len(valid), 'vote')}, validly signed."
+    )
+    return ProofReport(
+        "assembly",
+        {"ok": not problems, "problems": problems, "votes": rows, "unvoted": unvoted},
+        summary=f"This is the proof of an assembly. {verdict}",
+        seals=_list_seals(certificates),
+        whose=_describe_council(certificates, summaries[0], seals) if valid else (),
+        decided=decided,
+        proved=proved,
+        unproved=unproved,
+        checked=file if valid and len(valid) == len(votes) else None,
+        footer=[line for one in by_tellers.values() for line in _describe_tellers(one, is_known=tellers is not None)],
+        refusal=warning if problems else None,
+    )
+
+
+def _list_shared(groups: Sequence[Sequence[str]]) -> list[str]:
+    """List the sentences that are in every group."""
+    return [sentence for sentence in (groups[0] if groups else ()) if all(sentence in group for group in groups)]
+
+
+def _list_seals(certificates: Sequence[Certificate]) -> list[str]:
+    records = (certificate.fields() for certificate in certificates)
+    return list(dict.fromkeys(compute_seal(record["council"], record["tellers"]) for record in records))
+
+
+def _describe_council(certificates: Sequence[Certificate], summary: dict[str, Any], seals: Set[str]) -> list[str]:
+    """Say whose valid certificates these are. summary: that of the first."""
+    first = certificates[0]
+    return [
+        *describe_owner(first.charter["name"], summary["council"], _list_seals(certificates), seals),
+        f"  Members who could vote: {summary['people']}",
+        *(() if first.assembly is None else describe_invitation(first)),
+    ]
+
+
+def _describe_vote(
+    vote: AssemblyVote, summary: dict[str, Any], votes: Sequence[AssemblyVote], shared: Set[str]
+) -> list[str]:
+    """Describe one vote of an assembly.
+
+    votes: all in its file that have a valid certificate.
+    shared: the findings to leave out, because they are stated once for all votes.
+    """
+    item, heading = vote.agenda_item, f"Item {vote.item + 1}"
+    if vote.findings.refusal is not None:
+        return [heading, "  The certificate of this vote proves nothing."]
+    has_others = sum(other.item == vote.item for other in votes) > 1
+    if has_others and (summary["outcome"] != "decided" or (vote.lapsed and vote.step is None)):
+        heading = f"{heading}, a vote that did not count"
+    elif vote.step is not None and (vote.step or has_others) and item is not None and (item.seats or item.changeable):
+        heading = f"{heading}, round {vote.step + 1}"
+    is_seating = not vote.lapsed and (vote.step is not None or bool(vote.winners))
+    unseated = list_unseated_winners(vote.certificate, vote.winners) if is_seating else []
+    lines = [heading, *_describe_result(_apply_effect(vote, summary, unseated), has_epoch=vote.is_applied)]
+    if unseated:
+        lines.append(f"  The council's log does not give the role to: {one_line(', '.join(unseated), MAX_TITLE)}.")
+    lines += [f"  {line}" for line in describe_conditions(vote.certificate, votes)]
+    proved = [sentence for sentence in vote.findings.proved if sentence not in shared]
+    unproved = [sentence for sentence in vote.findings.unproved if sentence not in shared]
+    indent = "  " if shared else ""
+    return [*lines, *_describe_wording(summary), *(indent + line for line in list_findings(proved, unproved))]
+
+
+def _apply_effect(vote: AssemblyVote, summary: dict[str, Any], unseated: Sequence[str]) -> dict[str, Any]:
+    """Return the summary of a vote in an assembly, with what became of its result in place of the mere count."""
+    if vote.lapsed:
+        # The count is still shown, but nothing that reads like a decision.
+        counts = [line for line in summary["explanation"] if not line.startswith("Needed:")]
+        words = f"This has no effect: {vote.lapsed}."
+        return {**summary, "words": words, "figures": "", "explanation": counts, "ties": []}
+    if unseated and not vote.winners:
+        return {**summary, "words": "No one is elected.", "figures": ""}
+    if unseated:
+        seated = [name for name in summary["elected"] if name not in unseated]
+        return {**summary, "words": f"Elected: {', '.join(seated)}.", "figures": ""}
+    return {**summary, "words": "This vote was withdrawn."} if is_withdrawn(vote.certificate) else summary
+
+
+def _describe_result(summary: dict[str, Any], *, has_epoch: bool = False) -> list[str]:
+    is_redundant = summary["outcome"] != "decided" or summary["figures"].casefold() in summary["words"].casefold()
+    figures = "" if is_redundant else f" {summary['figures']};"
+    is_uncounted = summary["drawn"] or summary["outcome"] == "lapsed"
+    voted = "" if is_uncounted else f" {summary['voted']} of {summary['people']} voted."
+    sentences = [f"{summary['words']}{figures}{voted}"]
+    if summary["outcome"] == "decided" and not has_epoch:
+        sentences.append(f"This is only the count. {EFFECT_UNPROVED}")
+    sentences += summary["explanation"]
+    sentences += [f"{group}." for group in (*summary["classes"], *summary["weights"])]
+    if summary["equal"]:
+        sentences.append(f"With one vote per person: {summary['equal']}.")
+    title = one_line(summary["title"] or NO_TITLE, MAX_TITLE)
+    return [title, *(f"  {sentence}" for sentence in (*sentences, *summary["ties"]))]
+
+
+def _describe_wording(summary: dict[str, Any]) -> list[str]:
+    return ["  The text of the question:", *quote_wording(summary["text"])] if summary["text"] else []
+
+
+def _describe_tellers(summary: dict[str, Any], *, is_known: bool) -> list[str]:
+    """List the tellers' keys, and mark those that signed. is_known: whether the reader typed these keys."""
+    return [
+        f"The counting computers, by {'the keys that you entered' if is_known else 'their keys'}:",
+        *(f"  {teller['key']}{', signed' if teller['signed'] else ''}" for teller in summary["tellers"]),
+    ]
+
+
+def _vote_to_json(vote: AssemblyVote, summary: dict[str, Any], votes: Sequence[AssemblyVote]) -> dict[str, Any]:
+    needed = None if vote.findings.refusal else count_needed_turnout(vote.certificate, votes)._asdict()
+    return {"item": vote.item, "lapsed": vote.lapsed, "needed": needed, **_to_json(vote.findings, summary)}
+
+
+def _to_json(findings: CertificateFindings, summary: dict[str, Any]) -> dict[str, Any]:
+    refusal = findings.refusal
+    return {
+        "ok": refusal is None,
+        "refusal": None if refusal is None else {"rule": refusal.rule, "message": refusal.message},
+        "proved": list(findings.proved),
+        "unproved": list(findings.unproved),
+        "reads": summary,
+    }
