@@ -138,7 +138,7 @@ def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[st
             bool(seals) and latest_seal not in seals
         ),
         "That nothing was decided later. An old copy is just as valid. Ask a member for a new one: moot export FILE": True,
-        "That this is the council's only history. Its counting computers and its early members could have signed another, with the same id and seal. A check on a member's computer compares the two.": True,
+        "That this is the council's only history. Present or former counting computers could have signed another, with the same id and seal. A check on a member's computer compares the two.": True,
         "That every vote was counted. One counting computer could sign alone, for all or part of this time, and could have left votes out. Each voter can check their own: moot trace TITLE": (
             is_ever_alone and bool(council.box.ballots)
         ),

@@ -9,12 +9,15 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, print_notes
 from node.documents.proof_limits import add_next_steps
 from node.errors import Refused
+from protocol.errors import Malformed
 
 FileKind = Literal["log", "certificate", "assembly", "trace"]
 
 MAX_TITLE: Final = 200
 NO_TITLE: Final = "(the title is not in the file)"
 _MAX_WORDING_LINES: Final = 40
+_OTHER_KIND_RULES: Final = ("canonical", "certificate", "certificate-json", "size", "trace")
+_WARNING_VERDICTS: Final = ("other", "changed", "contradicts")
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +40,7 @@ class ProofReport:
     decided: Sequence[str] = ()
     proved: Sequence[str] = ()
     unproved: Sequence[str] = ()
-    checked: CheckedFile | None = None
+    checked: "CheckedFile | None" = None
     footer: Sequence[str] = ()
     faults: Sequence[str] = ()
     refusal: Refused | None = None
@@ -49,6 +52,16 @@ def refuse_unknown_rules(rules: str) -> Refused:
         "verify-rules",
         f"The council uses rules that this version of Folkmoot does not know ({clean_text(rules)}). Install the latest version to check everything.",
     )
+
+
+def refuse_damaged_file(fault: Malformed) -> Refused:
+    """Return the refusal for a file that cannot be read."""
+    if fault.rule == "cbor":
+        return Refused(fault.rule, "This file is incomplete or damaged, so it proves nothing. Copy it again.")
+    if fault.rule == "content-hash":
+        return Refused(fault.rule, "A text in this file was changed after it was signed, so the file proves nothing.")
+    cause = "is of another kind, or damaged" if fault.rule in _OTHER_KIND_RULES else "was changed or damaged"
+    return Refused(fault.rule, f"This file {cause}, so it proves nothing: {clean_text(fault.message)}")
 
 
 def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str]) -> list[str]:
@@ -85,8 +98,10 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     councils, sentences = compare_with_own_copy(caller, report.checked)
     if not councils:
         return replace(report, whose=[*sentences, *report.whose])
+    warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in _WARNING_VERDICTS]
     return replace(
         report,
+        summary=" ".join([report.summary, *warnings]),
         fields={**report.fields, "own_copy": councils},
         whose=["Compared with this computer's copy:", *(f"  {one}" for one in sentences), *report.whose],
     )

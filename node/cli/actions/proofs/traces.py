@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.cli.actions.proofs.report import ProofReport, describe_owner
+from node.cli.actions.proofs.report import ProofReport, describe_owner, refuse_damaged_file
 from node.cli.terminal.formatting import clean_text
 from node.documents.minutes import format_long_time
 from node.documents.proof_limits import EFFECT_LIMIT, NO_SEAL, WRONG_SEAL
@@ -32,10 +32,12 @@ def check_trace(data: bytes) -> CheckedTrace:
     try:
         verified = verify_trace(read_trace(data))
     except Malformed as fault:
-        message = f"This file is incomplete, changed or of another kind: {clean_text(fault.message)}"
-        raise Refused(fault.rule, message) from fault
+        raise refuse_damaged_file(fault) from fault
     if isinstance(verified, Refusal):
-        raise Refused(verified.rule, f"This trace is not valid, so it proves nothing: {clean_text(verified.message)}")
+        raise Refused(
+            verified.rule,
+            f"This trace was changed or is not valid, so it proves nothing: {clean_text(verified.message)}",
+        )
     return CheckedTrace(verified, summarize_trace(verified), list_trace_limits(verified), len(data))
 
 

@@ -11,6 +11,7 @@ from node.cli.actions.proofs.report import (
     describe_owner,
     list_findings,
     quote_wording,
+    refuse_damaged_file,
     refuse_unknown_rules,
 )
 from node.cli.terminal.formatting import clean_text, one_line, pluralize
@@ -45,7 +46,7 @@ def check_votes(
     except UnknownRules as rules:
         report = _refuse(refuse_unknown_rules(str(rules)))
     except Malformed as fault:
-        report = _refuse(Refused(fault.rule, f"This file is incomplete, changed or of another kind: {fault.message}"))
+        report = _refuse(refuse_damaged_file(fault))
     return replace(report, kind="assembly") if is_assembly else report
 
 
