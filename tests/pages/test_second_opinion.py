@@ -1,9 +1,11 @@
-"""Tests of checking a phone's saved copy on the page `/check` of another computer, and from disk."""
+"""Tests of checking a phone's saved copy on the page `/check`: at home, on another computer, and from disk."""
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from tests.pages.halls import BEN, Phones, find_barriers, run_hall
+from tests.support.assemblies.checked_files import SavingCouncil, export_log
+from tests.support.councils.small_councils import Person, World, small_charter
 
 pytestmark = pytest.mark.long
 
@@ -23,9 +25,34 @@ WATCH_PROGRESS = """() => {
 }"""
 
 
+def compare_at_home(member: Page, url: str, files: dict[str, dict[str, bytes]]) -> None:
+    """Check files as a signed-in member. files: the sentence that they should get -> kind -> contents."""
+    member.set_viewport_size({"width": 360, "height": 780})
+    member.goto(f"{url}/check")
+    for sentence, by_kind in files.items():
+        for kind, data in by_kind.items():
+            with member.expect_request("**/comparisons") as sent:
+                member.locator("#file").set_input_files({"name": kind, "mimeType": "text/plain", "buffer": data})
+            expect(member.locator("#found")).to_contain_text(sentence)
+            (claims,) = sent.value.post_data_json
+            assert claims.keys() <= {"council", "name", "epochs", "results", "motions", "heads"}
+            assert "treasurer" not in str(claims)
+    assert find_barriers(member) == []
+
+
 def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(browser, hall, phones, tmp_path):
     copy, checker = tmp_path / "council.log", tmp_path / "check.html"
-    with run_hall(tmp_path / "home") as own, Phones(browser, own.url, copies=None) as own_phones:
+    street, secret = SavingCouncil(name="Mill Street"), World(Person("Zoe"), small_charter("Quiet Club"))
+    files = {
+        "This is your Mill Street.": street.elect("treasurer"),
+        "This is another council with that name.": SavingCouncil(name="MILL street").elect("treasurer"),
+        "This contradicts your copy": SavingCouncil(name="Mill Street").elect("treasurer", wins=False),
+        "You have no copy of Quiet Club": {"log": export_log(secret)},
+    }
+    with (
+        run_hall(tmp_path / "home", others=[street.world, secret]) as own,
+        Phones(browser, own.url, copies=None) as own_phones,
+    ):
         ballot = own.asks("Sell the orchard?").rpartition("/")[2]
         own_phones.of(BEN, fresh=True).evaluate(FALSE_SCRIPT, ballot)
         ben = own_phones.of(BEN, fresh=True)  # so that a complete copy cannot be older than the vote
@@ -36,6 +63,7 @@ def test_vote_forged_by_a_false_script_is_found_elsewhere_without_a_request(brow
             ben.get_by_role("button", name="Save the copy as a file").click()
         download.value.save_as(copy)
         assert find_barriers(ben) == []
+        compare_at_home(ben, own.url, files)
 
     page, requests = phones.new(), []
     checker.write_bytes(page.request.get(f"{hall.url}/check/page").body())

@@ -43,10 +43,14 @@ class CouncilClaims(Answer, frozen=True):
     """For a log, the ids of its newest operations; null for any other file. A log claims all decisions in its epochs."""
 
 
+ClaimsList = Annotated[list[CouncilClaims], msgspec.Meta(max_length=16)]
+"""The claims of one file. A trace has at most 16 councils."""
+
+
 class ComparisonAsked(Answer, frozen=True):
     """The claims of a file whose signatures were checked, and who wants to know."""
 
-    councils: Annotated[list[CouncilClaims], msgspec.Meta(max_length=16)]
+    councils: ClaimsList
     people: list[str] = msgspec.field(default_factory=list)
     """The personal keys of those who ask. A council is `yours` only if one of them is a member."""
 

@@ -1,7 +1,7 @@
 """Compare a checked file with this computer's own copies of its councils. Only ids, digests and names reach the node."""
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias, Union
 
 from node.api.schemas.comparisons import ClaimedEpoch, ClaimedResult, ComparisonAsked, CouncilClaims, CouncilComparison
 from node.cli.actions.signing import connect_to_node
@@ -11,7 +11,6 @@ from node.errors import Refused
 from node.home.config import locate_home
 from protocol.codec import decode
 from protocol.council.assembly.assembly_file import AssemblyFile
-from protocol.council.council import Council
 from protocol.council.voting.certificate import Certificate, read_certificate
 from protocol.council.voting.decision_record import read_decision
 from protocol.errors import Malformed
@@ -19,7 +18,10 @@ from protocol.ids import digest, format_operation_id
 from protocol.light_client.trace import TraceStep, VerifiedTrace
 from protocol.log.operation import MAX_PARTS
 
-CheckedFile: TypeAlias = Council | Certificate | AssemblyFile | VerifiedTrace
+if TYPE_CHECKING:
+    from protocol.council.council import Council
+
+CheckedFile: TypeAlias = Union["Council", Certificate, AssemblyFile, VerifiedTrace]
 """The contents of a file. For a log, that is the council which results from its operations."""
 
 
@@ -57,8 +59,6 @@ def compare_with_own_copy(caller: CommandContext, checked: CheckedFile) -> Compa
 def list_claims(checked: CheckedFile) -> list[CouncilClaims]:
     """List what a file claims about each of its councils."""
     match checked:
-        case Council():
-            return [_read_log_claims(checked)]
         case Certificate():
             return list(_read_certificate_claims([checked], []))
         case AssemblyFile():
@@ -66,9 +66,11 @@ def list_claims(checked: CheckedFile) -> list[CouncilClaims]:
             return list(_read_certificate_claims([read_certificate(data) for data in checked.certificates], epochs))
         case VerifiedTrace():
             return [_read_step_claims(step) for step in checked.steps]
+        case _:
+            return [_read_log_claims(checked)]
 
 
-def _read_log_claims(council: Council) -> CouncilClaims:
+def _read_log_claims(council: "Council") -> CouncilClaims:
     records = [ballot.final.record for ballot in council.box.ballots.values() if ballot.final is not None]
     return CouncilClaims(
         format_operation_id(council.id),

@@ -2,10 +2,12 @@
 
 from typing import Final
 
-from litestar import Response, get
-from litestar.params import FromPath
+from litestar import Response, get, post
+from litestar.params import FromPath, JSONBody
 from markupsafe import Markup
 
+from node.api.queries.comparisons import compare_claims, list_own_councils
+from node.api.schemas.comparisons import ClaimsList, CouncilComparison
 from node.errors import Refused
 from node.features.assembly import queries
 from node.web import hooks
@@ -18,6 +20,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Envelope
 
 _SCRIPT: Final = "check_proof"
+_MAX_CLAIMS_BYTES: Final = 4 << 20
 
 
 @get("/c/{council:str}/assembly/{assembly:str}/proof", sync_to_thread=False)
@@ -46,7 +49,19 @@ def show_proof_check(hall: HallDependency, request: BrowserRequest) -> Response[
 
     The result is that of a vote, of an assembly, or of a decision by a council whose members are other councils.
     """
-    return render_public_page(hall, request, "check_proof.html", script=_SCRIPT)
+    memberships = hall.list_device_memberships(hall.find_device(request))
+    comparisons = f"/c/{format_operation_id(memberships[0][0].id)}/comparisons" if memberships else None
+    return render_public_page(hall, request, "check_proof.html", script=_SCRIPT, comparisons=comparisons)
+
+
+@post("/c/{council:str}/comparisons", status_code=200, request_max_body_size=_MAX_CLAIMS_BYTES, sync_to_thread=False)
+def compare_with_own_councils(visit: VisitDependency, data: JSONBody[ClaimsList]) -> list[CouncilComparison]:
+    """Compare what a file claims with the councils in which the reader's device acts. All others count as unknown."""
+    service = visit.service
+    acting = {council.id for council, _ in visit.hall.list_device_memberships(visit.device)}
+    copies = {id: council for id, council in service.councils.items() if id in acting}
+    own = list_own_councils(service, [visit.person]) & acting
+    return [compare_claims(service, claims, copies, own) for claims in data]
 
 
 @get("/check/page", sync_to_thread=False)
@@ -56,9 +71,9 @@ def download_proof_check(hall: HallDependency, request: BrowserRequest) -> Respo
     def embed(name: str) -> Markup:
         return Markup(load_static_text(name))  # trusted files
 
-    page = render_public_page(hall, request, "check_proof_file.html", embed=embed, script=_SCRIPT)
+    page = render_public_page(hall, request, "check_proof_file.html", embed=embed, script=_SCRIPT, comparisons=None)
     page.headers["content-disposition"] = 'attachment; filename="folkmoot-check.html"'
     return page
 
 
-ROUTES = hooks.page_routes.provide([download_proof, download_proof_check, show_proof_check])
+ROUTES = hooks.page_routes.provide([compare_with_own_councils, download_proof, download_proof_check, show_proof_check])

@@ -37,6 +37,7 @@ class AssemblyCouncil:
         counts: Counted = "heads",
         version: str = NEWEST_RULES,
         *,
+        name: str = "Mill House",
         secret: bool = False,
         clock: int = World.clock,
         **changed: Any,
@@ -45,7 +46,7 @@ class AssemblyCouncil:
         shares: dict[str, Any] = {} if counts == "heads" else {"shares": 1}
         known = [version, ASSEMBLY_RULES, *([SHARES_RULES] if shares else []), *([SECRET_RULES] if secret else [])]
         durations = {"notice": 0, "discussion": 0, "extension": 3600, "extensions": 1, "grace": 1}
-        charter = small_charter("Mill House", durations=durations, rules=known, assembly=rules, **shares)
+        charter = small_charter(name, durations=durations, rules=known, assembly=rules, **shares)
         self.world = World(ADA, charter, named=True, clock=clock)
         for who in (BEN, CYD, DOV):
             admit_member(self.world, who, [ADA, BEN][: len(self.world.council.head.members)])

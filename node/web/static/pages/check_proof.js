@@ -1,7 +1,8 @@
-// The page on which anyone checks a proof or a saved copy, on this device alone. It is also the script of the single file that people
-// save for that.
+// The page on which anyone checks a proof or a saved copy, which stays on this device. It is also the script of the
+// single file that people save for that.
 import { MAX_COPY_BYTES } from "../copy/copy_change.js";
 import { gettext } from "../base/phone_words.js";
+import { compareClaims, listCopyClaims, listProofClaims } from "../proofs/proof_comparison.js";
 import { MAX_BYTES, checkFile } from "../proofs/proof_file.js";
 import { Report } from "../proofs/proof_report.js";
 import { insist } from "../proofs/proof_signatures.js";
@@ -65,9 +66,13 @@ const copies = new WeakMap();
 async function describe(file) {
   const read = async (blob) => new Uint8Array(await blob.arrayBuffer()), isCopy = isSavedCopy(await read(file.slice(0, 200)));
   insist(file.size <= (isCopy ? MAX_COPY_BYTES : MAX_BYTES), isCopy ? "log" : "large");
-  if (!isCopy) return new Report(box.dataset).describe(await checkFile(await read(file), seal.value));
+  if (!isCopy) {
+    const proof = await checkFile(await read(file), seal.value);
+    return new Report(box.dataset).describe(proof, await compareClaims(box.dataset, () => listProofClaims(proof)));
+  }
   if (!copies.has(file)) copies.set(file, read(file).then((data) => readSavedCopy(data, (value) => showProgress(file, value))));
-  return describeSavedCopy(await copies.get(file), seal.value);
+  const copy = await copies.get(file);
+  return describeSavedCopy(copy, seal.value, await compareClaims(box.dataset, () => listCopyClaims(copy)));
 }
 
 // A large file may still be checked when the next file or seal is entered. Only the last result is shown.

@@ -58,7 +58,7 @@ async function checkAnyKind(data) {
   insist(data[0] >> 5 === CBOR_MAP, "other");
   const file = decode(data);
   if (file.sort === "folkmoot trace") return checkTrace(file);
-  if (file.sort === "folkmoot assembly") return { votes: await checkAssembly(file), isAssembly: true };
+  if (file.sort === "folkmoot assembly") return { votes: await checkAssembly(file), epochs: file.epochs, isAssembly: true };
   insist(file.sort === "folkmoot certificate", "other");
   return { votes: [await checkCertificate(data)] };
 }

@@ -10,6 +10,7 @@ const LAST_TIME = 8.64e15;  // the latest that browsers can show, ms
 const UNENDED = "unended";  // a doubt that is no warning, since an assembly may leave a seat free
 const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
 const WEIGHTY_EFFECTS = ["admit", "charter", "rekey", "remove", "shares", "tellers"];  // a majority of the voters may not be enough
+const TRUSTED_PROFILES = ["1", "3-absence"];  // those that tolerate no dishonest teller
 const PLEDGE_OPTIONS = /(^|: )(Easy|More, if that is not enough|Still more, at most)( \(1 = \d+\))?$/;
 
 // texts: the page's sentences by name, and its `language`.
@@ -131,10 +132,11 @@ export class Report {
 
   // --- whole files ---
 
-  // Anyone can use a council's name, so it is only a claim until the file matches a seal.
-  describeCouncil({ votes, steps, isSealed }) {
+  // Anyone can use a council's name, so it is only a claim until the file matches a seal or the reader's own council.
+  describeCouncil({ votes, steps, isSealed }, isOwn) {
     const { name, record } = votes?.[0] ?? { name: steps[0].name, record: steps[0].vote.record };
     if (isSealed) return [["plain", this.say("sealed")], ["council", name]];
+    if (isOwn) return [];
     return [
       ["title", this.say("claimed", { name })],
       ["plain", this.say("size", { number: record.people })],
@@ -215,11 +217,11 @@ export class Report {
   }
 
   // Return the names of the sentences about what was not checked.
-  listLimits({ votes, steps, isReadable, isAssembly, isSealed }) {
-    if (steps) return ["founded", "absent", "honest", "later"];
+  listLimits({ votes, steps, isReadable, isAssembly, isSealed }, isOwn) {
+    if (steps) return [...(isOwn ? [] : ["founded"]), "absent", "honest", "later"];
     const any = (has) => votes.some(has), isCounted = ({ hasVotes, record }) => hasVotes && record.result;
     const limits = {
-      whose: !isSealed,
+      whose: !isSealed && !isOwn,
       sentences: isReadable,
       absent: any(({ hasVotes, record }) => !hasVotes && record.voted),
       shuffled: any(({ record }) => record.votes),
@@ -233,24 +235,26 @@ export class Report {
       replaced: any(({ item }) => item?.isNoticedByOthers),
       wording: any(({ opening: { body } }) => body.pins?.length || body.endorses || body.effect?.kind === "adopt"),
       others: isAssembly,
+      sole: any(({ file }) => TRUSTED_PROFILES.includes(file.charter.tellers)),
       later: true,
     };
     return Object.keys(limits).filter((name) => limits[name]);
   }
 
   // Return the lines of the report about a file.
-  // proof: what `checkFile` returned for it.
-  describe(proof) {
+  // proof: what `checkFile` returned for it. comparison: from `compareClaims`.
+  describe(proof, comparison = { lines: [] }) {
     const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some(({ doubts }) => doubts?.some((name) => name !== UNENDED));
     const lines = steps ? this.describeTrace(proof) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
     const keys = new Map(votes?.flatMap(({ tellers }) => tellers.map((key) => [hex(key), personText(key)])));
     const addresses = steps?.flatMap(({ name, council }) => [["note", name], ["key", operationText(council)]]) ?? [...keys.values()].map((key) => ["key", key]);
     return [
       hasWarnings ? ["warning", this.say("doubtful")] : ["verdict", this.say(isReadable ? "readable" : "good")],
-      ...this.describeCouncil(proof),
+      ...comparison.lines,
+      ...this.describeCouncil(proof, comparison.isOwn),
       ...lines,
       ["heading", this.say("limits")],
-      ...this.listLimits(proof).map((name) => ["limit", this.say(name)]),
+      ...this.listLimits(proof, comparison.isOwn).map((name) => ["limit", this.say(name)]),
       ["heading", this.say(steps ? "ids" : "keys")],
       ...addresses,
     ];

@@ -85,7 +85,7 @@ export async function checkTrace({ version, sort, legs, own, ...rest }) {
     insist(hasOnly(more, []) && !founding.deps.length && (above ? seat.effect : vote && spoken === null));
     insist(!above || (vote ? isSame(seat.effect.record, vote.digest) : seat.effect.assents));
     const voices = vote ? vote.counted.map(([cast]) => cast) : seat.effect.assents;
-    steps.push({ council: founding.id, name: founding.body.charter.name, vote, seat, voices });
+    steps.push({ council: founding.id, name: founding.body.charter.name, vote, seat, voices, epochs });
   }
   return { steps, own: own === null ? null : await readCounted(own, steps.at(-1)) };
 }

@@ -134,13 +134,17 @@ async function listPeople(copy) {
 }
 
 // Return the lines of the report. Throw `Invalid` unless the council has one of the seals that the reader typed, if any.
-export async function describeSavedCopy(copy, seals = "") {
+// comparison: from `compareClaims`.
+export async function describeSavedCopy(copy, seals = "", comparison = { lines: [] }) {
   const latest = copy.epochs.at(-1), report = new CopyReport(copy, await listPeople(copy)), warnings = [...report.describeWarnings()], name = `${latest.rules.name}`;
   const sealed = { council: copy.council, tellers: await digestOf([latest.profile, latest.tellers.map(({ key }) => key).sort(compare)]) };
-  const isSealed = await checkSeals([sealed], seals);
+  const isSealed = await checkSeals([sealed], seals), isNamed = isSealed || comparison.isOwn;
+  // Only the signed history was compared, which is not all that a copy with warnings has.
+  const compared = warnings.length && comparison.isOwn ? [] : comparison.lines;
   return [
-    ["title", isSealed ? name : gettext("A council that calls itself {name}", { name })],
+    ["title", isNamed ? name : gettext("A council that calls itself {name}", { name })],
     ...(warnings.length ? warnings : [["plain", gettext("The signatures are valid.")]]),
+    ...compared,
     ["heading", gettext("The council’s seal")],
     ["code", (await computeSeal(sealed)).match(/.{5}/g).join("-")],
     ...(isSealed ? [["plain", gettext("The file has the seal that you typed.")]] : []),
@@ -151,7 +155,7 @@ export async function describeSavedCopy(copy, seals = "") {
     fold(gettext("Earlier codes"), copy.epochs.slice(0, -1), (epoch) => [["code", formatEpochCode(epoch)]]),
     ...report.describeContents(),
     ["heading", gettext("What this page did not check")],
-    ...(isSealed ? [] : [["limit", gettext("Whether this is the council that you mean: anyone can use its name. To find out, type its seal above.")]]),
+    ...(isNamed ? [] : [["limit", gettext("Whether this is the council that you mean: anyone can use its name. To find out, type its seal above.")]]),
     ...LIMITS.map((limit) => ["limit", limit]),
     ["note", gettext("With Folkmoot installed, this command checks all rules: %(command)s", { command: "moot verify FILE" })],
   ];
