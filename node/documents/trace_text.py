@@ -238,7 +238,7 @@ def _describe_sole_teller(council: TracedCouncil) -> TraceLimit:
     claim = f"{name} has, or had, only one teller. Anyone with its key could sign false results in its name."
     if latest.sole:
         who = "Its only counting computer" if len(latest.tellers) == 1 else "One of its counting computers"
-        explanation = f"That {name} really decided this. {who} could have made it up alone. Its members can compare this file with its log. With four counting computers, one alone cannot do this."
+        explanation = f"That {name} really decided this. {who} could have made it up alone. A check on a member's computer compares this with its log. With four counting computers, one alone cannot do this."
     else:
-        explanation = f"That the earlier history of {name} is true. Before it had {len(latest.tellers)} counting computers, one alone could have signed false decisions, or handed over to false successors. Its members can compare this file with its log."
+        explanation = f"That the earlier history of {name} is true. Before it had {len(latest.tellers)} counting computers, one alone could have signed false decisions, or handed over to false successors. A check on a member's computer compares this with its log."
     return TraceLimit(claim, explanation)

@@ -32,14 +32,17 @@ def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
     good.write_bytes(file.encode())
     shown = home.moot("certificate", "verify", str(good))
     assert shown.code == 0
-    assert shown.out.splitlines()[3].startswith("Assembly on 1")
-    assert shown.out.splitlines()[4:8] == [
+    assert shown.out.partition("\nAssembly on 1")[2].splitlines()[1:7] == [
         "  Days of notice: 21. Required under the council's rules: 14.",
+        "",
+        "What was decided:",
         "Item 1",
         "accounts",
         "  Rejected: there is a majority of the shares, but not of the people. 402-3; 6 of 8 voted.",
     ]
+    assert home.moot("verify", str(good)).out.count("That everyone read the invitation.") == 1
     answer = home.moot("certificate", "verify", str(good), "--json").json
+    assert home.moot("verify", str(good), "--json").json == answer
     assert (answer["ok"], answer["problems"]) == (True, [])
     casts = [cast for vote in answer["votes"] for cast in vote["reads"]["casts"]]
     assert sum("owner" in cast for cast in casts) == 1

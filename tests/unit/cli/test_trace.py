@@ -107,6 +107,20 @@ def test_a_decision_is_followed_down_to_ones_own_vote(held: TraceNodes, tmp_path
     stranger = Home(tmp_path / "nobody")
     out = stranger.moot("trace", "--file", str(file)).out
     assert "      The owner of this trace voted yes, and this was counted.\n" in out
+    # The seal is that of the first council, so it removes no doubt about the others.
+    sealed = stranger.moot("verify", str(file), "--seal", trace["seals"][0], "--json").json
+    assert (sealed["kind"], sealed["steps"]) == ("trace", trace["steps"])
+    assert sum("could have made it up alone" in limit for limit in sealed["unproved"]) == 2
+    assert "does not have the seal" in stranger.moot("verify", str(file), "--seal", "0" * 20).err
+    whole = file.read_bytes()
+    for data, cause in (
+        (whole[:500], "incomplete"),
+        (whole.replace(b"Shall", b"Shell"), "changed"),
+        (b"hi", "not a file"),
+    ):
+        file.write_bytes(data)
+        refused = stranger.moot("verify", str(file))
+        assert (refused.code, refused.out, cause in refused.err) == (1, "", True)
 
 
 def test_a_trace_from_a_parent_is_continued_with_the_local_logs(held: TraceNodes, tmp_path: Path) -> None:

@@ -1,6 +1,7 @@
-"""Tests of verifying the log and a certificate of a council whose rules this program does not know."""
+"""Tests of what `moot verify` says about a log, and about files of a council whose rules it does not know."""
 
 import json
+import zipfile
 from pathlib import Path
 
 import msgspec
@@ -13,6 +14,30 @@ from protocol.council.voting.certificate import build_certificate
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.homes import Home
 from tests.vectors.rule_cases import RuleCases
+
+
+@pytest.mark.slow
+def test_log_shows_its_decisions_and_whether_they_still_stand(tmp_path: Path) -> None:
+    cases, home, file = RuleCases(), Home(tmp_path / "home"), tmp_path / "mill.log"
+    proposal = cases.proposal(cases.founder, "A bench\x1b[2J", "Of oak.\nProved:")
+    cases.decide({"kind": "adopt", "proposal": proposal, "version": proposal}, cases.founder)
+    for purpose in ("Wood", "Stone"):
+        cases.decide(cases.amend(purpose=purpose), cases.founder)
+        cases.epoch()
+    head = LogHead(cases.council.id, len(cases.said), cases.council.digest())
+    file.write_bytes(b"".join(pack_log(head, ((envelope, ()) for envelope in cases.said))))
+    answer = home.moot("verify", str(file), "--json").json
+    assert [one["stands"] for one in answer["decisions"]].count(False) == 1
+    assert "It no longer stands: our rules have changed again since." in home.moot("verify", str(file)).out
+    with zipfile.ZipFile(tmp_path / "all.zip", "w") as archive:
+        archive.write(file, "Mill/council.log")
+    shown = home.moot("verify", str(tmp_path / "all.zip"), "--decision", "a bench", "--seal", answer["seals"][0]).out
+    assert "It still stands at the end of this file.\n    Its wording:\n    > Of oak.\n    > Proved:\n" in shown
+    assert ("\x1b" in shown, "no longer stands" in shown) == (False, False)
+    assert ("It has the seal" in shown, "the council's only history" in shown) == (True, True)
+    assert "No decision in this file has the title" in home.moot("verify", str(file), "--decision", "A ferry").out
+    other = home.moot("verify", str(file), "--seal", "0" * 20)
+    assert (other.code, other.out, "does not have the seal" in other.err) == (1, "", True)
 
 
 def test_log_with_unknown_rules_is_not_called_valid(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -48,7 +73,8 @@ def test_certificate_with_unknown_rules_shows_what_it_proves(tmp_path: Path, mon
         file.write_bytes(data)
         done = home.moot("certificate", "verify", str(file))
         assert done.code == 1
-        assert done.out.startswith("Proved:\n  A counting computer signed this result.\nNot proved:")
+        assert done.out.startswith("Proved:\n  A counting computer signed this result.\n")
+        assert "\nNot proved:\n" in done.out
         assert "does not know (folkmoot/99). Install the latest version" in done.err
     file.write_bytes(msgspec.structs.replace(certificate, round=1).encode())
     shown = home.moot("certificate", "verify", str(file), "--json").json

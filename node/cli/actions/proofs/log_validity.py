@@ -34,14 +34,16 @@ def report_validity(checked: LogCheck) -> ProofReport:
     if checked.unverified:
         return replace(
             report,
-            summary=f"Every signature is valid, and the counting computers signed all epochs, up to number {checked.epochs}. This could not be checked:",
+            summary=[
+                f"Every signature is valid, and the counting computers signed all epochs, up to number {checked.epochs}. This could not be checked:"
+            ],
             footer=[f"- {sentence}" for sentence in checked.unverified],
             refusal=refuse_unknown_rules(checked.unknown_rules),
         )
     missing = pluralize(checked.absent, "text or file is", "texts or files are")
     return replace(
         report,
-        summary="Every signature and every rule holds, from the founding of the council on.",
+        summary=["Every signature and every rule holds, from the founding of the council on."],
         footer=[f"{missing} erased, or not here. Nothing that was decided depends on them."] if checked.absent else [],
     )
 

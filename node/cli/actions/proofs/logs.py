@@ -61,7 +61,7 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
     return replace(
         report,
         fields={**report.fields, "name": name, "decisions": rows},
-        summary=f"This is a council's history, up to {format_long_time(checked.last_time)}. It is valid that far.",
+        summary=[*report.summary, f"This is a council's history up to {format_long_time(checked.last_time)}."],
         seals=own_seals,
         whose=[
             *describe_owner(name, format_operation_id(council.id), shown_seals, seals),
@@ -69,7 +69,7 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
         ],
         decided=decided or ["Nothing yet, apart from admitting members."],
         proved=[
-            report.summary,
+            "Everything in the file was signed by those who had the right to, and followed the council's rules.",
             *(["The titles and wordings shown are those that the members signed or voted on."] if shown else []),
             *([SEAL_MATCHES] if seals else []),
         ],

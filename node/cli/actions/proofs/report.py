@@ -34,7 +34,7 @@ class ProofReport:
 
     kind: FileKind
     fields: dict[str, Any]
-    summary: str = ""
+    summary: Sequence[str] = ()
     seals: Sequence[str] = ()
     whose: Sequence[str] = ()
     decided: Sequence[str] = ()
@@ -101,7 +101,7 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in _WARNING_VERDICTS]
     return replace(
         report,
-        summary=" ".join([report.summary, *warnings]),
+        summary=[*report.summary, *warnings],
         fields={**report.fields, "own_copy": councils},
         whose=["Compared with this computer's copy:", *(f"  {one}" for one in sentences), *report.whose],
     )
@@ -131,7 +131,7 @@ def print_report(caller: CommandContext, report: ProofReport, *, indent: str = "
 def _list_lines(report: ProofReport, indent: str) -> list[str]:
     note = ["This list is about the file alone. For what this computer's copy adds, see above."]
     sections = [
-        [report.summary] if report.summary else [],
+        list(report.summary),
         _list_section("Whose it is:", report.whose, indent),
         _list_section("What was decided:", report.decided, indent),
         list_findings(report.proved, ()),

@@ -60,7 +60,7 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
     return ProofReport(
         "trace",
         {**msgspec.to_builtins(trace.summary), "ok": True, "mine": is_mine, "claims": claims, "bytes": trace.size},
-        summary="This is the trace of one vote: which answers led to its result. Its signatures are valid.",
+        summary=["This is the trace of one vote: which answers led to its result. Its signatures are valid."],
         seals=[seal],
         whose=describe_owner(top.name, top.council, [seal], seals),
         decided=[

@@ -81,7 +81,7 @@ def _check_certificate(certificate: Certificate, seals: Set[str], tellers: froze
     return ProofReport(
         "certificate",
         _to_json(findings, summary),
-        summary=f"This is the proof of one vote. Its signatures are valid, and {recount}.",
+        summary=[f"This is the proof of one vote. Its signatures are valid, and {recount}."],
         seals=_list_seals([certificate]),
         whose=_describe_council([certificate], summary, seals),
         decided=[*_describe_result(summary), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
@@ -128,7 +128,7 @@ def _check_assembly(
     return ProofReport(
         "assembly",
         {"ok": not problems, "problems": problems, "votes": rows, "unvoted": unvoted},
-        summary=f"This is the proof of an assembly. {verdict}",
+        summary=[f"This is the proof of an assembly. {verdict}"],
         seals=_list_seals(certificates),
         whose=_describe_council(certificates, summaries[0], seals) if valid else (),
         decided=decided,
