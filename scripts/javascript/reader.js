@@ -92,9 +92,10 @@ export class Reader {
     if (missing.length) throw new DOMException(`${missing[0]} What was signed still stands.`, "TimeoutError");
   }
 
-  async certificate(ballot) {
+  async certificate(ballot, { withCasts = false, ...others } = {}) {
+    refuseOthers(others);
     readId(ballot, "ballot");
-    return this.#client.download(`/v1/councils/${this.council}/ballots/${ballot}/certificate`);
+    return this.#client.download(`/v1/councils/${this.council}/ballots/${ballot}/certificate${withCasts ? "?casts=true" : ""}`);
   }
 
   close() {

@@ -161,5 +161,7 @@ def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(tmp_
 
         script.refuses("no-quorum:", "waitFor", ballot := script("openBallot", "A lamp?", lasts="10s"))
         assert bytes(script("certificate", ballot)) == python.certificate(ballot)
+        with_casts = python.certificate(ballot, with_casts=True)
+        assert bytes(script("certificate", ballot, withCasts=True)) == with_casts != python.certificate(ballot)
         script("waitFor", script("assent", ben.join(python.invite())))
         assert {one["person"] for one in python.get("/roll")} == {ana.id, ben.id}
