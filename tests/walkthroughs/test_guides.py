@@ -63,7 +63,7 @@ SETUP = {
 CONTINUED_IN = {
     "delegates.md": ["mandates.md"],
     "backup.md": ["troubleshooting.md", "recover.md"],
-    "first-council.md": ["amend.md"],
+    "first-council.md": ["amend.md", "check-a-proof.md"],
 }
 """Guides that are followed after another one, in the same council."""
 OFFLINE_GUIDES = {"offline.md"}
