@@ -31,7 +31,7 @@ def parse_future_day(text: str, now: int) -> str:
     Raises `Refused` if it is not a date, or has passed.
     """
     current, typed = today(now), " ".join(text.split())
-    day = _parse_days_ahead(typed, current) or _parse_named_day(typed, now)
+    day = _parse_days_ahead(typed, current) or parse_named_day(typed, now)
     if day < current:
         raise Refused("day-over", f"{day.isoformat()} has passed. Name a day in the future.")
     return day.isoformat()
@@ -46,7 +46,7 @@ def parse_month(text: str, now: int) -> str:
     if re.fullmatch(r"[1-9]\d{3}-(0[1-9]|1[0-2])", typed, re.ASCII):
         return typed
     try:
-        first_day = _parse_named_day(f"1 {typed}", now) if typed[:1].isalpha() else None
+        first_day = parse_named_day(f"1 {typed}", now) if typed[:1].isalpha() else None
     except Refused:
         first_day = None
     if first_day is None:
@@ -62,9 +62,12 @@ def _parse_days_ahead(typed: str, current: date) -> date | None:
         return None
 
 
-def _parse_named_day(typed: str, now: int) -> date:
+def parse_named_day(typed: str, now: int) -> date:
+    """Parse a day such as `2027-03-01`, `1.3.2027` or `next Friday`. Raises `Refused` unless it has one reading."""
     try:
         return parse_time(typed, datetime.fromtimestamp(now / 1000)).date()  # noqa: DTZ006  # Local time is intended.
     except Refused as refusal:
+        if refusal.rule == "deadline-ambiguous":
+            raise Refused("day", refusal.message.replace(", and the hour", "")) from refusal
         message = f"{typed!r} is not a day. Write it like 2027-03-01, '1 March', Friday or 14d (days from now)."
         raise Refused("day", message) from refusal

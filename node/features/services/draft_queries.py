@@ -26,8 +26,8 @@ from node.features.services.terms import (
     parse_terms,
     to_line,
 )
-from node.i18n.languages import load_language
-from node.parsing.dates import today
+from node.i18n.languages import Language, load_language
+from node.parsing.dates import parse_named_day, today
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.tellers.question_fields import BallotQuestion
@@ -69,8 +69,8 @@ def draft_text(
             raise Refused("service-amount", describe_amount_error(money, names.language))
         terms = terms._replace(money=money)
     if asked.review is not None or old is None:
-        review = parse_review(asked.review or "")
-        if review is None or (review < day and review != terms.review):
+        review = _parse_typed_review(asked.review or "", service.clock(), names.language)
+        if review < day and review != terms.review:
             raise Refused("service-review", gettext("Choose a review date that is not in the past."))
         terms = terms._replace(review=review)
     if asked.lot and not asked.committee and asked.lot <= len(council.head.members) <= MAX_POOL:
@@ -91,6 +91,18 @@ def draft_text(
         raise Refused("service-idle", gettext("This would not change anything."))
     replaces = format_operation_id(base) if base else None
     return ServiceDraft(format_terms(terms), replaces, list_warnings(council, names, b"", terms))
+
+
+def _parse_typed_review(text: str, now: int, language: Language) -> date:
+    """Return the day that someone typed, if a text can state it. Raise `Refused` otherwise."""
+    try:
+        review = parse_review(parse_named_day(text, now).isoformat())
+    except Refused:
+        review = None
+    if review is None:
+        problem = language.gettext("“%(typed)s” is not a clear date. Write it like 2027-03-01.", typed=text)
+        raise Refused("service-review", problem)
+    return review
 
 
 def _name_committee(service: CouncilSource, council: Council, terms: Terms) -> str:
