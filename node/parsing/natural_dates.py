@@ -102,6 +102,28 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
         raise _build_time_error(text, now) from error
 
 
+def list_hour_readings(text: str) -> tuple[str, str] | None:
+    """Return the hour that `parse_time` takes and the one half a day away, if the text can mean both.
+
+    `at 7` gives `("07:00", "19:00")`. `07:00`, `7 am` and `tonight at 7` give None.
+    """
+    folded = _fold_text(text)
+    if re.search(r"\b(?:um|uhr)\b", folded):  # In "um 8 am Freitag", "am" means "on".
+        folded = re.sub(r"\bam\b", "on", folded)
+    unread = _UnreadText(_replace_phrases(folded))
+    is_night = "@evening" in unread.text or "at night" in folded
+    _take_duration(unread)
+    time_of_day = _take_hour(unread)
+    if time_of_day is None or not unread.typed_hour:
+        return None
+    hour, minute = time_of_day
+    is_bare = not unread.has_day_part and not unread.typed_hour.startswith("0") and hour < _NOON
+    is_after_midnight = is_night and int(unread.typed_hour) in (_NOON, 1, 2, 3, 4)  # It is read as the afternoon.
+    if not (is_bare or is_after_midnight):
+        return None
+    return f"{hour:02}:{minute:02}", f"{(hour + _NOON) % _MIDNIGHT:02}:{minute:02}"
+
+
 def parse_worded_duration(text: str) -> int | None:
     """Parse a duration in words, such as `3 days` or `eine Woche`, into seconds. Returns None for anything else."""
     unread = _UnreadText(_replace_phrases(text))
@@ -115,6 +137,8 @@ class _UnreadText:
     def __init__(self, text: str) -> None:
         self.text = text
         self.coming = "@coming" in text
+        self.typed_hour = ""
+        self.has_day_part = False
 
     def take(self, pattern: str) -> re.Match[str] | None:
         """Remove and return the first match of a regular expression, and leave a gap in its place.
@@ -171,6 +195,7 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
         return (EVENING, 0) if evening and unread.take("@pm") else None
     hour, minute = int(match[1]), int(match[2] or 0)
     pm, am = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
+    unread.typed_hour, unread.has_day_part = match[1], bool(pm or am or match[3] in ("@am", "am", "@pm"))
     if (match[3] == "@pm" or pm) and hour < _NOON:
         hour += _NOON
     elif (match[3] in ("@am", "am") or am) and hour == _NOON:

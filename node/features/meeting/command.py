@@ -12,6 +12,7 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_lines, clean_text, now_ms, one_line, print_json, print_lines, short_id
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
 from node.cli.terminal.selection import pick_council
+from node.cli.terminal.typed_times import parse_typed_time
 from node.errors import Refused
 from node.features.meeting.messages import describe_sufficiency
 from node.features.meeting.schemas import MeetingAnswer, RepliesAnswer
@@ -20,7 +21,6 @@ from node.features.meeting.session_command import begin, confirm, end, note
 from node.features.meeting.sheet_command import build_agenda_sheet
 from node.i18n.languages import TERMINAL_LANGUAGE
 from node.parsing.dates import today
-from node.parsing.durations import parse_deadline
 
 _DEFAULT_START: Final = (19, 0)
 """The start time if someone names only a day."""
@@ -59,7 +59,7 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
     JSON: the MeetingLine.
     """
     signer = unlock_signer(caller, members_only=True)
-    at = parse_deadline(None, when, now_ms(), hour=_DEFAULT_START)
+    at = parse_typed_time(None, when, now_ms(), hour=_DEFAULT_START)
     if at < now_ms() - _HOUR_MS:
         raise Refused("meeting-over", "That time has passed. Name one in the future.")
     moved_id = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting

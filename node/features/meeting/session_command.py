@@ -6,10 +6,10 @@ from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import format_deadline, now_ms
+from node.cli.terminal.typed_times import parse_typed_time
 from node.errors import Refused
 from node.features.meeting.schemas import MeetingAnswer
 from node.features.meeting.selection_command import format_meeting, pick_meeting
-from node.parsing.durations import parse_deadline
 
 
 def _get_meeting(signer: Signer, query: str | None) -> MeetingAnswer:
@@ -108,7 +108,7 @@ def end(caller: CommandContext, room: int, elsewhere: int, at: str | None, meeti
     begun = line.at if line.stage == "missed" else line.begun
     if begun is None:
         raise Refused("meeting", "This meeting has not begun yet. To begin it: moot meeting begin")
-    ended = line.ended or now_ms() if at is None else parse_deadline(None, at, begun)
+    ended = line.ended or now_ms() if at is None else parse_typed_time(None, at, begun)
     if at is None and line.ended is None and line.stage != "on":
         raise Refused("meeting-end", "This meeting is no longer in progress. Say when it ended, such as --at 22:30")
     operation = signer.sign("meet.hold", on=line.meeting, begun=begun, ended=ended, people=(room, elsewhere))

@@ -21,9 +21,10 @@ from node.cli.terminal.formatting import (
     print_lines,
     print_notes,
 )
+from node.cli.terminal.typed_times import parse_typed_time
 from node.client import Client
 from node.errors import Refused
-from node.parsing.durations import EVENING, parse_deadline
+from node.parsing.durations import EVENING
 from protocol.ids import parse_operation_id
 
 _TELLER_SECONDS = 30
@@ -152,7 +153,7 @@ def _sign_ballot(
         asked = BallotAsked(
             signer.me.membership,
             text=options["reason"],
-            deadline=parse_deadline(within, deadline, now_ms(), hour=(EVENING, 0)) if has_end else None,
+            deadline=parse_typed_time(within, deadline, now_ms(), hour=(EVENING, 0)) if has_end else None,
             endorses=endorsement.ballot if is_relay else endorsement.subject,
             parent=endorsement.council if is_relay else None,
         )

@@ -34,9 +34,9 @@ from node.cli.terminal.formatting import (
     start_group,
 )
 from node.cli.terminal.selection import list_represented, pick_council
+from node.cli.terminal.typed_times import parse_typed_time
 from node.client import Client
 from node.errors import Refused
-from node.parsing.durations import parse_deadline
 from node.support.name_matching import find_by_name
 
 
@@ -112,7 +112,7 @@ def parse_mandate_end(since: int, duration: str | None, until: str | None) -> in
     """Return the end, in ms, that `--for` or `--until` gives a mandate that starts at `since`. None without either."""
     if duration is not None:
         return since + parse_mandate_duration(duration) * 1000
-    return None if until is None else parse_deadline(None, until, since)
+    return None if until is None else parse_typed_time(None, until, since)
 
 
 # --- deciding -----------------------------------------------------------------------------------------
