@@ -30,6 +30,7 @@ class SharedItem(NamedTuple):
     page: its path, relative to the council's address.
     words: a short note, such as the reader's balance.
     is_used: False if the council has not used this feature yet, so that the page only suggests it.
+    purpose: what it is for, in one line, which replaces the note while it is not used.
     """
 
     place: int
@@ -37,6 +38,7 @@ class SharedItem(NamedTuple):
     name: str
     words: str = ""
     is_used: bool = True
+    purpose: str = ""
 
 
 class DayEntryDetail(NamedTuple):
@@ -128,6 +130,14 @@ class CommuneQuestion(NamedTuple):
     page: str
 
 
+class ElectionDefaults(NamedTuple):
+    """The initial values of an election in the form for a new ballot. candidates: the names to tick."""
+
+    role: str
+    candidates: list[str]
+    seats: int
+
+
 class FormDefaults(NamedTuple):
     """The initial values of the form for a new ballot or proposal.
 
@@ -136,6 +146,7 @@ class FormDefaults(NamedTuple):
     budget: how much there is to spend.
     sees: empty if everyone can see the votes at once, `hidden` if only after the ballot ends, `secret` if never.
     sources: the ids of the operations from which the form was filled in. The new operation builds directly on them.
+    election: set if the form repeats an election.
     """
 
     title: str
@@ -145,6 +156,7 @@ class FormDefaults(NamedTuple):
     budget: str = ""
     sees: str = ""
     sources: tuple[str, ...] = ()
+    election: ElectionDefaults | None = None
 
 
 class FoundingKinds(NamedTuple):
@@ -301,6 +313,11 @@ def list_member_sections(visit: Visit, /) -> Iterable[AnswerForm]:
 @list_hook("pages")
 def list_decision_sections(visit: Visit, id: bytes, /) -> Iterable[AnswerForm]:
     """List sections below a proposal's text or a ballot's result. id: that of the proposal or the ballot."""
+
+
+@find_hook("pages")
+def find_result_headline(visit: Visit, ballot: bytes, /) -> str | None:
+    """Return the headline of a result that the feature's section shows, instead of the count and the next steps."""
 
 
 @list_hook("pages")

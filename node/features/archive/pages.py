@@ -233,7 +233,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     language, archives = get_reader(visit).language, list_archives(visit.service, visit.council)
     count = sum(summary.entries for summary in archives)
     note = language.ngettext("%(number)s text", "%(number)s texts", count, number=language.number(count))
-    yield SharedItem(9, "archive", language.gettext("Archive"), note if count else "", bool(archives))
+    purpose = language.gettext("Keep old minutes and discussions")
+    yield SharedItem(9, "archive", language.gettext("Archive"), note if count else "", bool(archives), purpose)
 
 
 @operation_hooks.find_page_path.implement

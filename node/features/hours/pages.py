@@ -60,7 +60,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
         if minutes
         else language.gettext("As much given as received")
     )
-    yield SharedItem(4, "hours", language.gettext("Time bank"), note, bool(queries.list_years(visit.council)))
+    purpose = language.gettext("Record the hours that we help each other")
+    yield SharedItem(4, "hours", language.gettext("Time bank"), note, bool(queries.list_years(visit.council)), purpose)
 
 
 @get("/c/{council:str}/hours", sync_to_thread=False)

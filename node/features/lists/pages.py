@@ -56,7 +56,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     language = get_reader(visit).language
     used = {item.added.to for item in visit.council.lists.all()}
     if LISTS.keys() - used - {"shopping"}:
-        yield SharedItem(1, "list", language.gettext("List"), is_used=False)
+        purpose = language.gettext("Things to lend, to water or to bring")
+        yield SharedItem(1, "list", language.gettext("List"), is_used=False, purpose=purpose)
     for name, texts in LISTS.items():
         if name != "shopping" and name not in used:
             continue
@@ -65,7 +66,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
             "%(number)s thing", "%(number)s things", free_count, number=language.number(free_count)
         )
         place = 2 if name == "shopping" else 6
-        yield SharedItem(place, f"list/{name}", language.gettext(texts.title), note, name in used)
+        purpose = language.gettext("Note what we need, and tick off what was bought") if name == "shopping" else ""
+        yield SharedItem(place, f"list/{name}", language.gettext(texts.title), note, name in used, purpose)
 
 
 @hooks.list_beginnings.implement

@@ -16,7 +16,9 @@ from protocol.council.units import is_money
 @hooks.list_shared_items.implement
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the shared costs row for the council's overview page ("Us"), with what the reader owes or is owed."""
-    yield SharedItem(1, "money", get_reader(visit).language.gettext("Money"), _describe_balance(visit), _is_used(visit))
+    language = get_reader(visit).language
+    purpose = language.gettext("Share costs, and keep a common fund")
+    yield SharedItem(1, "money", language.gettext("Money"), _describe_balance(visit), _is_used(visit), purpose)
 
 
 def _is_used(visit: Visit) -> bool:

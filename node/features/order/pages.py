@@ -61,7 +61,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
         first = min(open_orders, key=lambda order: (order.until, order.id))
         title = queries.get_order(visit.service, visit.council, first.id).title or ""
         summary = language.join_parts([title, language.until(first.until, reader.now)])
-    yield SharedItem(5, "orders", language.gettext("Orders"), summary, bool(visit.council.orders.all()))
+    purpose = language.gettext("Order together, and see who pays what")
+    yield SharedItem(5, "orders", language.gettext("Orders"), summary, bool(visit.council.orders.all()), purpose)
 
 
 @get("/c/{council:str}/orders", sync_to_thread=False)

@@ -28,7 +28,8 @@ from protocol.ids import format_operation_id, parse_operation_id
 def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     """Yield the row under "Us", "Tools"."""
     is_used = bool(list_threads(visit.service, visit.council))
-    yield SharedItem(8, "plans", get_reader(visit).language.gettext("Plan together"), is_used=is_used)
+    purpose = get_reader(visit).language.gettext("Match what we need with what we can provide")
+    yield SharedItem(8, "plans", get_reader(visit).language.gettext("Plan together"), is_used=is_used, purpose=purpose)
 
 
 @get("/c/{council:str}/plans", sync_to_thread=False)

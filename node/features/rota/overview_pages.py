@@ -62,7 +62,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
             else language.format_calendar_day(day, reader.now)
         )
         summary = language.gettext("Your turn: %(day)s", day=name)
-    yield SharedItem(3, "rota", language.gettext("Rota"), summary, bool(visit.council.rota.said))
+    purpose = language.gettext("Take turns at regular tasks")
+    yield SharedItem(3, "rota", language.gettext("Rota"), summary, bool(visit.council.rota.said), purpose)
 
 
 @hooks.list_beginnings.implement

@@ -1,27 +1,23 @@
 """The list of services, the form for their terms, and their section on the page of a text."""
 
+import re
 from collections.abc import Iterator
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from litestar import Response, get
 from litestar.params import FromPath, FromQuery
 
-from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.discussion.current_text import find_current_text
 from node.errors import Refused
-from node.features.accounts.amounts import format_amount, guess_currency
-from node.features.services.assessment_queries import (
-    MAX_POOL,
-    MAX_SECONDS,
-    find_drawn,
-    list_assessments,
-    list_draws,
-    map_versions,
-)
-from node.features.services.draft_queries import draft_text, draft_vote, get_base
+from node.features.accounts.amounts import Money, format_amount, guess_currency, parse_amount
+from node.features.accounts.amounts_messages import describe_amount_error
+from node.features.services.assessment_queries import MAX_POOL, MAX_SECONDS, map_versions
+from node.features.services.draft_queries import draft_text, draft_vote, find_title, get_base
+from node.features.services.renewal_queries import Period, add_period, infer_period, read_history
 from node.features.services.queries import build_service, list_service_ids, list_warnings, read_terms
 from node.features.services.schemas import ServiceAsked, ServiceDraft
-from node.features.services.terms import MAX_PROMISES, to_line
+from node.features.services.terms import MAX_PROMISES, Terms, to_line
+from node.i18n.languages import Language
 from node.parsing.dates import today
 from node.web import hooks
 from node.web.components.discussion.previews import PreviewRequest, build_first_preview
@@ -30,6 +26,17 @@ from node.web.pages.new_ballot_or_proposal import suggest_ballot_deadlines
 from node.web.pages.proposal_editor import render_new_proposal, render_replacement
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
+
+
+class RenewalForm(NamedTuple):
+    """The form that renews a service with these `terms`. months, amount: the text in its fields."""
+
+    proposal: str
+    title: str
+    terms: Terms
+    months: str
+    amount: str
+    error: str = ""
 
 
 @get("/c/{council:str}/services", sync_to_thread=False)
@@ -50,22 +57,59 @@ async def show_new_service(visit: VisitDependency) -> Response[str]:
 async def show_service_change(
     visit: VisitDependency, proposal: FromPath[str], action: FromQuery[Literal["change", "renew", "end"]] = "change"
 ) -> Response[str]:
-    """Show the form that changes a service, or the preview of the text that renews or ends it."""
-    record = get_proposal(visit, proposal)
+    """Show the form that changes or renews a service, or the preview of the text that ends it."""
+    get_proposal(visit, proposal)  # Raises if there is none.
     version, terms = get_base(visit.service, visit.council, proposal)
-    title = proposal_title(visit.service, visit.council, record, record.versions[version]) or ""
-    if action != "change":
+    title = find_title(visit.service, visit.council, version)
+    if action == "end":
         draft = draft_text(visit.service, visit.council, visit.names, ServiceAsked(proposal, action))
         return await _render_preview(visit, proposal, title, draft)
+    if action == "renew" or "months" in visit.browser.query_params:
+        return await _render_renewal(visit, proposal, title, version, terms)
     fields = {
         "title": title,
         "provider": terms.provider,
-        "amount": f"{format_amount(*terms.money)} {terms.money.unit}",
+        "amount": _format_money(terms.money),
         "review": terms.review.isoformat(),
         "assessors": str(terms.lot) if terms.lot else f"={terms.committee}",
         **{f"promise{number}": promise for number, promise in enumerate(terms.promises, 1)},
     }
     return await _render_form(visit, proposal, fields)
+
+
+async def _render_renewal(visit: Visit, proposal: str, title: str, version: bytes, terms: Terms) -> Response[str]:
+    """Ask for the period and the amount, suggesting the last ones. Go on to the preview if the address has them."""
+    typed, language = visit.browser.query_params, get_reader(visit).language
+    day = today(visit.service.clock(), language.zone)
+    history = read_history(visit.service, visit.council, version, terms, day)
+    if "months" not in typed:
+        last = infer_period(history)
+        form = RenewalForm(proposal, title, terms, str(last.months), _format_money(Money(last.cost, terms.money.unit)))
+        return render_page(visit, "service_renewal.html", "proposals", form=form)
+    form = RenewalForm(proposal, title, terms, typed["months"], typed.get("amount", ""))
+    try:
+        renewed = add_period(history, _parse_period(form, language), day)
+        asked = ServiceAsked(proposal, amount=_format_money(renewed.money), review=renewed.review.isoformat())
+        draft = draft_text(visit.service, visit.council, visit.names, asked)
+    except Refused as refused:
+        return render_page(visit, "service_renewal.html", "proposals", form=form._replace(error=refused.message))
+    return await _render_preview(visit, proposal, title, draft)
+
+
+def _parse_period(form: RenewalForm, language: Language) -> Period:
+    months, unit = form.months.strip(), form.terms.money.unit
+    if not re.fullmatch(r"\d{1,3}", months) or not int(months):
+        raise Refused("service-review", language.gettext("Enter a whole number of months, such as 12."))
+    cost = parse_amount(form.amount, unit)
+    if not isinstance(cost, Money):
+        raise Refused("service-amount", describe_amount_error(cost, language))
+    if cost.unit != unit:
+        raise Refused("service-amount", language.gettext("Enter the amount in %(currency)s.", currency=unit))
+    return Period(int(months), cost.amount)
+
+
+def _format_money(money: Money) -> str:
+    return f"{format_amount(*money)} {money.unit}"
 
 
 async def _render_form(visit: Visit, proposal: str | None, fields: dict[str, str]) -> Response[str]:
@@ -87,7 +131,7 @@ async def _render_form(visit: Visit, proposal: str | None, fields: dict[str, str
         )
         currency = guess_currency(visit.browser.headers.get("accept-language", ""))
         try:
-            draft = draft_text(visit.service, visit.council, visit.names, asked, currency)
+            draft = draft_text(visit.service, visit.council, visit.names, asked, currency, typed.get("title", ""))
         except Refused as refused:
             error = refused.message
         else:
@@ -118,18 +162,15 @@ async def _render_preview(visit: Visit, proposal: str | None, title: str, draft:
 
 @hooks.list_decision_sections.implement
 def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.AnswerForm]:
-    """Yield the grades and next steps for the text in force, or notes on a result."""
+    """Yield the grades and next steps for the text in force. A proposed change gets only the grades."""
     service, council = visit.service, visit.council
     if (record := council.talk.proposals.get(proposal)) is None:
-        if proposal in council.box.ballots and (notes := list(list_ballot_notes(visit, proposal))):
-            text_id = council.talk.proposal_of[council.box.ballots[proposal].body.pins[0]]
-            yield hooks.AnswerForm("service_result.html", {"notes": notes, "address": visit.get_page_path(text_id)})
         return
     shown = get_version(record, visit.browser.query_params.get("text")) or find_current_text(council, record).version
     version, terms = shown.id, read_terms(service, council, shown.id)
     if terms is None and not _is_service(visit, proposal):
         return
-    values: dict[str, Any] = {"service": None, "vote": None}
+    values: dict[str, Any] = {"service": None, "vote": None, "graded": None}
     text = council.head.in_force(proposal)
     if text is not None and text.version == version:
         it = values["service"] = build_service(service, council, visit.names, proposal)
@@ -141,6 +182,9 @@ def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.Answ
             latest = service.clock() + (council.charter.durations.notice + MAX_SECONDS) * 1000
             values["vote"] = draft_vote(service, council, visit.names, it)
             values |= {"ends": [end for end in ends if end <= latest], "usual": ends[0] if can_draw else usual}
+    elif text is not None and version not in map_versions(council).get(proposal, ()) and _is_service(visit, proposal):
+        it = build_service(service, council, visit.names, proposal)
+        values["graded"] = next((one for one in (it.terms, *it.earlier) if one and one.ballots), None)
     yield hooks.AnswerForm("service_section.html", {"what": values})
 
 
@@ -168,27 +212,6 @@ def list_text_warnings(visit: Visit, version: bytes) -> Iterator[str]:
         yield language.gettext("The review date has passed, so this service could be graded at once.")
 
 
-@hooks.list_ballot_notes.implement
-def list_ballot_notes(visit: Visit, id: bytes) -> Iterator[str]:
-    """Tell voters whether a ballot that pins the text of a service is its assessment, whatever its title claims."""
-    council, gettext = visit.council, get_reader(visit).language.gettext
-    ballot = council.box.ballots[id]
-    for version in ballot.body.pins if ballot.body.question.options else ():
-        if version not in council.talk.proposal_of or not (terms := read_terms(visit.service, council, version)):
-            continue
-        if ballot in list_assessments(council, version, terms):
-            yield gettext("0 means that a promise was not kept at all, and 5 that it was fully kept.")
-            yield gettext(
-                "Grades are shown with the service, however few take part. If there are several such votes, your grades count from the one that ends first."
-            )
-        elif ballot not in list_draws(council, version, terms):
-            yield gettext("This vote does not count as the assessment of the service.")
-        elif drawn := find_drawn(council, version, terms):  # Its opener may have put false names on the options.
-            people = sorted(visit.names.person(who).name for who in drawn)
-            yield gettext("Drawn by lot: %(people)s.", people=visit.names.language.format_list(people))
-        return
-
-
 @hooks.list_beginnings.implement
 def list_beginnings(visit: Visit) -> Iterator[hooks.Beginning]:
     """Yield the entry of the "New" menu, once the council has a committee or a service."""
@@ -200,7 +223,9 @@ def list_beginnings(visit: Visit) -> Iterator[hooks.Beginning]:
 def list_shared_items(visit: Visit) -> Iterator[hooks.SharedItem]:
     """Yield the row for the page "Us"."""
     is_used = bool(list_service_ids(visit.service, visit.council))
-    yield hooks.SharedItem(9, "services", get_reader(visit).language.gettext("Services"), is_used=is_used)
+    language = get_reader(visit).language
+    purpose = language.gettext("Agree on work that someone does for us, and rate it")
+    yield hooks.SharedItem(9, "services", language.gettext("Services"), is_used=is_used, purpose=purpose)
 
 
 ROUTES = hooks.page_routes.provide([show_new_service, show_service_change, show_services])

@@ -105,7 +105,8 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     if visit.council.signups.all():
         yield SharedItem(8, "signup", gettext("Sign-up lists"), title)
     else:
-        yield SharedItem(8, "signup/new", gettext("Offer places"), is_used=False)
+        purpose = gettext("Let people sign up, such as for a trip or a meal")
+        yield SharedItem(8, "signup/new", gettext("Offer places"), is_used=False, purpose=purpose)
 
 
 @hooks.list_day_entries.implement
