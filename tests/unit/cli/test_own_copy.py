@@ -78,6 +78,15 @@ def test_each_kind_of_file_gets_each_answer(street: Street, tmp_path: Path) -> N
     assert "Cyd" in outputs["changed", "certificate"]
 
 
+def test_a_person_reads_the_warning_first_and_is_not_asked_for_a_needless_seal(street, tmp_path, monkeypatch) -> None:
+    genuine, rival = street.files["yours"]["certificate"], street.files["contradicts"]["log"]
+    doubts = ("calls itself", "Add --seal")
+    assert all(doubt in verify(street.home, tmp_path, genuine) for doubt in doubts)
+    monkeypatch.setattr("node.cli.actions.proofs.report.is_read_at_terminal", lambda: True)
+    assert not any(doubt in verify(street.home, tmp_path, genuine) for doubt in doubts)
+    assert verify(street.home, tmp_path, rival).startswith("Warning: This contradicts your copy")
+
+
 def test_comparison_needs_no_running_node_and_creates_no_data_folder(street: Street, tmp_path: Path) -> None:
     certificate, stranger = street.files["yours"]["certificate"], Home(tmp_path / "stranger")
     assert ANSWERS["yours"] in verify(street.home, tmp_path, certificate)

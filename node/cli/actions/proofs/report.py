@@ -5,9 +5,10 @@ from dataclasses import dataclass, replace
 from typing import Any, Final, Literal
 
 from node.cli.actions.own_copy import CheckedFile, compare_with_own_copy
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, print_notes
-from node.documents.proof_limits import add_next_steps
+from node.documents.proof_limits import NO_SEAL, add_next_steps
 from node.errors import Refused
 from protocol.errors import Malformed
 
@@ -17,7 +18,8 @@ MAX_TITLE: Final = 200
 NO_TITLE: Final = "(the title is not in the file)"
 _MAX_WORDING_LINES: Final = 40
 _OTHER_KIND_RULES: Final = ("canonical", "certificate", "certificate-json", "size", "trace")
-_WARNING_VERDICTS: Final = ("other", "changed", "contradicts")
+_WARNING_VERDICTS: Final = ("other", "changed", "unconfirmed", "contradicts")
+_CLAIMED_NAME: Final = "A council that calls itself "
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +69,7 @@ def refuse_damaged_file(fault: Malformed) -> Refused:
 def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str]) -> list[str]:
     """Say whose file this is. Its name is only a claim, unless it has a seal that the reader typed."""
     name = one_line(name, MAX_TITLE)
-    lines = [name if typed else f"A council that calls itself {name}", f"  Its id: {council}"]
+    lines = [name if typed else _CLAIMED_NAME + name, f"  Its id: {council}"]
     for seal in seals:
         note = "as you typed it" if seal in typed else "not the one that you typed" if typed else "not compared"
         lines.append(f"  Seal in this file: {seal} ({note})")
@@ -99,9 +101,16 @@ def add_comparison(caller: CommandContext, report: ProofReport) -> ProofReport:
     if not councils:
         return replace(report, whose=[*sentences, *report.whose])
     warnings = [f"Warning: {one.sentences[0]}" for one in councils if one.verdict in _WARNING_VERDICTS]
+    summary = [*report.summary, *warnings]
+    if is_read_at_terminal():  # Programs keep every line, and the first in its place.
+        summary, verdicts = [*warnings, *report.summary], {one.verdict for one in councils}
+        if verdicts <= {"yours", "other"}:  # A seal would add nothing about whose file it is.
+            report = replace(report, unproved=[line for line in report.unproved if line != NO_SEAL])
+        if verdicts == {"yours"}:
+            report = replace(report, whose=[line.removeprefix(_CLAIMED_NAME) for line in report.whose])
     return replace(
         report,
-        summary=[*report.summary, *warnings],
+        summary=summary,
         fields={**report.fields, "own_copy": councils},
         whose=["Compared with this computer's copy:", *(f"  {one}" for one in sentences), *report.whose],
     )
