@@ -30,6 +30,7 @@ class _Future:
     def __init__(self, village: Village) -> None:
         self.village, self.start, self.attempt = village, village.now, village.ballot.current.number
         self.counted_at = village.now if village.ballot.final is not None else None
+        self.early_closes = len(village.ballot.current.closes)
         self.last_open = village.now if village.takes_vote(village.reader) else 0
 
     def run_until(self, end: int) -> None:
@@ -43,6 +44,14 @@ class _Future:
             self.counted_at = v.now if v.ballot.final is not None else None
             if v.takes_vote(v.reader):
                 self.last_open = v.now
+
+    def find_early_end(self, counted_at: int) -> int:
+        """Return when the votes were counted, or when voting stopped if earlier closes had put the count out of reach."""
+        v = self.village
+        if self.early_closes <= v.profile.n - v.profile.q:
+            return counted_at
+        closes = v.ballot.instances[self.attempt].closes.values()
+        return max((one.at for one in closes if one.attended), default=counted_at)
 
     def wake_all(self) -> None:
         self.village.switch_on(*self.village.list_sleepers())
@@ -121,7 +130,7 @@ def _check_vote(v: Village, claims: list[Claim]) -> Iterator[Fault]:
     counted_at = future.finish()
     yield from law.judge_offers(claims, counts=is_taken and v.counts(vote))
     if is_last and not ends_soon:
-        yield from law.judge_early_end(claims, future.start, future.start, counted_at)
+        yield from law.judge_early_end(claims, future.start, future.start, future.find_early_end(counted_at))
     if v.counts(vote) and not (is_taken or may_refuse):
         yield Fault("refused", "the node", "It refuses a vote that the tellers would count.")
 
@@ -141,7 +150,8 @@ async def _check_waiting(laptop: PageClient, v: Village, claims: list[Claim]) ->
                 faults += law.judge_passed_end(claims, later, v.now)
     counted_at = future.finish()
     faults += law.judge_ends(claims, counted_at)
-    faults += law.judge_early_end(promises, max(v.voted.values(), default=0), future.start, counted_at)
+    last_vote = max(v.voted.values(), default=0)
+    faults += law.judge_early_end(promises, last_vote, future.start, future.find_early_end(counted_at))
     for said, at in ((claims, future.start), (later, later_at)):
         faults += law.judge_over(said, can_still_vote=future.last_open >= at)
         faults += law.judge_soon(said, counted_at - at)

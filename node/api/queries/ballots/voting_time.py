@@ -30,7 +30,11 @@ def risks_lapse(ballot: Ballot) -> bool:
 
 def is_called_off(ballot: Ballot) -> bool:
     """Return whether a majority has asked to withdraw a ballot. A teller would get that before any new vote."""
-    return not ballot.drawn and ballot.called_off() == "council"
+    if ballot.drawn or not ballot.withdrawals:
+        return False
+    # The opener's request alone is not certain to succeed, since a vote may have reached the tellers first.
+    asking = {request.who for request in ballot.withdrawals.values()}
+    return any(2 * len(asking & roll.keys()) > len(roll) for roll in ballot.list_withdrawing_rolls())
 
 
 def may_be_extended(ballot: Ballot) -> bool:
