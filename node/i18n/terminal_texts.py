@@ -66,6 +66,7 @@ _PAGE_TERMS: Final = {
     "Common council": "Federation",
     "member council": "commune",
     "Member council": "Commune",
+    "Councils that agree": "Communes that agree",
 }
 _TERM_OR_QUOTATION: Final = re.compile("|".join([r"(?<!\w)'.*'(?!\w)", "“.*”", r"\(.*\)", *_PAGE_TERMS]))
 

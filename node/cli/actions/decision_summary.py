@@ -3,6 +3,8 @@
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
+from msgspec.structs import replace
+
 from node.api.messages.motions.effect_sentences import word_rows
 from node.api.schemas import MotionAnswer, OperationAnswer
 from node.api.schemas.news import EffectAsked, EffectWords
@@ -66,7 +68,9 @@ def fetch_effect_words(signer: MemberSigner, effect: Mapping[str, Any]) -> Shown
 
 def word_joining(parent: bytes, name: str) -> ShownEffect:
     """Return the title and rows for joining a parent, with the name from its invitation."""
-    return word_locally("join", parent=name, code=format_effect_code({"kind": "join", "parent": parent}))
+    shown = word_locally("join", parent=name, code=format_effect_code({"kind": "join", "parent": parent}))
+    label = f"Ask someone in {name} whether this is its code"
+    return shown._replace(rows=[replace(row, label=label) for row in shown.rows])
 
 
 def word_locally(kind: str, **values: object) -> ShownEffect:

@@ -10,13 +10,21 @@ from node.cli.actions.motions.motions import wait_for_decision, withdraw_duplica
 from node.cli.actions.motions.sole_decisions import alone_option, explain_missing_say
 from node.cli.actions.signing import check_can_sign, connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import describe_endorsement_step, describe_motion_status, wait_until
-from node.cli.terminal.advice import print_advice
-from node.cli.terminal.context import CommandContext, details_option, json_option, pass_command_context, signing_options
+from node.cli.terminal.advice import is_read_at_terminal, print_advice
+from node.cli.terminal.context import (
+    CommandContext,
+    details_option,
+    json_option,
+    list_home_people,
+    pass_command_context,
+    signing_options,
+)
 from node.cli.terminal.formatting import indent, one_line, print_json, print_lines, print_notes, short_id
 from node.cli.terminal.selection import council_option, pick_council, pick_member, pick_request, wait_options
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import is_copied_id, match_whole_names
+from node.support.system.shell import quote_argument
 
 
 @click.command("admit", short_help="List requests to join, and let people in.")
@@ -78,6 +86,8 @@ def command(
             if len(requests) > 1 and line.members == 1:
                 # A person who is admitted alone has to agree to the admission of all who come later.
                 print_advice("Once everyone has asked, let them in together: moot admit --all")
+            elif requests and is_read_at_terminal():
+                print_advice(f"To agree: {_suggest_admission(client, caller, line.council, requests)}")
             return None
     motions = []
     if requests:
@@ -97,6 +107,17 @@ def command(
     if caller.as_json:
         print_json({"motions": motions})
     return None
+
+
+def _suggest_admission(client: Client, caller: CommandContext, council: str, requests: Sequence[RequestAnswer]) -> str:
+    """Return the command that agrees to a request, with `--as` if several people have keys here."""
+    name = requests[0].name
+    who = "NAME" if len(requests) > 1 else name if name.isalnum() else short_id(requests[0].request)
+    if len(caller.keystore().names()) < 2:
+        return f"moot admit {who}"
+    members = {one.person for one in client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])}
+    signers = [one.name for one in list_home_people(caller) if one.person in members]
+    return f"moot admit {who} --as {quote_argument(signers[0]) if len(signers) == 1 else 'YOU'}"
 
 
 def _show_requests(requests: Sequence[RequestAnswer], to_stderr: bool, details: bool) -> None:

@@ -11,8 +11,10 @@ from node.cli.actions.signing import connect_to_node, is_node_stopped
 from node.cli.commands.subcommands._federation_found import found
 from node.cli.commands.subcommands._federation_membership import invite, join, leave
 from node.cli.commands.subcommands._federation_start import start
-from node.cli.terminal.context import CommandContext, json_option, pass_command_context
+from node.cli.terminal.common_options import in_council
+from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, pluralize, print_json, print_lines, print_notes, print_tree
+from node.cli.terminal.selection import is_council_typed, pick_council
 
 
 @click.group("federation", short_help="Found, join or look at a federation of councils.")
@@ -24,7 +26,8 @@ def command() -> None:
     \b
     1. Someone founds it, and sends its invitation to each commune:
          moot federation found Valley
-    2. In each commune, the future delegate, here Dan, proposes joining:
+    2. In each commune, also in the founder's own, the future delegate
+       (here Dan) proposes joining:
          moot federation join INVITATION --delegate me
     3. The other members agree:
          moot federation join Valley --delegate dan
@@ -34,13 +37,12 @@ def command() -> None:
 
 
 @command.command("show", short_help="Show each federation with its communes and applicants.")
-@json_option
-@pass_command_context
+@in_council
 def show(caller: CommandContext) -> None:
     """Show a tree of all the councils that this computer knows about.
 
     Each commune appears below its federation. If this computer does not have a council's data, you see what
-    that council last reported about itself.
+    that council last reported about itself. With -c, you see only the tree that contains that council.
 
     A terminal also shows each delegate's term, the day on which the last question that a council answered was asked,
     and how many councils and counting computers the federation can spare. It lists the councils that have applied,
@@ -52,6 +54,11 @@ def show(caller: CommandContext) -> None:
 
     client = connect_to_node(caller)
     roots = client.get("/v1/federation", list[BranchLine])
+    councils = client.get("/v1/councils", list[CouncilLine])
+    if is_council_typed():  # MOOT_COUNCIL must not hide the other councils.
+        named = pick_council(client, caller.council).council
+        roots = [root for root in roots if named in _list_ids(root)]
+        councils = [line for line in councils if any(line.council in _list_ids(root) for root in roots)]
     if caller.as_json:
         return print_json({"councils": roots})
     if not roots:
@@ -65,10 +72,14 @@ def show(caller: CommandContext) -> None:
         print_lines(_describe_council(root))
         print_tree(root.seats, _describe_council, lambda line: line.seats)
     if sys.stdout.isatty():
-        show_applications(client)
-    if old := ", ".join(line.name for line in client.get("/v1/councils", list[CouncilLine]) if not line.current):
+        show_applications(client, councils)
+    if old := ", ".join(line.name for line in councils if not line.current):
         print_notes([clean_text(f"This computer gets no news of these, so they may have changed: {old}.")])
     return None
+
+
+def _list_ids(line: BranchLine) -> list[str]:
+    return [line.council, *(id for seat in line.seats for id in _list_ids(seat))]
 
 
 def _describe_council(line: BranchLine) -> str:

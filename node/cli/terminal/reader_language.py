@@ -31,6 +31,12 @@ def terminal_reader(me: str | None = None) -> Reader:
     return Reader(now_ms(), me, terminal_language())
 
 
+def format_moment(at: int) -> str:
+    """Put a time (ms) into words: `8 pm on 24 December`, or for midnight, `the start of 25 December`."""
+    hour, date = PRINTED_LANGUAGE.hour(at), PRINTED_LANGUAGE.date(at, now_ms())
+    return f"the start of {date}" if hour == "midnight" else f"{hour} on {date}"
+
+
 def table_reader() -> Reader:
     """Return the `Reader` for a sentence in a table, whose times have the same form as those in the other columns."""
     language = copy(terminal_language())

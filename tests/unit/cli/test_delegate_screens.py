@@ -7,9 +7,10 @@ import pytest
 import cli
 from node.api.schemas.federation_state import QuestionProgress
 from node.cli.actions.federation.question_progress import format_stages
-from tests.support.nodes.homes import Home
+from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_terminal_width import open_screen
+from tests.walkthroughs.terminal import Step, Terminal
 
 REASON = "Reason: “The cattle cross there.”"
 
@@ -53,7 +54,7 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
 
         question = read_screen(mill, "show", "Water rules")
         assert "✓ Delegates ─ ● Communes ─ ○ In force" in question
-        assert "0 communes say yes, with 0 people. It takes 1, with 2. ○ not yet Mill" in question
+        assert "0 communes say yes, with 0 people. Needed: 1 commune with 2 people. ○ not yet Mill" in question
         assert read_screen(mill, "show", overview.partition("moot show ")[2].split()[0]) == question
         assert read_screen(mill, "show", "Water") == question
         assert "matches several" in mill.moot("show", "Water").err
@@ -61,6 +62,7 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         assert "moot vote 'Water rules' CHOICE" in read_screen(mill, "endorse", "Water rules")
         assert "moot endorse bafyrei" in valley.look("endorse")
         assert "waits for the communes" in read_screen(mill, "endorse", "Water rules")
+        assert "0 of 1 communes agree" in read_screen(mill, "endorse", "Water rules")
         assert "waits for the member councils" in valley.look("endorse", "Water rules")
         assert " | " not in overview + read_screen(mill, "remind")
 
@@ -72,12 +74,22 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path):
         valley.decide("endorse", "Water rules", "yes")
         wait_until(mill, lambda: "✓ yes Mill" in read_screen(mill, "show", "Water rules"))
 
-        assert "! Counting 1 of 1 reached" in read_screen(mill, "federation", "show")
+        elect = Step("moot --as ben mandate elect me --in 1h -c mill")
+        terminal = Terminal(mill.path, {"ben": PASSPHRASE})
+        assert "Who should represent Mill" in terminal.run(elect)
+        summary, _, rest = terminal.screen.partition("Sign this?")
+        assert (summary.count("passphrase"), rest.count("s passphrase"), rest.count("Sign this?")) == (0, 1, 0)
+
+        valley.sign("ana", "mandate", "instruct", "Buy a trailer?", "no")
+        shown = terminal.run(Step("moot --as ben vote 'Buy a trailer?' yes"))
+        assert "\nIn Mill: 1 member says no. If 2 give the same answer, it replaces your vote." in shown
+
+        assert "! Counting 1 of 1 reached" in read_screen(mill, "federation", "show", "-c", "valley")
         valley.look("node", "peers", "away", valley.above.moot("node", "status", "--json").json["peer"])
         screen = read_screen(mill, "federation", "show")
         assert "✗ Counting 0 of 1 reached" in screen
         assert "✗ Deciding" in screen
-        assert "reaches 0 of 1 teller of The valley" in read_screen(mill)
+        assert "reaches 0 of 1 counting computer of The valley" in read_screen(mill)
 
 
 @pytest.mark.parametrize(

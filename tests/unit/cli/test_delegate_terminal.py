@@ -74,8 +74,9 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
     assert [valley.sign("ben", *cast, one, "--json").json["counts"] for one in ("abstain", "yes")] == [True, False]
 
     ballot = valley.asks("Which paint?", "--option", "Red", "--option", "Blue", "--option", "Green", runs="1h")
-    for who, choice in (("ana", "Red, Blue"), ("cleo", "Red, Green")):
-        valley.sign(who, "mandate", "instruct", "Which paint", choice)
+    valley.sign("ana", "mandate", "instruct", "Which paint", "Red, Blue")
+    assert "One of us answered. That answer is Red" in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
+    valley.sign("cleo", "mandate", "instruct", "Which paint", "Red, Green")
     advice = "Advice: 2 of us answered. We chose Red."
     assert advice in terminal.run(Step("moot -c valley ballot show 'Which paint'"))
     shown = terminal.run(Step("moot --as ben vote 'Which paint'", ["Your vote: "]))

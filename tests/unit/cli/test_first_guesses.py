@@ -2,6 +2,7 @@
 
 import os
 import pty
+import re
 import sys
 from collections.abc import Iterator
 
@@ -16,7 +17,7 @@ from node.home.recovery_words import seed_to_words
 from node.parsing.ballot_question import describe_answer_format, parse_question
 from node.parsing.choice import list_ambiguous_numbers, read_choice
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
-from tests.support.nodes.two_computers import WAIT
+from tests.support.nodes.two_computers import WAIT, wait_until
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.xdist_group("first_guesses")
@@ -124,7 +125,7 @@ def test_a_newcomer_founds_and_joins_a_federation_and_verifies_all_councils(tmp_
     with run_in_thread(tmp_path / "home") as (home, _, _):
         home.person("ana")
         terminal = Terminal(home.path, {"ana": PASSPHRASE}, warm=real_time_moot)
-        assert "moot federation start" in terminal.run(Step("moot federation found Valley"))
+        assert "moot federation start" not in terminal.run(Step("moot federation found Valley"))
         assert "[y/N]" not in terminal.screen
         assert home.moot("council", "charter", "-c", "Valley", "--json").json["charter"]["endorsement"]
         for name, answer in (("Plain", "y"), ("Coast", "n")):
@@ -135,15 +136,28 @@ def test_a_newcomer_founds_and_joins_a_federation_and_verifies_all_councils(tmp_
             assert bool(charter.get("endorsement")) == (answer == "y")
         assert "moot federation invite" in home.moot().out
         home.sign("council", "found", "--name", "Hill", "--min", "1", "--reason", "few")
+        assert "Hill has to apply too: moot federation join Valley -c Hill --delegate me" in terminal.run(Step("moot"))
         (tmp_path / "seat.txt").write_text(home.moot("seat", "invite", "-c", "Valley").out)
         terminal.run(Step(f"moot federation join {tmp_path / 'seat.txt'} --delegate me -c Hill"))
+        assert "Valley has not started" in terminal.screen
         summary, _, rest = terminal.screen.partition("Sign this?")
         assert "--stays-on" in summary
         assert summary.count("Make ana our delegate in Valley") == 1
         assert (summary.count("passphrase"), rest.count("s passphrase"), rest.count("Agree to:")) == (0, 1, 0)
+        wait_until(home, lambda: "Applied so far: Hill." in terminal.run(Step("moot")))
+        for command, code in (("moot", 0), ("moot federation show", 0), ("moot federation start -c Valley", 1)):
+            shown = terminal.run(Step(command), code)
+            assert "Applied so far: Hill. It needs at least 2 communes." in shown
+            assert not re.search("moot (seat grant|federation start)", shown)
         shown = terminal.run(Step("moot verify"))
         assert shown.count("every rule holds") == 4
         assert "Valley:" in shown
+        ticket = home.sign("invite", "--uses", "2", "-c", "Hill").out.strip()
+        terminal.run(Step(f"moot join {ticket} --as-name eva"), 1)
+        assert "add: --as NAME" in terminal.screen.partition("passphrase")[0]
+        home.person("ben")
+        home.sign("--as", "ben", "join", ticket)
+        assert "To agree: moot admit ben --as ana -c Hill" in terminal.run(Step("moot admit -c Hill"))
 
 
 @pytest.mark.slow

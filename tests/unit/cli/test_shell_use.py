@@ -45,11 +45,12 @@ def test_the_nearest_choice_of_a_council_wins(home: Home, monkeypatch: pytest.Mo
     assert home.moot("key", "list").code == 0
 
 
-@pytest.mark.parametrize("command", ["", "council list", "node peers", "node stop", "federation list"])
+@pytest.mark.parametrize("command", ["", "council list", "node peers", "node stop"])
 def test_council_before_a_command_that_would_ignore_it_is_refused(home: Home, command: str) -> None:
     refused = home.moot("-c", "Mill", *command.split())
     assert (refused.code, refused.out) == (2, "")
     assert "does not take -c" in refused.err
+    assert home.moot(*command.split(), "-c", "Mill").err == refused.err
     assert home.moot("-c", "Mill", *command.split(), "--help").code == 0
 
 

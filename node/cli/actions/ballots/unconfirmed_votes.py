@@ -12,8 +12,9 @@ from node.api.schemas.votes import CastAnswer
 from node.cli.actions.ballots.ballots import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, one_line, print_notes
-from node.cli.terminal.reader_language import terminal_reader
+from node.cli.terminal.reader_language import format_moment, terminal_reader
 from node.cli.terminal.selection import command_argument
 from node.client import Client
 from node.errors import Refused
@@ -109,5 +110,6 @@ def _describe_time_to_arrive(ballot: BallotAnswer) -> str:
     if ballot.all_answered:
         return "It has to arrive soon: everyone has voted, so voting ends ten minutes after the last vote."
     if ballot.takes_votes or (ballot.delayed and now_ms() < ballot.deadline):
-        return f"It has to arrive by {format_deadline(ballot.deadline)}."
+        format_end = format_moment if is_read_at_terminal() else format_deadline
+        return f"It has to arrive by {format_end(ballot.deadline)}."
     return "The time is up. It counts only if it arrived in time, or if the vote is extended."

@@ -88,7 +88,7 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
     print_lines(f"{one_line(answer.title or '(title missing)', 200)}")
     if details:
         print_lines(f"  {answer.proposal}")
-    print_lines(f"  {clean_text(str(status.describe_proposal_status(answer, reader)))}")
+    print_lines(f"  {use_page_terms(clean_text(str(status.describe_proposal_status(answer, reader))))}")
     if answer.adopted is None:
         return
     if answer.deed is not None:

@@ -2,6 +2,7 @@
 
 from node.api.messages.federation.answer_totals import MEASURE_LABELS
 from node.api.schemas.answer_totals import AnswerTotals
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import one_line
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
@@ -23,5 +24,7 @@ def format_totals(totals: AnswerTotals | None, indent: str = "") -> list[str]:
     """Return the lines that give the advice and its totals. Empty if there is no advice."""
     if totals is None or not totals.summary:
         return []
+    if totals.answered == 1 and is_read_at_terminal():  # One member's answer is not the council's choice.
+        return [f"{indent}Advice: {one_line(totals.summary, 4000).replace('We chose', 'That answer is', 1)}"]
     figures = ", ".join(f"{one_line(one.name)} {one.total}" for one in totals.options)
     return [f"{indent}Advice: {one_line(totals.summary, 4000)}", f"{indent}{MEASURE_LABELS[totals.measure]}: {figures}"]

@@ -8,6 +8,7 @@ from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
+from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import is_read_at_terminal, name_council
@@ -122,7 +123,7 @@ def _list_steps_to_seat(signer: Signer, parent: str, joining: str, delegates: Ma
     parents = get_seats(signer.client, signer.council.council).parents
     codes = [describe_own_code(one) for one in parents if one.council == parent and one.code]
     if codes or not is_read_at_terminal():
-        return codes
+        return [*codes, *list_start_steps(signer.client, parent)]
     motion = signer.client.get(f"{signer.path}/motions/{joining}", MotionAnswer)
     if motion.state != "open" or motion.met:
         return ["To follow the application, and to get the code that a founder asks for: moot federation show"]
@@ -148,7 +149,8 @@ def describe_application(mandate: MandateAnswer) -> str:
     """Say what follows once a council without a seat has chosen its delegate. Empty if the parent knows the council."""
     if mandate.heard:
         return ""
-    return f"The application for a seat goes to {clean_text(mandate.parent_name)} automatically, as soon as there is a connection."
+    subject = "The application" if is_read_at_terminal() else "The application for a seat"
+    return f"{subject} goes to {clean_text(mandate.parent_name)} automatically, as soon as there is a connection."
 
 
 def describe_next_step(signer: Signer, parent: str) -> str:

@@ -2,14 +2,18 @@
 
 import sys
 
+from node.api.messages.federation.seat_status import list_seat_wishes
+from node.api.messages.reader_context import StatusText
 from node.api.schemas import CouncilLine
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.federation_state import InstructionAnswer
 from node.api.schemas.mandates import MandateAnswer
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
-from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_lines
+from node.cli.terminal.formatting import clean_text, now_ms, one_line, pluralize, print_lines
+from node.cli.terminal.reader_language import format_moment, terminal_language
 from node.client.connection import Client, UnknownPath
 from node.i18n.english import PRINTED_LANGUAGE
+from node.parsing.durations import format_local_time
 
 
 def show_own_mandate(name: str, mandate: MandateAnswer) -> None:
@@ -18,20 +22,42 @@ def show_own_mandate(name: str, mandate: MandateAnswer) -> None:
     assert mandate.until is not None
     parent = one_line(mandate.parent_name)
     print_lines(f"{name}, {one_line(mandate.council_name)}'s delegate in {parent}", bold=True)
-    start = f"from {_format_start(mandate.since)} " if mandate.since > now_ms() else ""
+    start = f"from {format_moment(mandate.since)} " if mandate.since > now_ms() else ""
     substitutes = ", then ".join(one_line(one.name) for one in mandate.delegates[1:]) or "none"
-    print_lines(f"  {start}{_format_end(mandate.until)} · substitute: {substitutes}", hang=0, dim=True)
+    print_lines(f"  {start}{_format_term_end(mandate.until)} · substitute: {substitutes}", hang=0, dim=True)
     if mandate.heard is False:
         print_lines(f"  {parent} has not received this yet.")
 
 
-def _format_start(at: int) -> str:
-    return f"{PRINTED_LANGUAGE.hour(at)} on {PRINTED_LANGUAGE.date(at, now_ms())}"
+def _format_term_end(at: int) -> str:
+    """Format the end of a term with the date that its members signed, which at midnight is that of the new day."""
+    is_midnight = format_local_time(at, "%H:%M") == "00:00"
+    return f"until {format_moment(at)}" if is_midnight else _format_end(at)
 
 
 def _format_end(at: int) -> str:
     """Format a deadline as the overview's pending items do, such as `until noon on Sunday`."""
     return PRINTED_LANGUAGE.until(at, now_ms())
+
+
+def show_delegate_vote(state: StatusText, ballot: BallotAnswer, seat: str, federation: str) -> None:
+    """Print where a delegate's vote stands in the federation, and then what her members could put in its place.
+
+    seat: the membership of her council.
+    """
+    entry = next((one for one in ballot.votes if one.voter.membership == seat), None)
+    wishes = () if entry is None else list_seat_wishes(entry, terminal_language())
+    others = tuple(note for note in state.more if note not in wishes)
+    if entry is None or entry.seat is None or others == state.more:
+        return print_lines(clean_text(str(state)))
+    print_lines(f"In {one_line(federation)}: {clean_text(str(state._replace(more=others)))}")
+    answers = "; ".join(
+        f"{pluralize(one.yes, 'member says', 'members say')} {one_line(one.words)}" for one in entry.seat.wishes
+    )
+    needed = entry.seat.wishes[0].needed
+    return print_lines(
+        f"In {one_line(entry.voter.name)}: {answers}. If {needed} give the same answer, it replaces your vote."
+    )
 
 
 def show_running_instructions(client: Client, council: str, name: str) -> None:

@@ -7,12 +7,13 @@ member councils endorse them.
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from node.api.schemas import CouncilLine
+from node.api.schemas import CouncilLine, MotionAnswer
 from node.api.schemas.ballots import BallotAnswer
 from node.api.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from node.cli.actions.answer_hints import suggest_answer
 from node.cli.actions.discussion.signed_texts import check_wording, confirm_missing
 from node.cli.actions.discussion.version_output import fetch_changes
+from node.cli.actions.federation.early_ends import show_end_after_answer
 from node.cli.actions.federation.endorsement_output import explain_answers, format_answer_time, list_relay_notes
 from node.cli.actions.federation.instructions import instruct_seat, summarize_force
 from node.cli.actions.federation.mandates import find_own_council, put_to_ballot
@@ -229,9 +230,15 @@ def answer_parent_council(caller: CommandContext, row: AskedAnswer, answer: str,
         _vote_for_answer(signer, effect, answer)
     else:
         _note_missing_votes(signer, effect, answer)
-    return instruct_seat(
+    motion = instruct_seat(
         signer, effect, answer, params, f"The answer is sent to {clean_text(endorsement.council_name)} automatically."
     )
+    if (
+        is_read_at_terminal()
+        and signer.client.get(f"{signer.path}/motions/{motion}", MotionAnswer).state == "effective"
+    ):
+        show_end_after_answer(signer.client, row)
+    return None
 
 
 def _vote_for_answer(signer: Signer, effect: "Instruct", answer: str) -> None:

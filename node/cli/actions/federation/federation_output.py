@@ -1,12 +1,13 @@
 """Print a federation for a terminal: its communes in a table, and whether it can decide and count."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from node.api.schemas import CouncilLine
 from node.api.schemas.federation_state import FederationActivity
 from node.api.schemas.seats import BranchLine
 from node.cli.actions.federation.seats import describe_own_code, get_seats
+from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.terminal.formatting import one_line, pluralize, print_columns, print_lines
 from node.cli.terminal.selection import council_argument
 from node.client.connection import Client, UnknownPath
@@ -34,7 +35,7 @@ def show_federation(client: Client, root: BranchLine, activity: FederationActivi
     print_lines(f"{one_line(root.name)} · {pluralize(len(root.seats), 'council')}{people}", bold=True)
     print_lines("")
     rows = [[*cells, teller if is_online else ""] for *cells, teller in _list_rows(client, root, activity, "")]
-    print_columns(rows, ("council", "people", "delegate", "answered", "teller"))
+    print_columns(rows, ("council", "people", "delegate", "answered", "counting"))
     print_lines("")
     if margin is not None:
         active = f"{margin.answering} of {margin.voting} active"
@@ -54,18 +55,19 @@ def show_federation(client: Client, root: BranchLine, activity: FederationActivi
     for warning in margin.warnings if margin else ():
         print_lines(["", one_line(f"! {warning.message} {warning.advice}", 1000)])
     if is_online and activity.reached < activity.tellers:
-        print_lines(["", "This computer cannot reach every teller. Details: moot doctor"])
+        print_lines(["", "This computer cannot reach every counting computer. Details: moot doctor"])
 
 
-def show_applications(client: Client) -> None:
-    """Print who waits for a seat in the councils on this computer, and the codes of their own applications."""
-    for line in client.get("/v1/councils", list[CouncilLine]):
+def show_applications(client: Client, councils: Iterable[CouncilLine]) -> None:
+    """Print who waits for a seat in these councils, and the codes of their own applications."""
+    for line in councils:
         seats = get_seats(client, line.council)
         names = {one.council: one_line(one.name) for group in (seats.applications, seats.arrived) for one in group}
-        if names:
-            step = "seat list" if seats.seats else "federation start"
+        if steps := list_start_steps(client, line.council):
+            print_lines(["", *steps])
+        elif names:
             print_lines(["", f"Applied to {one_line(line.name)}: {', '.join(names.values())}"])
-            print_lines(f"  moot {step} -c {council_argument(client, line.council)}", fg="cyan")
+            print_lines(f"  moot seat list -c {council_argument(client, line.council)}", fg="cyan")
         for parent in seats.parents:
             if parent.code is not None and not parent.lost:
                 print_lines(["", f"{one_line(line.name)} has decided to join. {describe_own_code(parent)}"])

@@ -83,11 +83,11 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
 
 def instruct_seat(
     signer: Signer, effect: "Instruct", description: str, params: Mapping[str, Any], next_step: str = ""
-) -> None:
+) -> str:
     """Propose how the council's delegate has to vote (an instruction), or agree if others have proposed the same.
 
     The signer's support for other instructions for the same ballot is withdrawn. If the council has already decided the
-    same, nothing is proposed.
+    same, nothing is proposed. Return the motion's id.
 
     effect: the instruction.
     description: its description for messages.
@@ -106,6 +106,7 @@ def instruct_seat(
             f"{clean_text(signer.council.name)} has already held a vote, and decided to answer {description} there.",
         ) from refused
     show_motion_status(signer, motion, params, next_step)
+    return motion
 
 
 def _note_second_reason(signer: Signer, effect: "Instruct", same: Sequence[MotionAnswer]) -> None:

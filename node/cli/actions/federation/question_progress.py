@@ -3,10 +3,12 @@
 import sys
 from typing import Final
 
+from node.api.messages.ballots.ballot_ends import describe_early_end
 from node.api.schemas.endorsements import EndorsementAnswer
 from node.api.schemas.federation_state import QuestionProgress
 from node.api.schemas.upward_proposals import UpwardProposalAnswer
 from node.cli.terminal.formatting import format_end, one_line, pluralize, print_lines, short_id
+from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import council_argument
 from node.client.connection import Client, UnknownPath
 from node.errors import Refused
@@ -67,7 +69,9 @@ def format_stages(progress: QuestionProgress) -> str:
 def show_stages(progress: QuestionProgress) -> None:
     """Print the stages, and what the present one waits for."""
     print_lines(["", f"  {format_stages(progress)}"])
-    if progress.deadline is not None:
+    if progress.all_answered:
+        print_lines(f"  {describe_early_end(terminal_language(), endorsing=progress.stage == 'communes')}")
+    elif progress.deadline is not None:
         print_lines(f"  Open {format_end(progress)}", dim=True)
     if progress.stage == "delegates":
         agreed = ", ".join(map(one_line, progress.agreed)) or "no one"
@@ -120,10 +124,11 @@ def describe_upward_course(text: UpwardProposalAnswer) -> str:
 
 def show_answers(answer: EndorsementAnswer, home: str) -> None:
     """Print the communes by their answers, and how far the council `home` is with its own."""
-    so_far, needed = pluralize(answer.endorsed, "commune says", "communes say") + " yes", f"It takes {answer.needed}"
+    so_far = pluralize(answer.endorsed, "commune says", "communes say") + " yes"
+    needed = f"Needed: {pluralize(answer.needed, 'commune')}"
     if answer.concerned is None:
         so_far += f", with {pluralize(answer.people_endorsed, 'person', 'people')}"
-        needed += f", with {answer.people_needed}"
+        needed += f" with {pluralize(answer.people_needed, 'person', 'people')}"
     print_lines(["", f"{so_far}. {needed}."], bold=True)
     for state, label in _ANSWERS.items():
         group = [one for one in answer.councils if one.shown_state == state]

@@ -10,6 +10,7 @@ from node.cli.actions.federation.seats import describe_dead_end, describe_outdat
 from node.cli.actions.members.invitation_reach import offer_open_port, warn_if_unreachable
 from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.consent import ShownEffect
 from node.cli.terminal.context import CommandContext
@@ -36,7 +37,8 @@ def show_seat_invitation(caller: CommandContext, client: Client, council: str, n
         "Send this text to the other councils. In each, the member who would be its delegate types: moot federation join TEXT --delegate me"
     )
     rules = client.get(f"/v1/councils/{council}/charter", CharterAnswer).charter["rules"]
-    if count_newer_versions({"rules": rules}):
+    # At a terminal, the founder learns of an outdated program when that council applies.
+    if count_newer_versions({"rules": rules}) and not is_read_at_terminal():
         version_note = f"The other councils need a version of Folkmoot that supports the rules {', '.join(rules)}. The latest one does."
         (print_lines if sys.stdout.isatty() else print_notes)(version_note)
     warn_if_unreachable(client, list_contact_nodes(client, f"/v1/councils/{council}"))

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from node.api.schemas import NodeAnswer
 from node.api.schemas.nodes import PortAsked, ReachAnswer
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run
@@ -65,8 +66,13 @@ def warn_if_local_only(nodes: Iterable[Sequence[str]]) -> None:
     addresses = [address for node in nodes for address in node]
     if is_local_only(addresses):
         verb = "may only work" if any(map(is_public_address, addresses)) else "only works"
+        advice = (
+            ": moot node port open. For another way: moot help gate use"
+            if is_read_at_terminal()
+            else " (moot node port open), or ask a gate's administrator for an invitation, and type: moot gate use INVITATION --meeting"
+        )
         print_notes(
-            f"This invitation {verb} in your own network. For computers elsewhere, first let your router open a port (moot node port open), or ask a gate's administrator for an invitation, and type: moot gate use INVITATION --meeting"
+            f"This invitation {verb} in your own network. For computers elsewhere, first let your router open a port{advice}"
         )
 
 

@@ -21,7 +21,7 @@ def suggest_stays_on(client: Client) -> None:
     """Name the option to someone at a terminal who has never answered it."""
     is_read = sys.stderr.isatty() and not is_dry_run()
     if is_read and client.get("/v1/node/stays-on", StaysOnAnswer).stays_on is None:
-        print_notes("If this computer runs day and night, add --stays-on to offer it as a teller there.")
+        print_notes("If this computer runs day and night, add --stays-on to offer it for counting votes there.")
 
 
 def save_stays_on(client: Client, stays_on: bool) -> None:

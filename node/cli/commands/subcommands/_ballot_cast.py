@@ -12,12 +12,13 @@ from node.api.schemas.votes import CastAsked, CastDraft
 from node.cli.actions.ballots.ballots import describe_pledge_needs, pick_ballot, quoted_title
 from node.cli.actions.discussion.signed_texts import show_answered_question, show_voted_texts
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
+from node.cli.actions.federation.delegate_output import show_delegate_vote
 from node.cli.actions.federation.delegates import describe_ignored_vote, find_instruction
 from node.cli.actions.federation.seats import get_seats
 from node.cli.actions.members.consequences import warn_of_handover
 from node.cli.actions.signing import Signer, connect_to_node, is_node_stopped, unlock_signer
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
-from node.cli.terminal.advice import make_pasteable
+from node.cli.terminal.advice import is_read_at_terminal, make_pasteable
 from node.cli.terminal.common_options import reason_option
 from node.cli.terminal.consent import ShownEffect, Summary, get_consent, is_typed_by_person
 from node.cli.terminal.context import CommandContext, json_option, pass_command_context, signing_options
@@ -240,6 +241,8 @@ def cast(
         return print_lines(f"Your vote is signed, but not sent. It has to reach the counting computer by {deadline}.")
     state = status.describe_ballot_status(answer, terminal_reader(signer.me.membership))
     if state.name != "sent" or not _is_offline(signer.client, answer):
+        if signer.seat is not None and is_read_at_terminal():
+            return show_delegate_vote(state, answer, signer.me.membership, signer.council.name)
         return print_lines(clean_text(str(state)))
     print_lines(
         "Your vote is signed, but no other computer can be reached now. It is sent automatically as soon as there is a connection."

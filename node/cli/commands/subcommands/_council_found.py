@@ -12,6 +12,7 @@ from node.api.schemas import CouncilAnswer
 from node.cli.actions.federation.answer_time import ask_answer_time
 from node.cli.actions.federation.reviews import resolve_reviewer
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT, show_seat_invitation
+from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.founding import found_council as do_found
 from node.cli.actions.founding import summarize_council
 from node.cli.actions.members.group_admission import admit_founders
@@ -254,16 +255,24 @@ def found_and_report(
         print_lines("It can start deciding now. To invite others: moot invite")
     if params["template"] == "federation":
         here = council_argument(client, answer.council)
+        steps = list_start_steps(client, answer.council)
         print_lines(
-            f"Other councils join with the following invitation. To print it again: moot federation invite -c {here}"
+            "Communes apply with this invitation:"
+            if steps
+            else f"Other councils join with the following invitation. To print it again: moot federation invite -c {here}"
         )
         show_seat_invitation(caller, client, answer.council, answer.name)
-        if not others and not params["tellers"] and get_rules([params["rules"] or NEWEST_RULES]).decisions_in_sequence:
+        if steps:
+            print_lines(["", *steps, "To see the next step: moot"])
+        elif (
+            not others and not params["tellers"] and get_rules([params["rules"] or NEWEST_RULES]).decisions_in_sequence
+        ):
             print_notes([f"Once they have applied: moot federation start -c {here}"])
     needs_both = get_rules([params["rules"] or NEWEST_RULES]).minimum_of_all_members
     if answer.smallest <= _PAIR_SIZE and needs_both and params["template"] != "federation":
+        size = "fewer than three" if is_read_at_terminal() else "only two"
         print_lines(
-            "With only two members, no one can replace a lost key. Write down your 24 recovery words: moot key export"
+            f"With {size} members, no one can replace a lost key. Write down your 24 recovery words: moot key export"
         )
     return None
 

@@ -21,7 +21,7 @@ def found(caller: CommandContext, /, name_option: str | None, **params: Any) -> 
     """Found a federation, and get the invitation for its communes.
 
     Use a computer that the communes' computers can reach. You are the only member until the communes have applied, and
-    you let them in with `moot federation start`.
+    you let them in with `moot federation start`. Your own commune has to apply too.
 
     The communes get the last word: two thirds of them, with two thirds of the people, have to approve what the
     delegates decide. For another share, use --endorsement. With `--endorsement none`, the delegates decide alone.

@@ -5,6 +5,7 @@ from typing import Any
 import click
 from msgspec.structs import replace
 
+from node.api.schemas import CouncilLine
 from node.api.schemas.ways import WaysAsked
 from node.cli.actions.federation.delegate_motions import (
     choose_delegates,
@@ -14,6 +15,7 @@ from node.cli.actions.federation.delegate_motions import (
 )
 from node.cli.actions.federation.seat_applications import show_seat_invitation
 from node.cli.actions.federation.seats import get_seats, pick_parent
+from node.cli.actions.federation.start_steps import fetch_pending_start
 from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour
 from node.cli.actions.motions.sole_decisions import moves_or_decides_alone
 from node.cli.actions.signing import connect_to_node, unlock_signer
@@ -24,10 +26,12 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_json, print_lines, print_notes
 from node.cli.terminal.selection import pick_council
 from node.cli.terminal.text_options import read_pasted_text
+from node.client import Client
 from node.client.invitations import create_seat_invitation
 from node.client.parent_motions import fetch_mandate, record_address
 from node.errors import Refused
 from node.serialization.key_offers import WAY_PREFIX, parse_seat_invitation
+from node.support.name_matching import find_by_name
 from protocol.council.operations.seats import Part
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -80,7 +84,7 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     Arguments:
         INVITATION: The text that someone in the federation created with `moot federation invite`. You can paste the
             whole message that contains this text. If another member has already used it, the federation's name is
-            enough.
+            enough. So it is at the terminal of the founder, before the start.
 
     JSON:
     The MotionAnswer about joining or, once you have agreed to a delegate, about the delegate.
@@ -89,8 +93,14 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
         raise click.UsageError("--for and --until set the delegate's term. Add --delegate CANDIDATE.")
     text = read_pasted_text(" ".join(way))
     invitation = parse_seat_invitation(text)[0] if WAY_PREFIX in "".join(filter(str.isalnum, text)) else None
-    signer = unlock_signer(caller)
-    parent = pick_proposed_parent(signer, text) if invitation is None else format_operation_id(invitation.council)
+    client = connect_to_node(caller)
+    parent = None if invitation is None else format_operation_id(invitation.council)
+    founded = _find_own_federation(client, parent or text)
+    signer = unlock_signer(caller, None if founded is None else _pick_applicant(client, caller, founded))
+    parent = parent or pick_proposed_parent(signer, text)
+    if parent is None and founded is not None:
+        parent = founded.council
+        invitation = parse_seat_invitation(create_seat_invitation(client, parent, founded.name))[0]
     if parent is None:
         raise Refused(
             "offer",
@@ -105,7 +115,8 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     if invitation is not None:
         mandate = replace(mandate, parent_name=invitation.name)
     joins = all(known.council != parent for known in get_seats(signer.client, signer.council.council).parents)
-    if joins and not caller.as_json:
+    is_own = founded is not None and founded.council == parent
+    if joins and not (caller.as_json or is_own):
         print_notes(["Texts already in force there will apply to your council. Ask whoever invited you for them."])
     if params["stays_on"] is None:
         suggest_stays_on(signer.client)
@@ -113,7 +124,8 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
         from node.cli.actions.decision_summary import word_joining
 
         # The node may not know the parent's name yet.
-        signer.show_summary({"Agree to": word_joining(parse_operation_id(parent), mandate.parent_name)})
+        joining = word_joining(parse_operation_id(parent), mandate.parent_name)
+        signer.show_summary({"Agree to": joining._replace(rows=()) if is_own else joining})
     delegates = choose_delegates(signer, mandate, who, params) if who else None
     if params["stays_on"] is not None:
         signer.confirm()
@@ -127,6 +139,18 @@ def join(caller: CommandContext, /, way: tuple[str, ...], who: tuple[str, ...], 
     addresses = "" if invitation is None else " Its nodes will use these addresses from now on."
     print_lines(f"{clean_text(signer.council.name)} already belongs to {clean_text(mandate.parent_name)}.{addresses}")
     return print_lines(describe_next_step(signer, parent))
+
+
+def _find_own_federation(client: Client, query: str) -> CouncilLine | None:
+    """Return the federation with this name or id, if this computer has yet to start it. None in a pipe."""
+    councils = client.get("/v1/councils", list[CouncilLine])
+    matches = find_by_name(councils, query, lambda line: [line.name], lambda line: [line.council])
+    return matches[0] if len(matches) == 1 and fetch_pending_start(client, matches[0]) else None
+
+
+def _pick_applicant(client: Client, caller: CommandContext, federation: CouncilLine) -> str:
+    person = caller.keystore().person(caller.person()).person
+    return pick_council(client, caller.council, person=person, other_than=federation.council).council
 
 
 @click.command("leave")

@@ -8,8 +8,10 @@ import click
 
 from node.api.schemas.federation_start import StartAnswer, StartApplicant, StartPlan
 from node.cli.actions.federation.seat_applications import NO_ENDORSEMENT
+from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.actions.wait_for_effect import wait_for_effect, wait_until
+from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
@@ -65,7 +67,9 @@ def start(
     except Refused as refused:
         if refused.rule not in _ADVICE:
             raise
-        raise Refused(refused.rule, f"{refused.message} {_ADVICE[refused.rule]}") from refused
+        steps = list_start_steps(signer.client, signer.council.council) if refused.rule == "start-size" else []
+        message = f"{refused.message} {_ADVICE[refused.rule]}"
+        raise Refused(refused.rule, "\n".join([refused.message, *steps]) if steps else message) from refused
     summary = _summarize(plan)
     signer.show_summary(summary)
     if not is_at_terminal(caller):
@@ -84,7 +88,10 @@ def start(
     else:
         print_lines(f"{name} starts with {count} as soon as the counting computer has recorded it.")
     until = "another one has taken over the counting" if plan.profile == "1" else "the others have fetched the records"
-    print_lines(f"Leave this computer on at least until {until}.")
+    if plan.profile == "1" and is_read_at_terminal():
+        print_lines(f"Keep this computer on: it counts the votes of {name}.")
+    else:
+        print_lines(f"Leave this computer on at least until {until}.")
     here = council_argument(signer.client, signer.council.council)
     return print_notes(f"A delegate can then begin: moot propose TITLE --text TEXT -c {here}")
 
@@ -120,9 +127,10 @@ def _find_applicant(applicants: Sequence[StartApplicant], query: str) -> StartAp
 
 def _summarize(plan: StartPlan) -> dict[str, str]:
     chosen, rows = [one for one in plan.applicants if one.chosen], {}
+    label = "Commune" if is_read_at_terminal() else "Seat"
     for number, one in enumerate(chosen, 1):
         size = "" if one.people is None else f", {pluralize(one.people, 'person', 'people')} by its own count"
-        rows[f"Seat {number}"] = f"{one.code}  {one_line(one.name)}{size}"
+        rows[f"{label} {number}"] = f"{one.code}  {one_line(one.name)}{size}"
     rows["Check"] = "Ask each council for its code. Is it the same?"
     if rescued := ", ".join(one.name for one in chosen if one.rescued):
         rows["Accept"] = f"the replaced counting computers of {rescued}. The minimum size is then 1, for good."
