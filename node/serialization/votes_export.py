@@ -1,26 +1,28 @@
 """Export the votes of a ballot for other programs, without the names of voters."""
 
-import csv
-import io
 import json
 from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 
 from node.errors import Refused
-from node.support.text_files import escape_cell
+from node.support.csv_files import Cell, write_csv
 from protocol.codec import encode
 from protocol.tellers.ballot_question import BallotQuestion
 from protocol.tellers.secret_votes import get_choice_format
 
 
-def format_votes(suffix: str, title: str, question: BallotQuestion, choices: Sequence[Any]) -> str:
+def format_votes(
+    suffix: str, title: str, question: BallotQuestion, choices: Sequence[Any], *, for_script: bool = False
+) -> str:
     """Return the votes in one of `FORMATS`, sorted, so that their order reveals nothing.
 
     Raises `Refused` if the format does not support such votes.
 
     suffix: the file extension of the format.
     choices: the votes, as in the operations that cast them.
+    for_script: whether a table ends its lines with LF and has no byte order mark, which most programs would read as a
+        part of the first heading.
     """
     kind, _, _ = get_choice_format(question)
     if suffix != ".csv" and kind == "question":
@@ -31,7 +33,8 @@ def format_votes(suffix: str, title: str, question: BallotQuestion, choices: Seq
         raise Refused(
             "votes-form", "A .blt file can only contain rankings. Give the file a name that ends in .abif or .csv."
         )
-    return FORMATS[suffix](title, question, sorted(choices, key=encode))
+    text = FORMATS[suffix](title, question, sorted(choices, key=encode))
+    return text.removeprefix("\ufeff").replace("\r\n", "\n") if for_script else text
 
 
 def _group_choices(choices: Sequence[Any]) -> list[tuple[int, Any]]:
@@ -97,19 +100,16 @@ def _format_csv(title: str, question: BallotQuestion, choices: Sequence[Any]) ->
 
     choices: the votes, as in the operations that cast them.
     """
-    out = io.StringIO()
-    writer = csv.writer(out, lineterminator="\n")
     kind, _, option_count = get_choice_format(question)
     if kind == "question":
-        writer.writerows([[escape_cell(title)], *([choice] for choice in choices)])
-        return out.getvalue()
-    writer.writerow([escape_cell(option) for option in question.options])
+        return write_csv([[title], *([choice] for choice in choices)]).decode()
+    rows: list[Sequence[Cell]] = [question.options]
     for choice in choices:
         cells = _list_marks(kind, choice)
         if kind == "approvals":
             cells = dict.fromkeys(cells, "yes")
-        writer.writerow([cells.get(option, "") for option in range(option_count)])
-    return out.getvalue()
+        rows.append([cells.get(option, "") for option in range(option_count)])
+    return write_csv(rows).decode()
 
 
 FORMATS: Final[dict[str, Callable[[str, BallotQuestion, Sequence[Any]], str]]] = {

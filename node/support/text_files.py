@@ -14,6 +14,7 @@ from fractions import Fraction
 from pathlib import Path
 from typing import NoReturn
 
+from node.support.currency_names import is_currency_name
 from protocol.errors import Malformed
 
 MAX_BYTES = 256 * 2**20
@@ -25,25 +26,12 @@ _AMBIGUOUS_NUMBER = re.compile(r"[1-9]\d{0,2}[.,]\d{3}", re.ASCII)
 _MONEY = re.compile(r"([^\d.,]*?)\s*([\d.,](?:[\d.,'\u2019 ]*\d)?)(?:[.,][-\u2013\u2014]{1,2})?\s*([^\d,]*)", re.ASCII)
 _SPACED_THOUSANDS = re.compile(r"\d{1,3}(?:[ '\u2019]\d{3})+(?:[.,]\d{1,2})?", re.ASCII)
 _THOUSANDS_MARKED = re.compile(r"\d{1,3}(?:(?:,\d{2})*(?:,\d{3})+(?:\.\d*)?|(?:\.\d{3})+(?:,\d*)?)", re.ASCII)
-_CURRENCY_NAMES = """
-    eur euro euros usd us$ gbp chf fr sfr franken francs try tl lira pln zł kr sek nok dkk isk czk kč huf ft ron lei cad ca$ c$ aud a$ nzd nz$ jpy inr rs
-    brl r$ mxn mx$ ars clp cop uyu pen s/ bob bs crc dop rd$ gtq pyg mad dh tnd dt dzd da egp sar sr aed jod kwd bhd omr qar iqd lbp ils nis idr rp myr rm
-    sgd s$ hkd hk$ twd nt$ thb php vnd đ krw 원 円 cny rmb 元 zar r ngn kes ksh tzs tsh ugx ush ghs xof xaf cfa fcfa mur uah грн rub руб р bgn лв rsd din дин
-    bam km mkd ден all lek hrk kn gel amd azn kzt uzs mdl byn pkr lkr npr bdt tk dollar dollars pounds درهم دينار ريال جنيه
-"""
-_CURRENCIES = frozenset(("", *_CURRENCY_NAMES.split()))
-"""Names and abbreviations of currencies, in lower case. Signs such as € are recognized separately."""
 _RATIO = re.compile(r"(\d{1,15})/(\d{1,15})", re.ASCII)
 _CONTROL = re.compile(r"[\x00-\x08\x0e-\x1f\x7f]")
 _ARABIC_SEPARATORS = str.maketrans({"\u066b": ".", "\u066c": ",", "\uff0e": ".", "\uff0c": ","})
 """The Arabic decimal point and thousands separator, and the full-width ones of East Asian keyboards."""
 _LINE_END = re.compile(r"\r\n|\n|\r")
 _RAW_LINE = re.compile(rb"[^\r\n]*(?:\r\n|\n|\r|$)")
-_FORMULA = re.compile(r"(?:^|(?<=;))(?=[=+\-@＝＋－＠])")
-"""The places where a spreadsheet would begin a formula. Some also accept full-width signs of East Asian keyboards.
-
-German and French versions of Excel end a cell at a semicolon, even within quotation marks.
-"""
 
 
 def load_bytes(path: Path) -> bytes:
@@ -187,11 +175,6 @@ def make_printable(text: str) -> str:
     return "".join(c if c.isprintable() or c in "\u200c\u200d" else " " for c in text)
 
 
-def escape_cell(text: str) -> str:
-    """Return `text` on one line, with `'` before anything that a spreadsheet could run as a formula."""
-    return _FORMULA.sub("'", " ".join(text.split()))
-
-
 def shorten_text(text: str) -> str:
     """Return a text from a file for use in a message: printable, and at most 40 characters long."""
     text = make_printable(text)
@@ -301,5 +284,4 @@ def _strip_currency(text: str) -> str:
 
 
 def _is_currency(text: str) -> bool:
-    text = text.strip().rstrip(".")
-    return text.casefold() in _CURRENCIES or (len(text) == 1 and unicodedata.category(text) == "Sc")
+    return not text.strip().rstrip(".") or is_currency_name(text)

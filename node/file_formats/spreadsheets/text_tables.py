@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import islice
 
+from node.support.csv_files import unescape_cell
 from node.support.text_files import raise_file_error
 from protocol.errors import Malformed
 
@@ -144,11 +145,12 @@ def clean_cell(cell: str) -> str:
     """Return a cell without invisible characters and needless spaces. Its line breaks stay.
 
     ``="007"`` becomes ``007``: programs write that so that a spreadsheet does not convert a text to a number.
+    Likewise, ``'+5% rent`` loses the apostrophe that kept it from becoming a formula.
     """
     cell = cell.translate(_INVISIBLE_CHARACTERS)
     if cell.startswith('="') and cell.endswith('"'):
         cell = cell[2:-1]
-    return "\n".join(" ".join(line.split()) for line in cell.split("\n")).strip()
+    return unescape_cell("\n".join(" ".join(line.split()) for line in cell.split("\n")).strip())
 
 
 def _find_separator(lines: list[str]) -> str:

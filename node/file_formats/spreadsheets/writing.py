@@ -1,6 +1,5 @@
 """Write tables as .xlsx, which all spreadsheets open alike in every country, or as .csv for programs."""
 
-import csv as commas
 import io
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date
@@ -9,9 +8,11 @@ from typing import Final
 from xml.sax.saxutils import escape
 from zipfile import ZIP_DEFLATED, ZipFile
 
-from node.support.text_files import escape_cell, make_printable
+from node.support.csv_files import Cell, write_csv
+from node.support.text_files import make_printable
 
-Cell = str | int | Decimal | date
+__all__ = ["Cell", "write_csv", "write_xlsx"]
+
 _MAIN_NAMESPACE: Final = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
 _OFFICE_NAMESPACE: Final = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 _PACKAGE_NAMESPACE: Final = "http://schemas.openxmlformats.org/package/2006"
@@ -46,24 +47,6 @@ _FILE_PARTS: Final = {
     f'<Relationship Id="r2" Type="{_OFFICE_NAMESPACE}/styles" Target="styles.xml"/></Relationships>',
     "xl/styles.xml": _STYLES,
 }
-
-
-def write_csv(rows: Iterable[Sequence[Cell]], point: str = ".") -> bytes:
-    """Return the rows as CSV in UTF-8, with the byte order mark that Excel needs to recognize it.
-
-    point: the decimal separator. With `,` the cells are separated by semicolons, as spreadsheets in those countries
-        expect; they would read 1.234 as more than a thousand.
-    """
-    out = io.StringIO()
-    table = commas.writer(out, delimiter="," if point == "." else ";", lineterminator="\r\n")
-    table.writerows([_format_csv_cell(cell, point) for cell in row] for row in rows)
-    return out.getvalue().encode("utf-8-sig")
-
-
-def _format_csv_cell(cell: Cell, point: str) -> Cell:
-    if isinstance(cell, str):
-        return escape_cell(cell)
-    return f"{cell:f}".replace(".", point) if isinstance(cell, Decimal) else cell
 
 
 def write_xlsx(rows: Iterable[Sequence[Cell]]) -> bytes:

@@ -1,5 +1,6 @@
 """`moot ballot votes`: write the votes of a ballot to a file, without names."""
 
+import sys
 from pathlib import Path
 
 import click
@@ -8,6 +9,7 @@ from node.api.schemas.ballots import BallotAnswer
 from node.cli.actions.ballots.ballots import pick_ballot, quoted_title
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
+from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, pluralize
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
@@ -25,6 +27,9 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
     """After a vote has ended, save its answers in a file. The voters' names are left out.
 
     You can count the saved answers again with `moot count`.
+
+    At a terminal, a .csv file begins with the byte order mark that Excel needs for letters such as ü. In a pipe or with
+    --json, it has none.
 
     Arguments:
         BALLOT: The title of the vote, or the first characters of its id.
@@ -63,7 +68,8 @@ def votes(caller: CommandContext, ballot: str, file: str) -> None:
     raw_question = answer.question
     question = BallotQuestion(raw_question.rule, raw_question.options, raw_question.seats, raw_question.settings)
     check_new_file(file)
-    write_file(file, [format_votes(suffix, answer.title or "", question, choices).encode()])
+    is_script = not (is_at_terminal(caller) and sys.stdout.isatty())
+    write_file(file, format_votes(suffix, answer.title or "", question, choices, for_script=is_script).encode())
     return caller.print_answer(
         {"ballot": answer.ballot, "file": file, "votes": len(choices)},
         f"Saved {pluralize(len(choices), 'vote')} in {file}, without names.",
