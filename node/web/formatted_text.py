@@ -4,19 +4,21 @@ import contextlib
 import re
 from collections.abc import Iterable, Sequence
 from typing import Final, Literal
-from unicodedata import bidirectional, category, normalize
+from unicodedata import bidirectional, category
 from urllib.parse import unquote, urlsplit
 
 import nh3
 from markupsafe import Markup, escape
 
+from node.support.host_names import encode_host
 from node.texts.invisible import build_revealer, reveal_controls
-from node.texts.paragraphs import Paragraph, find_style, list_paragraphs, normalize_line_breaks
+from node.texts.paragraphs import Paragraph, Style, find_style, list_paragraphs, normalize_line_breaks
 from node.texts.places import shorten
 from node.texts.text_diff import MAX_TEXT_LENGTH, DiffPart
 
 _EMPHASIS: Final = re.compile(r"(?<![\w*])(\*\*?)(?=[^\s*])[^*\n]*[^\s*]\1(?![\w*])")
 """Words between asterisks, which many people use for emphasis."""
+_HIDDEN_SIGN: Final = re.compile("[*#>]")
 _TAGS: Final = {"*": "em", "**": "strong"}
 _QUOTATION_MARKS: Final = tuple("\"'“”„‘‚«»‹›「『")
 _UNSPACED: Final = "\u0e00-\u0eff\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af"
@@ -67,6 +69,29 @@ def render_paragraphs(text: str | None, *own_origins: str, anchors: bool = False
     return blocks
 
 
+def remove_formatting(text: str) -> str:
+    """Return a member's text without the signs that `render_member_text` hides."""
+    if not _HIDDEN_SIGN.search(text):  # Much faster than splitting the text.
+        return text
+    return "\n".join(_remove_signs(paragraph.text) for paragraph in list_paragraphs(text))
+
+
+def _remove_signs(paragraph: str) -> str:
+    def remove_stars(match: re.Match[str]) -> str:
+        return match[0].strip("*") if _is_around_words(match) else match[0]
+
+    style, sign = find_style(paragraph)
+    rest = paragraph[len(sign) :]
+    pieces = _split_links(rest, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
+    words = "".join(piece if target else _EMPHASIS.sub(remove_stars, piece) for piece, target in pieces)
+    return words if _is_sign_hidden(style, rest) else sign + words
+
+
+def _is_sign_hidden(style: Style, rest: str) -> bool:
+    """Return whether the sign that begins a paragraph is hidden. rest: what follows the sign."""
+    return style == "heading" or (style == "quote" and rest.startswith(_QUOTATION_MARKS))
+
+
 def list_headings(text: str | None) -> list[tuple[int, str]]:
     """Return the index of each paragraph that is a heading, with its words."""
     return [
@@ -112,7 +137,7 @@ def _render_paragraph(text: str, paragraph: Paragraph, own_origins: Iterable[str
         return _escape_lines(reveal(piece))
 
     rest = paragraph.text[len(sign) :]
-    hidden = " hidden" if style == "heading" or (style == "quote" and rest.startswith(_QUOTATION_MARKS)) else ""
+    hidden = " hidden" if _is_sign_hidden(style, rest) else ""
     html = [f'<span class="sign"{hidden}>{write(_WORD_BULLET.sub("•", sign))}</span>'] if sign else []
     pieces = _split_links(rest, _ADDRESS, _ADDRESS_WITHOUT_SCHEME)
     for piece, target in pieces:
@@ -183,26 +208,21 @@ def _is_email_address(address: str) -> bool:
 def _is_undisguised_url(address: str) -> bool:
     """Return whether a URL is free of tricks that disguise where it leads.
 
-    It must have no backslashes, no invisible characters, and no user name before the host.
+    It must have no backslashes, no invisible characters, no user name before the host, and a host that can be shown in
+    ASCII.
     """
     rest = address.partition("://")[2]
     is_disguised = "\\" in address or any(category(char) in ("Cc", "Cf") for char in unquote(address))
-    return not is_disguised and "@" not in re.split(r"[/?#]", rest, maxsplit=1)[0]
+    return not is_disguised and "@" not in re.split(r"[/?#]", rest, maxsplit=1)[0] and _get_host(address).isascii()
 
 
 def _format_ascii_host(address: str) -> str:
     """Return an address's host as browsers encode it, in brackets, if it has non-ASCII letters: ` (xn--...)`.
 
-    Such letters may look like others. Empty for hosts in ASCII.
+    Such letters may look like others. Empty for hosts in ASCII, and for those that cannot be encoded.
     """
     host = _get_host(address)
-    if host.isascii():
-        return ""
-    labels = [
-        label if label.isascii() else "xn--" + label.encode("punycode").decode()
-        for label in normalize("NFKC", host).lower().split(".")
-    ]
-    return f" ({'.'.join(labels)})"
+    return f" ({host})" if host.isascii() and not _get_typed_host(address).isascii() else ""
 
 
 def _sanitize_html(html: str, own_origins: Iterable[str]) -> str:
@@ -229,12 +249,14 @@ def _strip_punctuation(address: str) -> str:
 
 
 def _get_host(address: str) -> str:
-    """Return the host of an address as a browser reads it, in lower case and without the default port.
+    """Return the host of an address as a browser reads it: in lower case, and in ASCII if it can be encoded."""
+    return encode_host(_get_typed_host(address)).lower().rstrip(".")
 
-    Empty if it is invalid.
-    """
+
+def _get_typed_host(address: str) -> str:
+    """Return the host of an address without the default port. Empty if it is invalid."""
     with contextlib.suppress(ValueError):  # A browser would not open such an address either.
         parts = urlsplit(address)
         default_port = {"https": ":443", "http": ":80"}.get(parts.scheme, "")
-        return unquote(parts.netloc.rpartition("@")[2]).lower().removesuffix(default_port).rstrip(".")
+        return unquote(parts.netloc.rpartition("@")[2]).removesuffix(default_port)
     return ""

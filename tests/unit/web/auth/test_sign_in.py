@@ -339,6 +339,8 @@ def test_a_changed_text_is_marked_word_by_word() -> None:
         "https://evil.test\\@bank.test/",
         "https://evil.test/\u202etset.knab//:sptth",
         "https://bank.test\u200b.evil.test/",
+        "https://bank.test\u2100.evil.test/",
+        "https://bank\u2488.test/",
     ],
 )
 def test_an_address_that_disguises_its_host_is_not_linked(address: str) -> None:
@@ -348,3 +350,6 @@ def test_an_address_that_disguises_its_host_is_not_linked(address: str) -> None:
 def test_a_host_with_lookalike_letters_is_shown_as_browsers_read_it() -> None:
     shown = render_member_text("See https://аррle.test/x now")
     assert "https://аррle.test/x</a> (xn--le-6kc8da.test) now" in shown
+    assert "</a> (xn--qei.ws)" in render_member_text("https://❤️.ws/")
+    assert "</a> (xn---1-k9b7bby.gr)" in render_member_text("https://ΟΔΟΣ-1.gr/")
+    assert "href" not in render_member_text("https://MÜHLE.test/x", "https://xn--mhle-0ra.test")
