@@ -83,6 +83,21 @@ def test_a_log_without_its_index_is_read(path):
     assert read_files(path).items() >= before.items()
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no limit on the size of a process's files.")
+def test_a_log_without_its_index_is_read_on_a_full_disk(path):
+    import resource
+
+    write(path, "old", "killed")
+    Path(f"{path}-shm").unlink()
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (1024, limits[1]))
+    try:
+        with closing(SnapshotStore(path)) as store:
+            assert store.load_fact("word") == b"old"
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+
+
 def test_the_log_of_an_emptied_file_is_kept_for_a_repair(path):
     write(path, "old", "killed")
     path.write_bytes(b"")
