@@ -1,4 +1,4 @@
-"""Keep a node's lock and ports from forked processes, which would otherwise hold them after the node has stopped."""
+"""Keep a node's lock, ports and connections from forked processes, which would hold them after it has stopped."""
 
 import os
 import sys

@@ -7,6 +7,7 @@ import logging
 import re
 import secrets
 from collections.abc import Callable, Sequence
+from contextlib import ExitStack
 from functools import partial
 from typing import TypeVar, cast
 
@@ -14,6 +15,7 @@ import trio
 from zeroconf import Error as ZeroconfError
 from zeroconf import InterfaceChoice, IPVersion, ServiceBrowser, ServiceInfo, ServiceStateChange, Zeroconf
 
+from node.support.forks import withhold_descriptor
 from node.support.isolated_tasks import FaultCounter
 from node.support.peer_addresses import PeerKey, parse_address
 from protocol.errors import Malformed
@@ -84,7 +86,10 @@ async def announce_and_listen(
         parsed_addresses=list(interfaces) or list_ip_addresses(version=4),
     )
     browser: ServiceBrowser | None = None
+    withheld = ExitStack()
     try:
+        for reader in zeroconf.engine.readers:
+            withheld.enter_context(withhold_descriptor(reader.fileno))
         try:
             await _run_in_thread(zeroconf.register_service, info)
         except (OSError, ZeroconfError) as error:
@@ -95,6 +100,7 @@ async def announce_and_listen(
                 with faults.isolate("search", f"the answer of {name}"):
                     await _ask(zeroconf, name, on_found)
     finally:
+        withheld.close()  # This comes first, since another file can get the number of a closed socket.
         with trio.CancelScope(shield=True), faults.isolate("search", "its end"):
             try:
                 if browser is not None:

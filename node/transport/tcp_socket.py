@@ -4,6 +4,8 @@ import trio
 from libp2p.io.exceptions import ConnectionClosedError
 from libp2p.io.trio import TrioTCPStream
 
+from node.support.forks import withhold_socket
+
 _READ_SIZE = 256 * 1024  # bytes that are read from the socket at once
 
 
@@ -16,6 +18,7 @@ class BufferedSocket(TrioTCPStream):
 
     def __init__(self, stream: trio.SocketStream) -> None:
         super().__init__(stream)
+        withhold_socket(stream.socket)
         self._read = b""
         self._at = 0
 

@@ -163,7 +163,7 @@ with people("ana") as (ana,):
 
 def test_a_forked_process_neither_keeps_nor_ends_an_embedded_node(tmp_path):
     code = """
-import multiprocessing, os, socket, sys, trio
+import multiprocessing, os, psutil, socket, sys, trio
 from folkmoot import run_node
 async def main():
     async with run_node(sys.argv[1]) as node:
@@ -171,10 +171,17 @@ async def main():
             sys.exit(3)
         assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == 3
         assert (node.home / "run.json").exists()
+        ports = [one.laddr.port for one in psutil.Process().net_connections("tcp4") if one.status == "LISTEN"]
+        api = int(node.api.rpartition(":")[2])
+        peers = {port: await trio.open_tcp_stream("127.0.0.1", port) for port in ports}
+        for port, peer in peers.items():
+            await peer.send_all(b"GET / HTTP/1.1\\r\\nHost: a\\r\\n\\r\\n" if port == api else b"\\x13/multistream/1.0.0\\n")
+            assert await peer.receive_some()
         pool = multiprocessing.get_context("fork").Pool(1)
-        pool.apply(os.getpid)
+        kept = psutil.Process(pool.apply(os.getpid)).net_connections()
+        assert not [one for one in kept if one.laddr.port in ports], kept
     with pool:
-        socket.create_server(("127.0.0.1", int(node.api.rpartition(":")[2]))).close()
+        socket.create_server(("127.0.0.1", api)).close()
         async with run_node(node.home):
             pass
 trio.run(main)
