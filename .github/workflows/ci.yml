@@ -37,7 +37,7 @@ jobs:
       - name: Give the checkout and the home folder to root, as git and Firefox require
         run: chown -R root:root "$GITHUB_WORKSPACE" "$HOME"
       # It provides Python for Windows, and the oldest and the newest Python for the test vectors.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/run ${{ matrix.part }}

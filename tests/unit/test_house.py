@@ -11,12 +11,13 @@ import sys
 import tomllib
 from collections.abc import Iterator
 from functools import cache
-from importlib.metadata import packages_distributions
+from importlib.metadata import packages_distributions, requires
 from pathlib import Path
 
 import click
 import msgspec
 import pytest
+from packaging.requirements import Requirement
 
 import bench
 from bench.__main__ import list_benchmarks as benchmarks
@@ -593,6 +594,16 @@ def test_a_scripts_help_has_no_side_effects() -> None:
         )
         assert (done.returncode, f"scripts.{name}" in done.stdout or f"make {name}" in done.stdout) == (0, True)
     assert COMMANDS.stat().st_mtime_ns == before
+
+
+def test_the_oldest_allowed_trio_suits_anyio() -> None:
+    """AnyIO states which Trio it needs only in an extra, so installers do not check it."""
+    ours = map(Requirement, tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"])
+    (oldest,) = [
+        bound.version for one in ours if one.name == "trio" for bound in one.specifier if bound.operator == ">="
+    ]
+    (needed,) = [one for one in map(Requirement, requires("anyio") or []) if one.name == "trio"]
+    assert oldest in needed.specifier
 
 
 def test_both_distributions_have_one_version() -> None:
