@@ -4,7 +4,7 @@ Entries are plain dictionaries, because the record is their canonical encoding. 
 has computed itself. Those in a record that it has only received can contain anything.
 """
 
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, Unpack, final
+from typing import TYPE_CHECKING, Any, Literal, NotRequired, TypeAlias, TypedDict, Unpack, final
 
 from ..ids import Membership
 
@@ -493,52 +493,59 @@ class StayedEntry(EntryCause):
     subject: bytes
 
 
-EpochEntry: TypeAlias = (
-    AdmitEntry
-    | RemoveEntry
-    | RekeyEntry
-    | LeaveEntry
-    | AbsentEntry
-    | ReturnEntry
-    | OfficeEntry
-    | SharesEntry
-    | EnrolDeviceEntry
-    | EnrolProgramEntry
-    | RevokeDeviceEntry
-    | EnrolNodeEntry
-    | RevokeNodeEntry
-    | TellersEntry
-    | AdoptEntry
-    | CharterEntry
-    | EraseEntry
-    | AgendaEntry
-    | DecisionEntry
-    | LapseEntry
-    | FormEntry
-    | ReformEntry
-    | DissolveEntry
-    | OverruleEntry
-    | SeatEntry
-    | CarriedEntry
-    | SuspendEntry
-    | BelieveEntry
-    | JoinEntry
-    | PartEntry
-    | MandateEntry
-    | RecallEntry
-    | InstructEntry
-    | HandUpEntry
-    | ResumeEntry
-    | ReferredEntry
-    | EndorsedEntry
-    | ReturnedEntry
-    | InForceEntry
-    | AskEntry
-    | AnswerEntry
-    | StayEntry
-    | StayedEntry
-)
-"""One change in an epoch. Test its `kind`, or whether a field is `in` it, before you read that field."""
+if TYPE_CHECKING:
+    EpochEntry: TypeAlias = (
+        AdmitEntry
+        | RemoveEntry
+        | RekeyEntry
+        | LeaveEntry
+        | AbsentEntry
+        | ReturnEntry
+        | OfficeEntry
+        | SharesEntry
+        | EnrolDeviceEntry
+        | EnrolProgramEntry
+        | RevokeDeviceEntry
+        | EnrolNodeEntry
+        | RevokeNodeEntry
+        | TellersEntry
+        | AdoptEntry
+        | CharterEntry
+        | EraseEntry
+        | AgendaEntry
+        | DecisionEntry
+        | LapseEntry
+        | FormEntry
+        | ReformEntry
+        | DissolveEntry
+        | OverruleEntry
+        | SeatEntry
+        | CarriedEntry
+        | SuspendEntry
+        | BelieveEntry
+        | JoinEntry
+        | PartEntry
+        | MandateEntry
+        | RecallEntry
+        | InstructEntry
+        | HandUpEntry
+        | ResumeEntry
+        | ReferredEntry
+        | EndorsedEntry
+        | ReturnedEntry
+        | InForceEntry
+        | AskEntry
+        | AnswerEntry
+        | StayEntry
+        | StayedEntry
+    )
+    """One change in an epoch. Test its `kind`, or whether a field is `in` it, before you read that field."""
+else:
+
+    class EpochEntry(EntryCause):
+        """One change in an epoch. Programs call this name to build an entry, and a union could not be called."""
+
+        kind: EntryKind
 
 
 def add_cause(entry: EpochEntry, **cause: Unpack[EntryCause]) -> EpochEntry:

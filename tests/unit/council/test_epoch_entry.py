@@ -10,12 +10,14 @@ from typing import get_args
 import msgspec
 import pytest
 
+from protocol.council import epoch_entry
 from protocol.council.epoch.effects import build_member_entry
 from protocol.council.epoch_entry import EntryCause, EntryKind, EpochEntry
 from protocol.council.membership.roll import Member
 
 VECTORS = Path(__file__).parents[2] / "vectors"
-TYPES = {get_args(one.__annotations__["kind"])[0]: one for one in get_args(EpochEntry)}
+CLASSES = [getattr(epoch_entry, name) for name in epoch_entry.__all__ if name.endswith("Entry")]
+TYPES = {get_args(one.__annotations__["kind"])[0]: one for one in CLASSES if one is not EpochEntry}
 PROGRAM = """\
 from protocol.council.epoch_entry import EpochEntry, add_cause
 
@@ -61,6 +63,7 @@ def test_mypy_refuses_exactly_the_wrong_fields(tmp_path):
     assert set(re.findall(r"<string>:(\d+): error", done.stdout)) == wrong, done.stdout + done.stderr
 
 
-def test_programs_can_build_an_entry_about_a_member():
+def test_programs_can_build_an_entry():
     entry = build_member_entry("enrol-node", Member(b"m", b"p", 0, frozenset(), {}), node=b"n")
     assert entry == {"kind": "enrol-node", "membership": b"m", "node": b"n"}
+    assert EpochEntry(kind="enrol-node", membership=b"m", node=b"n") == entry
