@@ -67,8 +67,13 @@ def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
         for other_income in (["31"], ["5", "cake sale"]):
             assert "your contribution is still due" in ana.sign("till", "put", *other_income).err
         assert "contribution" not in ana.sign("till", "put", "30", "--gift").err
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr("node.features.till.command.is_at_terminal", lambda *_, **__: True)
+            declined = ana.sign("till", "put", "30", "cake stall", stdin="n\n").err
+        assert declined.index("Is this your contribution?") < declined.index("your contribution is still due")
         for payment in (["10"], ["20", "the rest"]):
             paid = ana.sign("till", "put", *payment)
             assert "Recorded as a contribution from ana. To record general income, use --gift." in paid.err
+            assert ("Warning: this counts as your contribution" in paid.err) == ("the rest" in payment)
             assert paid.out == f"€{payment[0]}.00 from ana to common fund.\n"
         assert ana.moot("year", "settle").out == "No contribution is due.\n"
