@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 import trio
 
+from node.cli.actions.proofs.traces import check_trace
+from node.cli.actions.proofs.votes import check_votes
 from node.client import process_of
 from node.errors import Refused, StoreFailed
 from node.home.config import PORT, Config, Settings
@@ -43,6 +45,10 @@ async def test_no_log_is_judged_with_a_faulty_libsodium(tmp_path: Path, monkeypa
             pass
     with pytest.raises(Refused, match="Update libsodium"):
         check_log(io.BytesIO())
+    with pytest.raises(Refused, match="Update libsodium"):
+        check_votes(b"", set())
+    with pytest.raises(Refused, match="Update libsodium"):
+        check_trace(b"")
     with pytest.raises(Refused, match="Update libsodium"):
         repair_database(Config(tmp_path))
 

@@ -11,6 +11,7 @@ from node.documents.minutes import format_long_time
 from node.documents.proof_limits import EFFECT_LIMIT, NO_SEAL, WRONG_SEAL
 from node.documents.trace_text import TraceLimit, TraceSummary, describe_trace, list_trace_limits, summarize_trace
 from node.errors import Refused
+from node.support.library_check import check_libsodium
 from protocol.council.voting.seal import compute_seal
 from protocol.errors import Malformed, Refusal
 from protocol.light_client.trace import VerifiedTrace, read_trace, verify_trace
@@ -29,6 +30,7 @@ class CheckedTrace(NamedTuple):
 
 def check_trace(data: bytes) -> CheckedTrace:
     """Verify a trace. Raise `Refused` with the reason if it is invalid."""
+    check_libsodium()
     try:
         verified = verify_trace(read_trace(data))
     except Malformed as fault:

@@ -20,6 +20,7 @@ from node.documents.certificate_file import describe_certificate, list_agenda_ti
 from node.documents.minutes import format_long_time
 from node.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
 from node.errors import Refused
+from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.charter import UnknownRules
 from protocol.council.voting.certificate import NO_VOTES, Certificate, CertificateFindings, verify_certificate
@@ -38,6 +39,7 @@ def check_votes(
     seals, tellers: the seals and the tellers' keys that the reader typed.
     repeats_findings: whether each vote of an assembly also lists the findings that all have in common.
     """
+    check_libsodium()
     is_assembly = is_assembly_file(data)
     try:
         if is_assembly:
