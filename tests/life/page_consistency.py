@@ -14,6 +14,7 @@ from node.api.queries.discussion.proposals import list_open_proposals
 from node.api.queries.motions.motions import list_motions
 from node.features.hours.queries import build_hours
 from node.features.money.queries import build_money
+from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.queries import build_common_fund
 from protocol.council.units import MINUTES
 from protocol.ids import format_operation_id, parse_operation_id
@@ -82,6 +83,9 @@ def _sums(c: Commune) -> Iterator[str]:
         for move in build_common_fund(c.shelf, c.council, names, me).owed:
             if move.who is not None and move.who.membership == own:
                 page["", own, move.unit] += move.amount
+        for contribution in list_open_contributions(c.shelf, c.council, names, me):
+            if contribution.own:
+                page[own, "", contribution.unit] += contribution.due
         mine = Counter({key: amount for key, amount in owed.items() if own in key[:2]})
         if +page != +mine:
             yield f"{name} has {sorted((+page).values())} to settle on the pages, and {sorted((+mine).values())} where they leave"

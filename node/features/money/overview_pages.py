@@ -3,14 +3,17 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from node.features.money.debts_queries import group_debts_by_currency, list_debts_by_member
+from node.api.pending.registry import list_debts
+from node.features.money.debts_queries import group_debts_by_currency
 from node.features.money.queries import build_money
+from node.features.till.contributions_queries import list_fund_debts
 from node.parsing.dates import today
 from node.web import hooks
 from node.web.hooks import Beginning, SharedItem
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council.units import is_money
+from protocol.ids import Membership
 
 
 @hooks.list_shared_items.implement
@@ -26,29 +29,27 @@ def _is_used(visit: Visit) -> bool:
 
 
 def _describe_balance(visit: Visit) -> str:
-    """Describe what the reader owes or is owed: `You get €6.08 from Ben`, or in total if several people are concerned."""
+    """Describe what the reader owes or is owed: `You get €6.08 from Ben`, or the totals, including the common fund."""
     language, me = get_reader(visit).language, visit.me
-    debts = list_debts_by_member(visit.council).get(me, [])
-    if len(debts) == 1:
-        ((debtor, creditor, unit, amount),) = debts
-        values = {
-            "amount": language.money(amount, unit),
-            "name": visit.names.person(creditor if debtor == me else debtor).name,
-        }
-        if debtor == me:
-            return language.gettext("You owe %(name)s %(amount)s", **values)
-        return language.gettext("You get %(amount)s from %(name)s", **values)
-    balances = Counter[str]()
-    for debtor, _, unit, amount in debts:
-        balances[unit] += -amount if debtor == me else amount
+    debts = [debt for debt in list_debts(visit.service, visit.council, me) if is_money(debt.unit)]
+    if len(debts) == 1 and debts[0].who and debts[0].whom:
+        (debt,) = debts
+        name = visit.names.person(Membership(debt.whom if debt.who == me else debt.who)).name
+        amount = language.money(debt.amount, debt.unit)
+        if debt.who == me:
+            return language.gettext("You owe %(name)s %(amount)s", name=name, amount=amount)
+        return language.gettext("You get %(amount)s from %(name)s", name=name, amount=amount)
+    owes, gets = Counter[str](), Counter[str]()
+    for debt in debts:
+        (owes if debt.who == me else gets)[debt.unit] += debt.amount
     totals = [
-        language.gettext("You get %(amount)s", amount=language.money(amount, unit))
-        if amount > 0
-        else language.gettext("You owe %(amount)s", amount=language.money(-amount, unit))
-        for unit, amount in sorted(balances.items())
-        if amount
+        *(language.gettext("You owe %(amount)s", amount=language.money(owes[unit], unit)) for unit in sorted(owes)),
+        *(language.gettext("You get %(amount)s", amount=language.money(gets[unit], unit)) for unit in sorted(gets)),
     ]
-    return language.join_parts(totals) or language.gettext("You owe nothing")
+    # A secret pledge, or a contribution under another name, may be the reader's.
+    if totals or any(debt.who is None for debt in list_fund_debts(visit.council, visit.names)):
+        return language.join_parts(totals)
+    return language.gettext("You owe nothing")
 
 
 @hooks.list_beginnings.implement

@@ -129,6 +129,14 @@ class UncountedAnswer(Answer, frozen=True):
     amount: int
 
 
+class FundDebtAnswer(Answer, frozen=True):
+    """The contributions in one currency that a member still has to pay into the common fund."""
+
+    unit: str
+    amount: int
+    """In the currency's smallest coin."""
+
+
 class MoneyAnswer(Answer, frozen=True, omit_defaults=True):
     """One member's view of shared costs: their debts, the entries to confirm, and the latest bills and payments."""
 
@@ -151,6 +159,8 @@ class MoneyAnswer(Answer, frozen=True, omit_defaults=True):
 
     Left out if there are none.
     """
+    fund: list[FundDebtAnswer] = msgspec.field(default_factory=list)
+    """What this member owes the common fund. Left out if that is nothing."""
 
 
 class GivenAnswer(Answer, frozen=True):

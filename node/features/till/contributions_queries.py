@@ -169,3 +169,34 @@ def list_open_contributions(
             )
         )
     return sorted(answers, key=lambda one: (not one.own, one.waiting >= one.due))
+
+
+class FundDebt(NamedTuple):
+    """All contributions in one currency that a household still has to pay.
+
+    who: the member whose name it has. None if there is none, or if the round was secret.
+    request: the latest entry that asked for a part of it.
+    """
+
+    who: Membership | None
+    unit: str
+    amount: int
+    request: SignedEntry[Entry]
+
+
+def list_fund_debts(council: Council, names: PeopleNames) -> list[FundDebt]:
+    """List what each member owes the common fund. Payments count once a treasurer has confirmed them."""
+    groups = _group_open_charges(council)
+    if not groups:
+        return []
+    members = {normalize_name(get_household_name(names, who)): who for who in council.head.members}
+    by_debtor = defaultdict[tuple[Membership | None, str], list[Charge]](list)
+    for charges in groups:
+        first = charges[0]
+        ballot = council.box.ballots.get(first.ballot or b"")
+        who = None if ballot is not None and ballot.secret else members.get(normalize_name(first.household))
+        by_debtor[who, first.entry.body.unit] += charges
+    return [
+        FundDebt(who, unit, sum(one.due for one in charges), max(charges, key=lambda one: one.entry.time).entry)
+        for (who, unit), charges in by_debtor.items()
+    ]

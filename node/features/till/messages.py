@@ -10,6 +10,7 @@ from node.features.accounts.silent_entries_messages import describe_objection_ti
 from node.features.till.schemas import HeldAnswer, MoveAnswer, PotAnswer, PurseAnswer, TillAnswer
 from node.i18n.languages import Language, gettext_noop
 
+FUND_DEBT: Final = gettext_noop("You owe the common fund %(words)s in contributions.")
 LOCATION_NOTICE: Final = gettext_noop(
     "This shows whose money it is. The money itself is in the cash box and at the bank."
 )

@@ -1,8 +1,9 @@
 """Inbox items that ask members to confirm payments into or out of the council's shared money (common fund).
 
-The module also lists the council's debts to its members, such as for purchases that were not reimbursed yet.
+The module also lists what members owe the fund, and what it owes them.
 """
 
+from collections import defaultdict
 from collections.abc import Iterator
 from functools import partial
 from typing import Final
@@ -20,18 +21,38 @@ from node.api.pending.feature import (
 )
 from node.features.accounts.common_fund import find_movement
 from node.features.accounts.entries_pending import list_unconfirmed_entries
+from node.features.till.contributions_queries import list_fund_debts
+from node.features.till.messages import FUND_DEBT
 from node.features.till.queries import list_unpaid_claims
 from node.i18n.languages import gettext_noop
 from protocol.council.accounting.permissions import TREASURER, is_treasurer_office
 from protocol.council.units import is_money
-from protocol.ids import parse_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
+_PAY_IN: Final = "till?pay=1#pay-in"
 _ANNOUNCED: Final = gettext_noop(
     "%(name)s recorded something in the common fund that concerns you. You can object %(words)s."
 )
 
 
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    yield from _list_confirmations(snapshot)
+    yield from _list_contribution_notices(snapshot)
+
+
+def _list_contribution_notices(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    """Tell members what they owe the common fund, once for each request."""
+    notices = defaultdict[bytes, list[ActionRequest]](list)
+    for debt in list_fund_debts(snapshot.council, snapshot.names):
+        if debt.who is not None:
+            amount = snapshot.names.language.money(debt.amount, debt.unit)
+            notice = ActionRequest("contribution", {debt.who}, debt.request.time, words=amount, fresh=True)
+            notices[debt.request.id].append(notice)
+    for entry, requests in notices.items():
+        yield PendingItem(format_operation_id(entry), tuple(requests), is_optional=True)
+
+
+def _list_confirmations(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     treasurers = snapshot.members & snapshot.council.book.keepers()
     for unconfirmed in list_unconfirmed_entries(snapshot):
         entry = unconfirmed.entry
@@ -70,7 +91,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
-    """Yield the council's debts to its members, such as for purchases for everyone that were not reimbursed yet."""
+    """Yield members' unpaid contributions, and the council's debts to them, such as for purchases for everyone."""
+    for who, unit, amount, _ in list_fund_debts(snapshot.council, snapshot.names):
+        if who is not None:
+            yield Debt(who, b"", unit, amount, partial(snapshot.names.language.money, amount, unit), _PAY_IN)
     for claim in list_unpaid_claims(snapshot.service, snapshot.council, snapshot.names):
         if claim.who is not None and claim.who.membership is not None:
             creditor = parse_operation_id(claim.who.membership)
@@ -105,6 +129,7 @@ FEATURE: Final = hooks.pending_items.provide(Feature(
     list_debts=_list_debts,
     item_kinds={
         "till": ItemKind(6, gettext_noop("%(name)s recorded something in the common fund. Is this correct?"), ("tell",), "till", "moot till list"),
+        "contribution": ItemKind(6, FUND_DEBT, ("look",), _PAY_IN, "moot till put AMOUNT"),
         "untold": ItemKind(6, gettext_noop("Someone left before confirming what you recorded. Undo it, or ask a treasurer to confirm it."), ("look",), "till", "moot till list"),
         "keeper": ItemKind(6, gettext_noop("%(name)s bought something for us, and there is no other treasurer to confirm it. Who could take this on?"), ("look",), "till", "moot till list"),
     },

@@ -10,6 +10,7 @@ import pytest
 from msgspec import to_builtins
 
 from node.api.messages.people import PeopleNames
+from node.api.pending.inbox import list_inbox_items
 from node.features.accounts.schemas import BankAnswer
 from node.features.year.pledges_queries import list_pledges
 from node.features.year.queries import get_last_contributions
@@ -18,7 +19,7 @@ from node.parsing.pledges import build_pledge_question
 from protocol.codec import encode
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.attacks.councils import leave
+from tests.attacks.councils import leave, membership
 from tests.life import life_events
 from tests.life.stories import commune_after
 from tests.support.councils.account_entries import write_entry
@@ -60,9 +61,18 @@ async def test_an_open_round_becomes_contributions_with_one_press(tmp_path: Path
         reminder = "Ask for it once or every month."
         assert reminder in await hall.page(ADA)
         assert reminder not in await hall.page(BEN)
+        assert "You owe nothing" not in await hall.page(BEN, "/us?show=tools"), "the barn may be his"
         lines = [(("home", name), -amount) for name, amount in homes]
         write_entry(world, ADA, *lines, (None, 23000), unit="EUR", heading="contributions", on=ballot, needs=(ballot,))
         await hall.hears()
+        notice = "You owe the common fund €80.00 in contributions."
+        told = {"": notice, "/money": notice, "/us?show=tools": "You owe €80.00", "/leaving": "all of us €80.00"}
+        for path, words in told.items():
+            assert plain_page_text(await hall.page(BEN, path)).count(words) == 1, path
+        service, ben = hall.node.service, membership(world, BEN)
+        council = service.get_council(world.council.id)
+        (item,) = list_inbox_items(service, council, ben, only=["contribution"])
+        assert not list_inbox_items(service, council, ben, item.time, only=["contribution"]), "he is told once"
         assert "duePromised" not in await hall.page(ADA, "/year")
         assert reminder not in await hall.page(ADA)
         assert [one.name for one in get_last_contributions(world.council).homes] == sorted(
