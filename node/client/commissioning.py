@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from typing import Any
+from urllib.parse import urlencode
 
 from node.api.schemas.ballot_drafts import BallotDraft
 from node.client import ballots
@@ -53,7 +54,10 @@ class Commissioning(Deciding):
         return self._propose_terms("proposal.amend", {"proposal": service}, {**terms, "proposal": service}, once)
 
     def renew_service(self, service: str, *, once: str | None = None) -> str:
-        """Propose a further period of the same length and cost, and return the version's id."""
+        """Propose a further period like the last one, in whole months, and return the version's id.
+
+        Its length and cost are inferred from the earlier versions. To state them, use `change_service`.
+        """
         return self.change_service(service, action="renew", once=once)
 
     def end_service(self, service: str, *, once: str | None = None) -> str:
@@ -88,7 +92,9 @@ class Commissioning(Deciding):
 
     def _propose_terms(self, kind: str, fields: dict[str, str], asked: object, once: str | None) -> str:
         def write(signer: MemberSigner) -> str:
-            draft = signer.client.post(f"{signer.path}/services/draft", asked, dict[str, Any])
+            # Older nodes would refuse a title in the body, but ignore it in the query.
+            query = urlencode({"title": fields.get("title", "")})
+            draft = signer.client.post(f"{signer.path}/services/draft?{query}", asked, dict[str, Any])
             return sign_fields(signer, kind, fields | {key: draft[key] for key in ("text", "replaces") if draft[key]})
 
         return self._write(kind, write, once)

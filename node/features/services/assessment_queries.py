@@ -4,11 +4,13 @@ Anyone can open a ballot that pins a text, so a ballot is recognised by its term
 """
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Set
 from datetime import UTC
 from typing import Final
 
+from node.api.messages.people import PeopleNames
 from node.api.queries.cache import cached_by_epochs, cached_by_proposals_and_ballots
+from node.features.services.provider_queries import list_providers_before
 from node.features.services.terms import Terms, build_question
 from node.parsing.dates import day_start
 from protocol.council.council import Council
@@ -16,8 +18,12 @@ from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
+from protocol.tellers.question_fields import BallotQuestion
 
-LOT_RULE: Final = "sortition/1"
+_LOT_RULE: Final = "sortition/1"
+# Signed draws contain these names of classes, so never reword them.
+_PROVIDERS: Final = "providers"
+_OTHERS: Final = "others"
 MAX_POOL: Final = 100
 """The most options that a ballot can have."""
 MAX_SECONDS: Final = 30 * 86_400
@@ -73,30 +79,48 @@ def _list_plain_ballots(council: Council, version: bytes) -> list[Ballot]:
     return sorted(ballots, key=lambda ballot: (ballot.body.deadline, ballot.id))
 
 
-def list_draws(council: Council, version: bytes, terms: Terms) -> list[Ballot]:
-    """List the lots among all members for the assessors of a version. Options stand for members in the order of ids."""
-    return [
-        ballot
-        for ballot in _list_plain_ballots(council, version)
-        if (question := ballot.body.question).rule == LOT_RULE
-        and not question.settings
-        and ballot.body.committee is None
-        and (len(question.options), question.seats) == (len(ballot.whole), min(terms.lot, len(ballot.whole)))
-    ]
+def build_draw(options: list[str], pool: Sequence[Membership], left_out: Set[Membership], lot: int) -> BallotQuestion:
+    """Return the question that draws assessors. Those who are left out form a class without a share of the seats.
+
+    options: the labels of the members in `pool`.
+    """
+    if not left_out:
+        return BallotQuestion(_LOT_RULE, options, min(lot, len(pool)))
+    classes = [_PROVIDERS if who in left_out else _OTHERS for who in pool]
+    settings = {"classes": classes, "shares": [[_OTHERS, 1, 1], [_PROVIDERS, 0, 1]]}
+    return BallotQuestion(_LOT_RULE, options, min(lot, classes.count(_OTHERS)), settings)
 
 
-def find_drawn(council: Council, version: bytes, terms: Terms) -> frozenset[Membership] | None:
+def list_draws(council: Council, names: PeopleNames, version: bytes, terms: Terms) -> list[Ballot]:
+    """List the lots for the assessors of a version: those among all members, and those that leave out only providers."""
+    return [ballot for ballot in _list_plain_ballots(council, version) if _is_draw(council, names, ballot, terms)]
+
+
+def _is_draw(council: Council, names: PeopleNames, ballot: Ballot, terms: Terms) -> bool:
+    question = ballot.body.question
+    if question.rule != _LOT_RULE or ballot.body.committee is not None or len(question.options) != len(ballot.whole):
+        return False
+    pool = sorted(ballot.whole)  # Options stand for members in the order of ids.
+    classes = zip(pool, question.settings.get("classes", ()), strict=False)
+    left_out = {who for who, name in classes if name == _PROVIDERS}
+    if question != build_draw(question.options, pool, left_out, terms.lot):
+        return False
+    return not left_out or left_out <= list_providers_before(council, names, ballot, terms)
+
+
+def find_drawn(council: Council, names: PeopleNames, version: bytes, terms: Terms) -> frozenset[Membership] | None:
     """Return the people whom the first lot chose, or None if there has been none. Drawing again changes nothing."""
-    for ballot in list_draws(council, version, terms):
+    for ballot in list_draws(council, names, version, terms):
         if ballot.final is not None and (result := read_decision(ballot.final.record).get("result")):
             pool = sorted(ballot.whole)
             return frozenset(pool[index] for index in result["elected"])
     return None
 
 
-def list_assessments(council: Council, version: bytes, terms: Terms) -> list[Ballot]:
+def list_assessments(council: Council, names: PeopleNames, version: bytes, terms: Terms) -> list[Ballot]:
     """List the ballots that ask exactly the assessors about exactly the promises, from the review date on."""
-    drawn, due = find_drawn(council, version, terms) or frozenset(), day_start(terms.review.isoformat(), UTC) - _SLACK
+    drawn = find_drawn(council, names, version, terms) or frozenset()
+    due = day_start(terms.review.isoformat(), UTC) - _SLACK
     return [
         ballot
         for ballot in _list_plain_ballots(council, version)

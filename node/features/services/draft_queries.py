@@ -1,23 +1,25 @@
 """Plan the texts and ballots of a service, for pages and programs alike."""
 
-from datetime import date, timedelta
+from datetime import date
 from itertools import count
-from typing import Any, Final
+from typing import Any
 
 import msgspec
 
+from node.api.messages.discussion.attachments import proposal_title
 from node.api.messages.people import PeopleNames
 from node.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.features.accounts.amounts import Money, parse_amount
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.currency_queries import find_usual_currency
-from node.features.services.assessment_queries import LOT_RULE, MAX_POOL, map_versions
+from node.features.services.assessment_queries import MAX_POOL, build_draw
+from node.features.services.provider_queries import list_providers
 from node.features.services.queries import find_terms_in_force, list_service_ids, list_warnings, read_terms
+from node.features.services.renewal_queries import add_period, infer_period, read_history
 from node.features.services.schemas import ServiceAnswer, ServiceAsked, ServiceDraft
 from node.features.services.terms import (
     LABELS,
-    LAST_REVIEW,
     MAX_NAME,
     Terms,
     build_question,
@@ -28,11 +30,9 @@ from node.features.services.terms import (
 )
 from node.i18n.languages import Language, load_language
 from node.parsing.dates import parse_named_day, today
+from node.texts.invisible import reveal_controls
 from protocol.council.council import Council
 from protocol.ids import format_operation_id, parse_operation_id
-from protocol.tellers.question_fields import BallotQuestion
-
-_SHORTEST_PERIOD: Final = timedelta(days=30)
 
 
 def get_base(service: CouncilSource, council: Council, proposal: str) -> tuple[bytes, Terms]:
@@ -43,12 +43,24 @@ def get_base(service: CouncilSource, council: Council, proposal: str) -> tuple[b
     return adopted.version, terms
 
 
+def find_title(service: CouncilSource, council: Council, version: bytes) -> str:
+    """Return the title of a version of a service. Empty if it is not available."""
+    record = council.talk.proposals[council.talk.proposal_of[version]]
+    return proposal_title(service, council, record, record.versions[version]) or ""
+
+
 def draft_text(
-    service: CouncilSource, council: Council, names: PeopleNames, asked: ServiceAsked, currency: str | None = None
+    service: CouncilSource,
+    council: Council,
+    names: PeopleNames,
+    asked: ServiceAsked,
+    currency: str | None = None,
+    title: str = "",
 ) -> ServiceDraft:
     """Return the text that commissions, changes, renews or ends a service. Raise `Refused` for unusable terms.
 
     currency: the one to assume if neither the amount, the service nor the accounts have one.
+    title: the one that is proposed with the text, if any. Assessors by lot are named after it.
     """
     gettext, day = names.language.gettext, today(service.clock(), names.language.zone)
     base, old = (b"", None) if asked.proposal is None else get_base(service, council, asked.proposal)
@@ -57,7 +69,10 @@ def draft_text(
         books = load_language(code).gettext("The provider shows us its accounts for this service.")
         terms = Terms("", Money(0, ""), (), day, "", language=code, rest=books)
     else:
-        terms = _renew(service, council, base, old, day) if asked.action == "renew" else old
+        terms, title = old, title or find_title(service, council, base)
+        if asked.action == "renew":
+            history = read_history(service, council, base, old, day)
+            terms = add_period(history, infer_period(history), day)
         terms = terms._replace(is_ended=asked.action == "end")
     if asked.provider is not None:
         terms = terms._replace(provider=to_line(asked.provider))
@@ -74,7 +89,7 @@ def draft_text(
             raise Refused("service-review", gettext("Choose a review date that is not in the past."))
         terms = terms._replace(review=review)
     if asked.lot and not asked.committee and asked.lot <= len(council.head.members) <= MAX_POOL:
-        name = terms.committee if terms.lot else _name_committee(service, council, terms)
+        name = terms.committee if terms.lot else _name_committee(service, council, title, terms.language)
         terms = terms._replace(lot=asked.lot, committee=name)
     elif asked.lot or asked.committee is not None or old is None:
         if asked.lot or asked.committee is None or asked.committee not in council.head.committees:
@@ -105,31 +120,13 @@ def _parse_typed_review(text: str, now: int, language: Language) -> date:
     return review
 
 
-def _name_committee(service: CouncilSource, council: Council, terms: Terms) -> str:
-    """Return a name for the people drawn by lot that no committee and no other service uses."""
+def _name_committee(service: CouncilSource, council: Council, title: str, language: str) -> str:
+    """Return a name for the people drawn for the service `title` that no committee and no other service uses."""
     others = (find_terms_in_force(service, council, id) for id in list_service_ids(service, council))
     taken = {*council.head.committees, *(one.committee for one in others if one)}
-    word = load_language(terms.language).gettext("Assessors")
-    name = f"{word} · {terms.provider}"[: MAX_NAME - 5].strip()
+    word, title = load_language(language).gettext("Assessors"), to_line(title)
+    name = f"{word} · {title}"[: MAX_NAME - 5].strip() if title and reveal_controls(title) == title else word
     return next(one for number in count(1) if (one := name if number == 1 else f"{name} {number}") not in taken)
-
-
-def _renew(service: CouncilSource, council: Council, version: bytes, terms: Terms, day: date) -> Terms:
-    """Return the terms with a further period of the same length and cost as the last one."""
-    start, before = day, 0
-    for id, link in reversed(list(map_versions(council).get(council.talk.proposal_of[version], {}).items())):
-        earlier = read_terms(service, council, id)
-        if (
-            earlier
-            and earlier.review < terms.review
-            and earlier.money.unit == terms.money.unit
-            and earlier.money.amount < terms.money.amount
-        ):
-            start, before = max(start, earlier.review), earlier.money.amount
-            break
-        start = today(council.time_of(link.operation))
-    review = min(max(day, terms.review) + max(terms.review - start, _SHORTEST_PERIOD), LAST_REVIEW)
-    return terms._replace(review=review, money=Money(2 * terms.money.amount - before, terms.money.unit))
 
 
 def draft_vote(
@@ -138,12 +135,17 @@ def draft_vote(
     """Return the title of the draw or the assessment that comes next, and its fields of `ballot.open` except `pins`."""
     terms = find_terms_in_force(service, council, parse_operation_id(it.proposal))
     assert terms is not None
+    assert it.terms is not None
     gettext, title = load_language(terms.language).gettext, (it.title or terms.provider)[:150]
     if it.step != "draw":
         fields = {"question": msgspec.to_builtins(build_question(terms)), "committee": terms.committee}
         return f"{gettext('Assessment')}: {title}", fields
-    options = [to_line(names.person(who).name[:150]) for who in sorted(council.head.members)]
+    pool = sorted(council.head.members)
+    options = [to_line(names.person(who).name[:150]) for who in pool]
     if len(set(filter(None, options))) < len(options):
         options = [f"{number}. {name}" for number, name in enumerate(options, 1)]
-    question = BallotQuestion(LOT_RULE, options, min(terms.lot, len(options)))
+    providers = list_providers(council, names, parse_operation_id(it.terms.version), terms)
+    # If everyone provides the service, someone still has to assess it.
+    left_out = set() if providers.issuperset(pool) else providers.intersection(pool)
+    question = build_draw(options, pool, left_out, terms.lot)
     return f"{gettext('Assessors')}: {title}", {"question": msgspec.to_builtins(question)}

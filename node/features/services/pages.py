@@ -13,8 +13,8 @@ from node.features.accounts.amounts import Money, format_amount, guess_currency,
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.services.assessment_queries import MAX_POOL, MAX_SECONDS, map_versions
 from node.features.services.draft_queries import draft_text, draft_vote, find_title, get_base
-from node.features.services.renewal_queries import Period, add_period, infer_period, read_history
 from node.features.services.queries import build_service, list_service_ids, list_warnings, read_terms
+from node.features.services.renewal_queries import Period, add_period, infer_period, read_history
 from node.features.services.schemas import ServiceAsked, ServiceDraft
 from node.features.services.terms import MAX_PROMISES, Terms, to_line
 from node.i18n.languages import Language

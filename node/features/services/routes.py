@@ -3,7 +3,7 @@
 from typing import Final
 
 from litestar import get, post
-from litestar.params import FromPath, JSONBody
+from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_drafts import build_ballot_draft
@@ -47,10 +47,15 @@ def get_service(local: NodeDependency, council: FromPath[str], proposal: FromPat
 
 
 @post(f"{_BASE}/draft", status_code=200, sync_to_thread=False)
-def draft_service(local: NodeDependency, council: FromPath[str], data: JSONBody[ServiceAsked]) -> ServiceDraft:
-    """Return the text that commissions, changes, renews or ends a service. Nothing is stored."""
+def draft_service(
+    local: NodeDependency, council: FromPath[str], data: JSONBody[ServiceAsked], title: FromQuery[str] = ""
+) -> ServiceDraft:
+    """Return the text that commissions, changes, renews or ends a service. Nothing is stored.
+
+    A committee that is drawn by lot is named after `title`, which a new service does not have yet.
+    """
     loaded = local.get_council(council)
-    return draft_text(local.service, loaded, PeopleNames(local.service, loaded), data)
+    return draft_text(local.service, loaded, PeopleNames(local.service, loaded), data, title=title)
 
 
 @post(f"{_BASE}/{{proposal:str}}/draft", status_code=200, sync_to_thread=False)

@@ -55,6 +55,11 @@ def end_a_bad_service(co_op: CoOp) -> None:
     lea = co_op.open(LEA, address)
     rows = [f"{promise} Graded by 3 of 5 {grade} out of 5" for promise, grade in zip(PROMISES, "12", strict=True)]
     expect(lea.locator("#assessment li")).to_have_text(rows)
+    lea.get_by_role("link", name="Renew").click()
+    lea.get_by_label("What do these months cost in all?").fill("350")
+    press_button(lea, "Preview")
+    expect(lea.locator("main")).to_contain_text("1550.00")
+    lea = co_op.open(LEA, address)
     lea.get_by_role("link", name="End it").click()
     press_button(lea, "Propose and agree")
     co_op.agree(lea, on_phone=False)

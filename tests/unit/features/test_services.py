@@ -14,6 +14,7 @@ from node.errors import Refused
 from node.features.accounts.amounts import Money
 from node.features.services.draft_queries import draft_vote
 from node.features.services.queries import find_allocation
+from node.features.services.renewal_queries import History, add_period, infer_period
 from node.features.services.schemas import ServiceAsked
 from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
 from node.testing import people
@@ -26,6 +27,7 @@ from tests.life.services import read_service, write_terms
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
 from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_matters import open_commune_pages, sync_logs
+from tests.unit.web.pages.test_pledge_rounds import plain_page_text
 
 DAY = 86_400_000
 pytestmark = pytest.mark.slow
@@ -254,6 +256,64 @@ def test_only_the_first_lot_among_all_members_chooses_the_assessors():
 
 
 @pytest.mark.trio
+async def test_providers_are_left_out_of_the_draw_and_no_one_else(tmp_path):
+    care = Care(committee=None, lot=3, provider="Ada and Workers")
+    c = care.c
+    care.form("Workers", "Ben")
+    c.say("Cyd", "talk.deed", {"on": care.id, "does": True}, care.id)
+    lot = draft_vote(c.shelf, c.council, PeopleNames(c.shelf, c.council), care.it)[1]["question"]
+    swapped = ["others" if name == "Ada" else "providers" for name in lot["options"]]
+    care.vote(care.open(question=lot | {"settings": lot["settings"] | {"classes": swapped}}, committee=None))
+    c.say("Dov", "talk.deed", {"on": care.id, "does": True}, care.id)
+    assert care.it.step == "draw", "Dov was no provider when he was left out"
+    c.say("Dov", "talk.deed", {"on": care.id, "does": False}, care.id)
+    care.vote(draw := care.open(question=lot, committee=None))
+    c.say("Cyd", "talk.deed", {"on": care.id, "does": False}, care.id)
+    care.move(kind="dissolve", committee="Workers")
+    assert ([one.name for one in care.it.assessors], care.it.warnings) == (["Dov"], [])
+    async with open_pages(tmp_path, c.world) as pages:
+        page = plain_page_text(await pages.page(c.people["Ada"].person, f"/b/{format_operation_id(draw)}"))
+    assert "Drawn by lot: Dov." in page
+    assert "Left out of the draw:" in page
+    assert "Make it official" not in page
+
+
+def test_draw_among_all_members_keeps_its_assessors():
+    care = Care(provider="Ada")
+    care.adopt(version := care.amend(lot=4))
+    assert care.it.terms.committee == "Assessors · Home care"
+    lot = {"rule": "sortition/1", "options": list("abcd"), "seats": 4}
+    care.vote(care.open(question=lot, committee=None, pins=[version]))
+    assert len(care.it.assessors) == 4
+    assert care.it.warnings == ["Some of the assessors seem to do the work themselves: Ada."]
+
+
+def test_renewal_adds_whole_months_and_ignores_corrections():
+    # The first versions were adopted on 30 December 2026. The last entry is the renewal.
+    for story in [
+        "2028-01-10=12000 2028-01-17=12100 2029-01-17=24200",
+        "2028-01-10=12000 2028-02-20=12100 2029-02-20=24200",
+        "2028-01-31=900 2029-01-31=1800",
+        "2028-06-30=900 2029-12-31=1800",
+        "2027-07-01=600 2028-01-01=1200 2028-07-01=1800",
+        "2027-07-01=600 2028-01-01=1200 2028-01-08=1300 2028-07-08=2000",
+        "2027-07-01=600 2028-01-01=600 2028-01-01=1300 2028-07-01=2000",
+        "2027-03-31=300 2027-06-30=600 2027-09-30=900 2027-12-31=1200",
+        "2027-01-30=50 2027-02-28=100 2027-03-30=150",
+        "2027-02-28=50 2028-02-29=650 2029-02-28=1250",
+        "2028-02-28=50 2029-02-28=650 2030-02-28=1250 2031-02-28=1850 2032-02-28=2450",
+        "2026-06-15=300 2026-12-15=600 2027-06-15=900",
+        "2026-01-15=300 2026-04-15=600 2027-03-30=900",
+    ]:
+        *versions, renewed = (
+            parse_terms(TEXT)._replace(review=date.fromisoformat(day), money=Money(int(total), "EUR"))
+            for day, total in (one.split("=") for one in story.split())
+        )
+        history = History(date(2026, 12, 30), versions)
+        assert add_period(history, infer_period(history), history.start) == renewed, story
+
+
+@pytest.mark.trio
 async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
     care = Care()
     true, false, ada = care.open(), care.open(committee=None), care.c.people["Ada"].person
@@ -273,8 +333,24 @@ async def test_pages_tell_a_false_assessment_from_the_true_one(tmp_path):
         assert "Allocated €900.00" in page
         assert "cannot be read" in await pages.page(ada, f"/p/{id}?text={broken}")
         assert 'value="900.00 EUR"' in await pages.page(ada, f"/services/{id}")
-        assert "1800.00 EUR" in await pages.page(ada, f"/services/{id}?action=renew")
+        assert 'name="months" value="1"' in await pages.page(ada, f"/services/{id}?action=renew")
+        for typed, words in {
+            "months=24&amount=350": "1250.00 EUR",
+            "months=0&amount=350": "whole number of months",
+            "months=2&amount=350+USD": "amount in EUR",
+        }.items():
+            assert words in await pages.page(ada, f"/services/{id}?{typed}")
         assert "Home care" in await pages.page(ada, "/services")
+
+        care.vote(true, 0, Ada=[1, 4], Ben=[1, 5])
+        care.vote(false, Ada=[5, 5], Ben=[5, 5], Cyd=[5, 5])
+        ending = format_operation_id(care.amend(action="end"))
+        await pages.hears()
+        for path in (f"/b/{format_operation_id(true)}", f"/p/{id}?text={ending}"):
+            assert "On time Graded by 2 of 3 1 out of 5" in plain_page_text(await pages.page(ada, path))
+        for general in ("The middle rating for each", "Is this a rule"):
+            assert general in await pages.page(ada, f"/b/{format_operation_id(false)}")
+            assert general not in await pages.page(ada, f"/b/{format_operation_id(true)}")
 
 
 @pytest.mark.trio
@@ -354,6 +430,7 @@ def test_program_takes_each_step():
             "Care", provider="Ana", amount="900 EUR", promises=PROMISES, review=time.strftime("%Y-%m-%d"), lot=1
         )
         ana.wait_for(ana.assent(id))
+        assert ana.get(f"/services/{id}")["terms"]["committee"] == "Assessors · Care"
         with pytest.raises(Refused, match="drawn by lot first"):
             ana.assess_service(id, lasts="1d")
         assert ana.draw_assessors(id, lasts="1d") == ana.get(f"/services/{id}")["running"]

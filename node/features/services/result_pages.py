@@ -1,0 +1,90 @@
+"""What the page of a ballot says if it pins the text of a service: as its assessment, as its draw, or as neither."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from node.features.services.assessment_queries import find_drawn, list_assessments, list_draws
+from node.features.services.queries import build_terms, read_terms
+from node.features.services.schemas import ServiceTermsAnswer
+from node.features.services.terms import Terms
+from node.web import hooks
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.voting.ballot import Ballot
+
+
+class ServiceResult(NamedTuple):
+    """The result of a ballot that pins the text of a service.
+
+    address: that of the service's page.
+    headline: None if the ballot is an ordinary one.
+    graded: the terms with their grades, if it is an assessment.
+    """
+
+    address: str
+    headline: str | None = None
+    note: str = ""
+    graded: ServiceTermsAnswer | None = None
+
+
+def _find_service(visit: Visit, ballot: Ballot) -> tuple[bytes, Terms] | None:
+    """Return the first version with terms that a ballot with options pins."""
+    for version in ballot.body.pins if ballot.body.question.options else ():
+        if version in visit.council.talk.proposal_of and (terms := read_terms(visit.service, visit.council, version)):
+            return version, terms
+    return None
+
+
+def _build_result(visit: Visit, id: bytes) -> ServiceResult | None:
+    council, names, language = visit.council, visit.names, get_reader(visit).language
+    ballot = council.box.ballots.get(id)
+    if ballot is None or (found := _find_service(visit, ballot)) is None:
+        return None
+    version, terms = found
+    address = visit.get_page_path(council.talk.proposal_of[version])
+    if ballot in list_assessments(council, names, version, terms):
+        graded = build_terms(council, names, version, terms)
+        if not graded.ballots:
+            return ServiceResult(address)
+        return ServiceResult(address, language.gettext("How well were the promises kept?"), graded=graded)
+    if ballot not in list_draws(council, names, version, terms):
+        return ServiceResult(
+            address, note=language.gettext("This vote does not count as the assessment of the service.")
+        )
+    if not (drawn := find_drawn(council, names, version, terms)):
+        return ServiceResult(address)
+    # Its opener may have put false names on the options.
+    people = language.format_list(sorted(names.person(who).name for who in drawn))
+    headline = language.gettext("Drawn by lot: %(people)s.", people=people)
+    return ServiceResult(address, headline, language.gettext("Only the first draw for a service counts."))
+
+
+@hooks.find_result_headline.implement
+def find_result_headline(visit: Visit, ballot: bytes) -> str | None:
+    """Return the headline of an assessment or a draw of assessors."""
+    result = _build_result(visit, ballot)
+    return None if result is None else result.headline
+
+
+@hooks.list_decision_sections.implement
+def list_decision_sections(visit: Visit, id: bytes) -> Iterator[hooks.AnswerForm]:
+    """Yield the grades or a note for a ballot's result, with a link to the service."""
+    if result := _build_result(visit, id):
+        yield hooks.AnswerForm("service_result.html", {"result": result})
+
+
+@hooks.list_ballot_notes.implement
+def list_ballot_notes(visit: Visit, id: bytes) -> Iterator[str]:
+    """Tell voters whether a ballot that pins the text of a service is its assessment, whatever its title claims."""
+    council, ballot, gettext = visit.council, visit.council.box.ballots[id], get_reader(visit).language.gettext
+    if (found := _find_service(visit, ballot)) is None:
+        return
+    if ballot in list_assessments(council, visit.names, *found):
+        yield gettext("0 means that a promise was not kept at all, and 5 that it was fully kept.")
+        yield gettext(
+            "Grades are shown with the service, however few take part. If there are several such votes, your grades count from the one that ends first."
+        )
+    elif ballot not in list_draws(council, visit.names, *found):
+        yield gettext("This vote does not count as the assessment of the service.")
+    elif find_drawn(council, visit.names, *found):
+        yield gettext("Only the first draw for a service counts.")
