@@ -99,13 +99,11 @@ def describe_count_chart(question: QuestionAnswer, result: dict[str, Any] | None
         return language.gettext("The yes votes for each candidate")
     names = [question.options[index] for index in elected]
     if rule.takes is BudgetElection:
-        left = get_money_left(question, result)
-        budget, spent = question.settings["budget"], question.settings["budget"] - left
+        budget = question.settings["budget"]
         return language.gettext(
-            "%(spent)s of %(budget)s is allocated, and %(left)s is left.",
-            spent=language.number(spent),
+            "%(spent)s of %(budget)s is allocated.",
+            spent=language.number(budget - get_money_left(question, result)),
             budget=language.number(budget),
-            left=language.number(left),
         )
     if not names:
         return language.gettext("Nothing was chosen.")

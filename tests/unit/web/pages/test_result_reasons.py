@@ -24,15 +24,15 @@ WISHES = [(ADA, [[0, 1], [1, 1]]), (BEN, [[0, 1]]), (CLEO, [[2, 1]])]
 BUDGET: Mapping[str, Any] = {"budget": 1200, "costs": [180, 420, 900]}
 CASES: Sequence[tuple[str, str, Sequence[str], Any, Mapping[str, Any], Sequence[str]]] = (
     ("What do we buy?", "equal-shares-cost/1", (BENCH, LAMPS, BIKE), WISHES, BUDGET, (
-        "180 of 1,200 is allocated, and 1,020 is left.",
+        "180 of 1,200 is allocated.",
         "A bench 180 2 want it",
         "Lamps 420 1 wants it, 110 missing",
         "A cargo bike 900 1 wants it, 500 missing",
         "Each of the 3 who voted had an equal share of the money: 400.",
-        "1,020 is left. Ask what we do with it",
+        "This vote did not allocate the other 1,020. Ask what we do with it",
     )),
     ("What else?", "equal-shares-cost-add1-utilitarian/1", (BENCH, LAMPS, BIKE), WISHES, BUDGET, (
-        "600 of 1,200 is allocated, and 600 is left.",
+        "600 of 1,200 is allocated.",
         "A cargo bike 900 1 wants it, 300 missing",
         "so everyone’s share was raised by the same amount.",
     )),
