@@ -3,6 +3,7 @@
 import re
 from typing import Final, Literal, NamedTuple
 
+from node.parsing.typed_amounts import remove_currency
 from node.support.text_files import parse_money, suggest_money_format
 
 _MAX_COST: Final = 10**12
@@ -55,8 +56,8 @@ def split_cost(line: str) -> tuple[str, str] | CostProblem:
 
 
 def parse_whole_cost(text: str) -> int | CostProblem:
-    """Parse the cost of a ballot option, such as `1,250`. It must be a whole number, since ballots allow no cents."""
-    amount = parse_money(text)
+    """Parse the cost of a ballot option, such as `£1,250`. It must be a whole number, since ballots allow no cents."""
+    amount = parse_money(remove_currency(text))
     if amount is None and suggest_money_format(text, "") != "":
         return CostProblem("ways", text, re.sub(r"\D", "", text))
     if amount is None or not 0 < amount < _MAX_COST:

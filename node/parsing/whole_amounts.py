@@ -9,6 +9,7 @@ from typing import Final
 
 from node.errors import Refused
 from node.parsing.pledges import Need, PledgeQuestion
+from node.parsing.typed_amounts import remove_currency
 from node.support.text_files import normalize_digits
 
 EXAMPLE_AMOUNT: Final = 1500
@@ -35,7 +36,7 @@ def parse_whole_amount(text: str) -> int:
 
 
 def parse_needs(typed: Sequence[str]) -> list[tuple[str, int]]:
-    """Parse what a group needs from its members: `3500`, or several things such as `Euros a month = 3500`.
+    """Parse what a group needs from its members: `3500`, `£3,500`, or several things such as `Euros a month = 3500`.
 
     Return the name and the amount of each thing. A single amount has no name.
     """
@@ -44,7 +45,7 @@ def parse_needs(typed: Sequence[str]) -> list[tuple[str, int]]:
     needs = []
     for text in typed:
         name, _, amount = text.rpartition("=")
-        needs.append((" ".join(name.split()), parse_whole_amount(amount)))
+        needs.append((" ".join(name.split()), parse_whole_amount(remove_currency(amount))))
         if not needs[-1][1]:
             raise Refused("need-nothing", "Say how much you need. It has to be at least one.")
     names = [name.casefold() for name, _ in needs]

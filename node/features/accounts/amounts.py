@@ -6,14 +6,14 @@ from fractions import Fraction
 from functools import cache
 from typing import Final, Literal, NamedTuple
 
-from node.i18n.currencies import CURRENCY_SIGNS, to_decimal
-from node.support.text_files import normalize_digits, parse_money
+from node.i18n.currencies import to_decimal
+from node.parsing.typed_amounts import TypedAmount, split_amount
+from node.support.currency_names import has_currency_sign, identify_currency, is_currency_name
+from node.support.text_files import parse_money
 from protocol.council.units import get_decimal_places
 
 MAX_AMOUNT: Final = 10**12
 """The largest amount accepted, in the smallest coin. More than this is a typing error."""
-_AMOUNT_WITH_CURRENCY: Final = re.compile(r"([^\W\d_]{3}|[€£₺₹₴₪₫₩])?\s*([\d.,].*?)\s*([^\W\d_]{3}|[€£₺₹₴₪₫₩])?")
-_NUMBER_CHARACTERS: Final = re.compile(r"[\d.,' \u2019\u00a0\u202f\u2013\u2014-]+", re.ASCII)
 _AMBIGUOUS_NUMBER: Final = re.compile(r"(\d{1,3})[.,](\d{3})", re.ASCII)
 
 
@@ -47,32 +47,43 @@ def format_amount(amount: int, unit: str) -> str:
 
 
 def parse_amount(typed: str, unit: str | None) -> Money | UnclearAmount:
-    """Parse an amount such as `12.34`, `12,34`, `1.250,00 €` or `CHF 20`.
+    """Parse an amount such as `12.34`, `12,34`, `1.250,00 €`, `£2,500`, `1200 Euro` or `CHF 20`.
 
-    unit: the currency, if the text does not name one.
+    unit: the currency, if the text does not name one, or uses a name such as `$` that several share.
     """
-    # Babel is only used to detect typing errors. The protocol defines the number of decimal places.
-    from babel.numbers import is_currency
-
-    text = " ".join(normalize_digits(typed).split())
-    match = _AMOUNT_WITH_CURRENCY.fullmatch(text)
-    if match is None or (match[1] and match[3]) or not _NUMBER_CHARACTERS.fullmatch(match[2]):
+    parts = split_amount(typed)
+    if parts is None or parts.before == parts.after != "" or not all(map(_may_be_currency, parts.names)):
         return UnclearAmount("amount", typed)
-    currency = match[1] or match[3]
-    if currency:
-        unit = CURRENCY_SIGNS.get(currency, currency.upper())
-        if not is_currency(unit):
-            return UnclearAmount("unit", typed)
+    if parts.names:
+        unit = _find_currency(parts, unit)
     places = None if unit is None else get_decimal_places(unit)
     if unit is None or places is None:
         return UnclearAmount("unit", typed)
-    value = _parse_number(match[2], places)
+    # Dinars have three decimals, so no place of their name marks thousands.
+    value = _parse_number(parts.clear_number if places < 3 else parts.number, places)
     if isinstance(value, UnclearAmount):
         return value._replace(typed=typed)
     amount = value * 10**places
     if amount.denominator != 1:
         return UnclearAmount("small", typed, (format_amount(int(amount), unit),) if amount > 1 else ())
     return Money(int(amount), unit) if amount <= MAX_AMOUNT else UnclearAmount("amount", typed)
+
+
+def _may_be_currency(name: str) -> bool:
+    """Return whether a text beside a number is a currency, or a word that may be meant as one."""
+    is_sign = has_currency_sign(name) and name.replace(" ", "") == name and name[0] not in "-\u2212("
+    return is_currency_name(name) or is_sign or (name.isalpha() and len(name) >= 3)
+
+
+def _find_currency(parts: TypedAmount, expected: str | None) -> str | None:
+    """Return the one currency that both sides of an amount name, as in `$20 CAD`, or None."""
+    # Babel is only used to detect typing errors. The protocol defines the number of decimal places.
+    from babel.numbers import is_currency
+
+    codes = {name: name.upper() for name in parts.names if is_currency(name.upper())}
+    expected = next(iter(codes.values()), expected)
+    found = {codes.get(name) or identify_currency(name, expected) for name in parts.names}
+    return found.pop() if len(found) == 1 else None
 
 
 def _parse_number(number: str, places: int) -> Fraction | UnclearAmount:

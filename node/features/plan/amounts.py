@@ -6,12 +6,12 @@ from typing import Final
 
 from node.errors import Refused
 from node.i18n.languages import Language
+from node.parsing.typed_amounts import split_amount
+from node.support.currency_names import is_currency_name, list_meant_currencies
 from node.support.text_files import is_ambiguous, normalize_digits, parse_money, shorten_text
 
 MAX_AMOUNT: Final = 10**11
 """The most that one person can enter, in hundredths."""
-_MAX_LENGTH: Final = 100
-_TYPED: Final = re.compile(r"([€$£₺]?) ?([.,]?[0-9](?:[0-9.,'\u2019 ]*[0-9])?) ?([^0-9]*)")
 _SPELLINGS: Final = (
     "h hr hour std stunde stunden hora heure sa saat saati س ساعة ساعات",
     "min minute minuten minuto dk dakika دقيقة دقائق",
@@ -20,10 +20,6 @@ _SPELLINGS: Final = (
     "month monat monate mes meses mois ay شهر",
     "kg kilo kilogram kilogramm kilogramo kilogramme كغ كجم كيلو",
     "l litre liter litro لتر",
-    "€ eur euro avro يورو",
-    "$ usd dollar",
-    "£ gbp",
-    "₺ tl lira",
 )
 _UNITS: Final = {word.removesuffix("s"): line for line in _SPELLINGS for word in line.split()}
 
@@ -38,19 +34,20 @@ def parse_amount(typed: str, item: str, language: Language) -> int:
 
     item: the item's name. A unit is accepted only if it is the item's, since nothing is converted.
     """
-    text = " ".join(normalize_digits(re.sub("[\u200e\u200f\u061c]", "", typed).replace("\u066c", " ")).split())
-    if not text:
+    if not typed.strip(" \t\n\u00a0\u200e\u200f\u061c"):
         return 0
-    match = _TYPED.fullmatch(text) if len(text) <= _MAX_LENGTH else None
-    if match and not all(_is_unit_of(unit, item) for unit in (match[1], match[3]) if unit):
+    parts = split_amount(typed.replace("\u066c", " "))
+    if parts and parts.before and not is_currency_name(parts.before):
+        parts = None
+    if parts and not all(_is_unit_of(unit, item) for unit in parts.names):
         problem = language.gettext("Write only the number, in the unit of this item.")
-    elif match and is_ambiguous(match[2]):
+    elif parts and is_ambiguous(parts.clear_number):
         problem = language.gettext(
             "This can be read in two ways. Write %(number)s, or use at most two decimals.",
-            number=re.sub("[.,]", "", match[2]),
+            number=re.sub("[.,]", "", parts.number),
         )
     else:
-        value = parse_money(match[2]) if match else None
+        value = parse_money(parts.clear_number) if parts else None
         if value is not None and (100 * value).denominator == 1 and 100 * value <= MAX_AMOUNT:
             return int(100 * value)
         problem = language.gettext(
@@ -64,13 +61,18 @@ def parse_amount(typed: str, item: str, language: Language) -> int:
 
 def _is_unit_of(unit: str, item: str) -> bool:
     """Return whether an item is counted in this unit, as in "Care (hours)", "Care hours" or "Care in hours"."""
-    name, unit = item.casefold(), unit.casefold().rstrip(".").removesuffix("s")
+    name, unit = item.casefold(), unit.casefold().rstrip(".")
     brackets = re.findall(r"\(([^()]+)\)", name)
-    words = [word.removesuffix("s") for word in re.findall(r"[\w']+|[/€$£₺]", brackets[-1] if brackets else name)]
+    words = re.findall(r"[\w'$]+|[/£¥\u20a0-\u20bf]", brackets[-1] if brackets else name)
     # In "Flour, 25 kg" and "Meals per day", the last word is not what is counted.
     units = words[:1] if brackets or name[:1].isdigit() else words[:2]
     units += words[-1:] if words[-2:-1] in (["in"], ["en"]) else []
-    return _UNITS.get(unit, unit) in {_UNITS.get(word, word) for word in units}
+    return any(_list_meanings(unit) & _list_meanings(word) for word in units)
+
+
+def _list_meanings(word: str) -> set[str]:
+    singular = word.removesuffix("s")
+    return {_UNITS.get(singular, singular), *list_meant_currencies(word)}
 
 
 def read_written_amounts(text: str) -> list[int]:

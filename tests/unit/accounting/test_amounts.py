@@ -32,6 +32,19 @@ def test_formatted_amounts_are_parsed_unchanged(amount: int, unit: str) -> None:
     assert parse_amount(load_language("en").money(amount, unit), None) == Money(amount, unit)
 
 
+@given(st.integers(0, 10**7), st.sampled_from(("EUR", "GBP", "USD", "TRY", "CAD", "CHF", "JPY", "KWD")))
+def test_amounts_are_read_as_pages_print_them(amount: int, unit: str) -> None:
+    for code in list_languages():
+        assert parse_amount(load_language(code).money(amount, unit), unit) == Money(amount, unit)
+
+
+@given(st.integers(0, 10**7), st.sampled_from(("EUR", "GBP")), st.sampled_from(("en", "de", "fr", "es")))
+def test_printed_amounts_are_read_without_their_cents(whole: int, unit: str, code: str) -> None:
+    language = load_language(code)
+    typed = "".join(language.money(100 * whole, unit).rsplit(f"{language.decimal_separator}00", 1))
+    assert parse_amount(typed, None) == Money(100 * whole, unit)
+
+
 @given(st.integers(0, MAX_AMOUNT), UNITS)
 def test_every_language_formats_all_digits_of_an_amount(amount: int, unit: str) -> None:
     for code in list_languages():
@@ -49,6 +62,12 @@ def test_every_language_formats_all_digits_of_an_amount(amount: int, unit: str) 
         ("CHF 1'250.-", 125_000, "CHF"),
         ("30.01eur", 3001, "EUR"),
         ("٣٠٫٥", 3050, "EUR"),
+        ("1200 Euro", 120_000, "EUR"),
+        ("1200 TL", 120_000, "TRY"),
+        ("£2,500", 250_000, "GBP"),
+        ("2.500 €", 250_000, "EUR"),
+        ("$20 CAD", 2000, "CAD"),
+        ("12,- €", 1200, "EUR"),
     ],
 )
 def test_common_ways_to_type_an_amount_are_parsed(typed: str, amount: int, unit: str) -> None:
@@ -65,6 +84,12 @@ def test_common_ways_to_type_an_amount_are_parsed(typed: str, amount: int, unit:
         ("12.5", "JPY", "small", ("12",)),
         ("12", None, "unit", ()),
         ("12 tea", "EUR", "unit", ()),
+        ("$1200", "EUR", "unit", ()),
+        ("5 km", "EUR", "unit", ()),
+        ("£5 EUR", "EUR", "unit", ()),
+        ("1200 Taler", "EUR", "unit", ()),
+        ("2,500 €", "EUR", "ways", ("2500", "2.50")),
+        ("-€5", "EUR", "amount", ()),
         ("supper", "EUR", "amount", ()),
         ("-5", "EUR", "amount", ()),
         ("1e3", "EUR", "amount", ()),
