@@ -105,7 +105,7 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
 def list_hour_readings(text: str) -> tuple[str, str] | None:
     """Return the hour that `parse_time` takes and the one half a day away, if the text can mean both.
 
-    `at 7` gives `("07:00", "19:00")`. `07:00`, `7 am` and `tonight at 7` give None.
+    `at 7` gives `("07:00", "19:00")`. `7 am`, `tonight at 7` and the 24-hour forms `07:00` and `10:30` give None.
     """
     folded = _fold_text(text)
     if re.search(r"\b(?:um|uhr)\b", folded):  # In "um 8 am Freitag", "am" means "on".
@@ -117,8 +117,14 @@ def list_hour_readings(text: str) -> tuple[str, str] | None:
     if time_of_day is None or not unread.typed_hour:
         return None
     hour, minute = time_of_day
-    is_bare = not unread.has_day_part and not unread.typed_hour.startswith("0") and hour < _NOON
-    is_after_midnight = is_night and int(unread.typed_hour) in (_NOON, 1, 2, 3, 4)  # It is read as the afternoon.
+    is_bare = not unread.has_day_part and not re.fullmatch(r"0.*|\d\d:\d\d", unread.typed_hour) and hour < _NOON
+    is_after_midnight = is_night and int(unread.typed_hour.partition(":")[0]) in (
+        _NOON,
+        1,
+        2,
+        3,
+        4,
+    )  # It is read as the afternoon.
     if not (is_bare or is_after_midnight):
         return None
     return f"{hour:02}:{minute:02}", f"{(hour + _NOON) % _MIDNIGHT:02}:{minute:02}"
@@ -195,7 +201,8 @@ def _take_hour(unread: _UnreadText) -> tuple[int, int] | None:
         return (EVENING, 0) if evening and unread.take("@pm") else None
     hour, minute = int(match[1]), int(match[2] or 0)
     pm, am = unread.take("@pm"), unread.take("@am")  # "20:00 tomorrow in the evening"
-    unread.typed_hour, unread.has_day_part = match[1], bool(pm or am or match[3] in ("@am", "am", "@pm"))
+    unread.typed_hour = f"{match[1]}:{match[2]}" if match[2] else match[1]
+    unread.has_day_part = bool(pm or am or match[3] in ("@am", "am", "@pm"))
     if (match[3] == "@pm" or pm) and hour < _NOON:
         hour += _NOON
     elif (match[3] in ("@am", "am") or am) and hour == _NOON:

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.errors import Refused
-from node.parsing.natural_dates import LANGUAGES, parse_time, parse_worded_duration
+from node.parsing.natural_dates import LANGUAGES, list_hour_readings, parse_time, parse_worded_duration
 from tests.support.harness.strategies import letters
 from tests.support.harness.table_tests import for_each_row
 
@@ -72,6 +72,17 @@ def test_ambiguous_date_is_refused_with_both_readings(now: datetime, one: int, o
         parse_time(text, now)
 
 
+@given(NOWS, st.integers(1, 11))
+def test_a_bare_hour_has_two_readings_that_can_be_typed_back(now: datetime, hour: int) -> None:
+    for form in ("Friday at {}", "um {} am Freitag", "morgen {} Uhr", "demain à {}h", "2027-01-08 at {}", "saat {}"):
+        readings = list_hour_readings(form.format(hour))
+        assert readings == (f"{hour:02}:00", f"{hour + 12}:00")
+        assert f"{parse_time(form.format(hour), now):%H:%M}" == readings[0]
+        assert [list_hour_readings(f"Friday {one}") for one in readings] == [None, None]
+    for form in ("Friday {} am", "{}pm", "morgen früh um {}", "{:02}:30", "in {} hours", "{}.3.2027", "Friday {} p.m."):
+        assert list_hour_readings(form.format(hour)) is None
+
+
 WORDS = "friday|next|8|pm|24|12|.|/|:|-|2027|noon|morgen|uhr|gün|saat|الساعة|31|mar|dec|at|in|h|a|tomorrow"
 
 
@@ -79,6 +90,8 @@ WORDS = "friday|next|8|pm|24|12|.|/|:|-|2027|noon|morgen|uhr|gün|saat|السا�
 def test_any_text_is_parsed_or_refused(now: datetime, text: str) -> None:
     with suppress(Refused):
         assert parse_time(text, now).tzinfo is None
+    readings = list_hour_readings(text)
+    assert readings is None or readings[0] != readings[1]
 
 
 @for_each_row(
