@@ -77,7 +77,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     phone.get_by_label("What can people answer?").fill("Oak")
     phone.get_by_role("button", name="Ask everyone").click()
     expect(phone.get_by_text("One answer is not a choice")).to_be_visible()
-    phone.get_by_label("What can people answer?").fill("Oak\n\n Lime \n")
+    phone.get_by_label("What can people answer?").fill("- Oak\n\n -  Lime \n")
     expect(phone.get_by_text("the answer with the most ticks wins")).to_be_visible()
     expect(phone.get_by_text("more say yes than no")).to_be_hidden()
     phone.get_by_label("What should people know?").fill("There is room for one.")

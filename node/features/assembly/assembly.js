@@ -7,8 +7,7 @@ import { helped, keysFor } from "./helped_voters.js";
 import { parseOperation, unhex } from "./ids.js";
 import { findLetter, keyOfCode, unlockCode } from "./letter_keys.js";
 import { call } from "./submit_operation.js";
-
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+import { oneLine, splitList } from "./typed_text.js";
 
 // --- the invitation ---
 
@@ -77,7 +76,7 @@ function joinLines(field, following) {
     following[0]?.focus();
   });
   field.addEventListener("paste", (event) => {
-    const lines = event.clipboardData.getData("text").split("\n").map(oneLine).filter(Boolean);
+    const lines = splitList(event.clipboardData.getData("text"));
     if (lines.length < 2) return;
     event.preventDefault();
     const targets = [field, ...following.filter(({ value }) => !value)].slice(0, lines.length);

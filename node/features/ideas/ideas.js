@@ -1,8 +1,8 @@
 // Questions to which everyone adds ideas. form_actions.js passes these functions on to the pages.
 import { hex, parseOperation } from "./ids.js";
 import { Away, call } from "./submit_operation.js";
+import { oneLine } from "./typed_text.js";
 
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 const MAX_MARKS = 20;  // marks in one operation
 
 // --- what people think of the ideas ---

@@ -4,8 +4,7 @@ import { sign } from "./key.js";
 import { renew } from "./live_update.js";
 import { hex, parseOperation, unhex } from "./ids.js";
 import { call } from "./submit_operation.js";
-
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+import { oneLine } from "./typed_text.js";
 
 // The form gives a day as its noon, and the time as an offset from noon. So 7 pm is still 7 pm if the clocks change at
 // night.

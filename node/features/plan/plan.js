@@ -4,6 +4,7 @@
 import { kept } from "./browser_storage.js";
 import { parseOperation } from "./ids.js";
 import { call, voice } from "./submit_operation.js";
+import { splitList } from "./typed_text.js";
 
 /** @typedef {{fields: Record<string, any>, needs: string[]}} Draft */
 /** @typedef {(context: any, dataset: Record<string, string>, formData: FormData) => Promise<object>} Action */
@@ -23,7 +24,7 @@ const signDraft = ({ say }, kind, { fields, needs }) => {
 
 /** @type {Action} */
 export const startPlan = async (context, _, formData) => {
-  const input = { title: formData.get("title"), items: String(formData.get("items")).split("\n"), days: Number(formData.get("days")) };
+  const input = { title: formData.get("title"), items: splitList(String(formData.get("items"))), days: Number(formData.get("days")) };
   return context.send({ task: ["plan", "publishPlan"], input });
 };
 

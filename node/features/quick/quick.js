@@ -1,8 +1,7 @@
 // Quick questions: ask one, and answer with one press. form_actions.js passes these functions on to the pages.
 import { askForIdeas } from "./ideas.js";
 import { parseOperation } from "./ids.js";
-
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+import { oneLine, splitList } from "./typed_text.js";
 
 // A question such as "Pizza or soup?" contains its answers, so they need not be typed again. Only single words count as
 // answers.
@@ -75,7 +74,7 @@ function answersOf(formData, { few, twice, when }) {
     if (!days.length) throw new Error(when);
     return { answers: days, days: true };
   }
-  const answers = kind === "words" ? formData.get("answers").split("\n").map(oneLine).filter(Boolean) : [];
+  const answers = kind === "words" ? splitList(formData.get("answers")) : [];
   if (answers.length === 1) throw new Error(few);
   if (new Set(answers.map((one) => one.toLowerCase())).size < answers.length) throw new Error(twice);
   return answers.length ? { answers, ...(formData.has("several") && { several: true }) } : {};

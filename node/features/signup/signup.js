@@ -1,7 +1,6 @@
 // Sign-up lists: offer places, sign up, and change an offer. form_actions.js passes these functions on to the pages.
 import { parseOperation } from "./ids.js";
-
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
+import { oneLine } from "./typed_text.js";
 
 // Return the form's slots as [name, places]. A slot without its own number of places uses the form's default.
 function readSlots(formData) {

@@ -2,13 +2,13 @@
 import { parseOperation, unhex } from "./ids.js";
 import { settled } from "./new_pledge_round.js";
 import { call } from "./submit_operation.js";
+import { oneLine, splitList } from "./typed_text.js";
 
-const oneLine = (text) => text.trim().replace(/\s+/g, " ");
 const [MIN_STATEMENTS, MAX_STATEMENTS, MAX_LENGTH, DAY] = [2, 12, 200, 86400000];
 const PARTS = ["founding", "epochs", "record", "signatures", "opening"];
 
 export async function askCommunes({ path, say }, { wrong }, formData) {
-  const statements = formData.get("statements").split("\n").map(oneLine).filter(Boolean);
+  const statements = splitList(formData.get("statements"));
   const areDistinct = new Set(statements).size === statements.length;
   if (!areDistinct || statements.length < MIN_STATEMENTS || statements.length > MAX_STATEMENTS || statements.some((one) => [...one].length > MAX_LENGTH)) throw new Error(wrong);
   const text = formData.get("text").trim(), texts = [oneLine(formData.get("title")), ...(text ? [text] : [])];

@@ -41,7 +41,7 @@ def close_a_gap(co_op: CoOp) -> None:
     co_op.federate()
     follow_links(lea := co_op.open(LEA, "/us?show=tools", "Valley"), "Plan together", "Start a plan")
     lea.get_by_label("What is it about?").fill(TITLE)
-    lea.get_by_label("What should we plan?").fill("Care (hours)\nMeals")
+    lea.get_by_label("What should we plan?").fill("1. Care (hours)\n2. Meals")
     press_button(lea, "Start a plan")
     lea.wait_for_url("**/plans/bafy*")
     address = lea.url

@@ -2,6 +2,7 @@
 import { decode } from "../base/codec.js";
 import { parseOperation, unhex } from "../base/ids.js";
 import { call } from "../sending/submit_operation.js";
+import { splitList } from "../base/typed_text.js";
 
 // Wait until the teller has signed an epoch with all recent decisions, since they can change who may vote. This usually
 // takes seconds.
@@ -27,7 +28,7 @@ export const ends = (end, { now }) => Number(end) + (end.startsWith("+") ? now :
 // unit: the text before the amount.
 // days: the days on which the hours are worked.
 export async function need({ path, say }, { unit = "", days }, formData) {
-  const visibility = formData.get("sees"), several = (formData.get("needs") ?? "").split("\n").filter((line) => line.trim());
+  const visibility = formData.get("sees"), several = splitList(formData.get("needs") ?? "");
   const needs = several.length ? several : [unit + formData.get("need")];
   const request = { needs, parts: formData.get("parts") ?? "", secret: visibility === "secret", ...(days && { days: days.split(" ") }) };
   const question = await call(`${path}/needed`, request);
