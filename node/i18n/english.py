@@ -223,6 +223,17 @@ class Language:
         date, hour = self.format_deadline_parts(at, now)
         return self.gettext("until %(hour)s on %(date)s", date=date, hour=hour)
 
+    def format_end(self, at: int, now: int) -> str:
+        """Format the end of a term or a period in place of a date: `29 June, 2 am`.
+
+        The day alone would promise its evening too.
+
+        at: the end.
+        now: the current time. Both are in ms since 1970.
+        """
+        day, hour = self.format_deadline_parts(at, now)
+        return self.gettext("%(day)s, %(hour)s", day=day, hour=hour)
+
     def format_deadline_parts(self, at: int, now: int) -> tuple[str, str]:
         """Return the date and the time of a deadline for a printed sheet: `24 December` and `8 pm`.
 
