@@ -4,7 +4,15 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.api.pending import hooks
-from node.api.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.api.pending.feature import (
+    NO_MEMBERS,
+    ActionRequest,
+    CouncilSnapshot,
+    Feature,
+    ItemKind,
+    PendingItem,
+    Responsibility,
+)
 from node.features.plan.queries import Plan, list_plans
 from node.i18n.languages import gettext_noop
 
@@ -65,8 +73,24 @@ def _list_requests(snapshot: CouncilSnapshot, plan: Plan, is_asking: bool) -> It
         yield ActionRequest("plan-propose", plan.allowed["withdraw"], since)
 
 
+def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
+    """Yield each member's part in an open plan. Her departure changes its totals, or ends the wait for her answer."""
+    counts = gettext_noop("Your figures for this plan stop counting if you leave: %(words)s")
+    waits = gettext_noop("The others are waiting for your figures, and go on without them if you leave: %(words)s")
+    for plan in list_plans(snapshot.service, snapshot.council, snapshot.now - _FOLLOW_UP_MS):
+        if plan.own is None:
+            continue
+        page, title = f"plans/{plan.id}", plan.highest.words.title
+        for member in sorted(plan.allowed.get("answer", NO_MEMBERS)):
+            if member in plan.own.answers:
+                yield Responsibility(member, counts, page, title)
+            elif not snapshot.has_passed(plan.highest.progress.until):
+                yield Responsibility(member, waits, page, title)
+
+
 FEATURE: Final = hooks.pending_items.provide(Feature(
     list_items=_list_items,
+    list_responsibilities=_list_responsibilities,
     item_kinds={
         "plan": ItemKind(6, gettext_noop("What do you need, and what can you provide?"), ("look",), "plans/{id}", "moot hall"),
         "plan-pass": ItemKind(5, gettext_noop("%(words)s is making a plan. Ask our members for their figures."), ("look",), "plans/{id}", "moot hall"),

@@ -118,7 +118,7 @@ def load_words(
 
 
 def list_last_figures(council: Council, thread: PlanThread, member: Membership, items: int) -> list[Posting[PlanSay]]:
-    """List a current member's valid answers that no other replaces. The first one counts."""
+    """List a member's valid answers that no other replaces. The first one counts."""
     valid = {
         one.id: one
         for one in thread.answers.get(member, ())

@@ -1,6 +1,6 @@
 """A plan as one council sees it. Every tier reads only its own log and those of its direct parents."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, NamedTuple
@@ -44,23 +44,46 @@ class LoggedPlan:
     @cached_property
     def answers(self) -> dict[Membership, PlanReply]:
         """The answer that counts for each current member who gave one."""
-        council, names, answers = self.council, PeopleNames(self.service, self.council), {}
-        for member in sorted(self.thread.answers.keys() & council.head.members.keys()):
-            if last := list_last_figures(council, self.thread, member, len(self.words.items)):
-                body = last[0].body
-                answers[member] = PlanReply(
-                    by=names.person(member),
-                    totals=PlanTotals(figures=body.figures, people=body.people if member in council.head.seats else 1),
-                    round=body.round,
-                    time=min(body.at, LAST_CALENDAR_TIME),
-                    crossed=any(one.body.figures != body.figures for one in last),
-                )
-        return answers
+        members = sorted(self.thread.answers.keys() & self.council.head.members.keys())
+        return {who: reply for who in members if (reply := self._find_reply(who, self.council.head.seats))}
+
+    @cached_property
+    def _names(self) -> PeopleNames:
+        return PeopleNames(self.service, self.council)
+
+    def _find_reply(self, member: Membership, seats: Container[bytes]) -> PlanReply | None:
+        last = list_last_figures(self.council, self.thread, member, len(self.words.items))
+        if not last:
+            return None
+        body = last[0].body
+        return PlanReply(
+            by=self._names.person(member),
+            totals=PlanTotals(figures=body.figures, people=body.people if member in seats else 1),
+            round=body.round,
+            time=min(body.at, LAST_CALENDAR_TIME),
+            crossed=any(one.body.figures != body.figures for one in last),
+        )
+
+    def list_former_answers(self) -> list[PlanReply]:
+        """List the last answers of those who are no longer members, the latest departure first."""
+        former, replies = self.thread.answers.keys() - self.council.head.members.keys(), []
+        for number in range(self.council.head.number, -1, -1):
+            if not former:
+                break
+            link = self.council.branch.links[number]
+            found = sorted(who for who in former if who in link.members)
+            replies += [reply for who in found if (reply := self._find_reply(who, link.seats))]
+            former.difference_update(found)
+        return replies
 
     @cached_property
     def totals(self) -> PlanTotals:
-        """The sum of the answers. It stops at the limit, so that a liar cannot make it too large to send."""
-        parts = [one.totals for one in self.answers.values()]
+        """The sum of the answers."""
+        return self.add_up(self.answers.values())
+
+    def add_up(self, replies: Iterable[PlanReply]) -> PlanTotals:
+        """Return the sum of some answers. It stops at the limit, so that a liar cannot make it too large to send."""
+        parts = [one.totals for one in replies]
 
         def add(item: int, side: int) -> int:
             return min(MAX_TOTAL, sum(part.figures[item][side] for part in parts))
@@ -231,6 +254,23 @@ def get_plan(service: CouncilSource, council: Council, id: str) -> Plan:
     return plans[0]
 
 
+def _build_parent(own: LoggedPlan | None, parent: LoggedPlan, seat: Membership, names: PeopleNames) -> PlanParent:
+    """Describe what our delegate sent, and what has happened since that explains a difference from our totals."""
+    sent, departed, has_later_answer = parent.answers.get(seat), list[PlanReply](), False
+    if own and sent and sent.totals != own.totals:
+        present, former = list(own.answers.values()), own.list_former_answers()
+        has_later_answer = any(one.time > sent.time for one in [*present, *former])
+        groups = (former[:count] for count in range(1, len(former) + 1))
+        departed = next((group for group in groups if own.add_up([*present, *group]) == sent.totals), [])
+    return PlanParent(
+        council=format_operation_id(parent.council.id),
+        name=names.council(parent.council.id),
+        sent=sent,
+        outdated=has_later_answer or bool(departed),
+        departed=[one.by for one in departed],
+    )
+
+
 def build_plan_answer(plan: Plan) -> CommonPlanAnswer:
     """Describe a plan for the API and the pages."""
     own, top = plan.own, plan.highest
@@ -248,13 +288,6 @@ def build_plan_answer(plan: Plan) -> CommonPlanAnswer:
         missing=sorted(map(names.person, sorted(plan.missing)), key=lambda one: one.name.casefold()),
         overall=None if own and own.thread.opening else top.progress.totals,
         reported=None if top.thread.opening else min(top.source.time, LAST_CALENDAR_TIME),
-        parents=[
-            PlanParent(
-                council=format_operation_id(one.council.id),
-                name=names.council(one.council.id),
-                sent=one.answers.get(seat),
-            )
-            for seat, one in plan.above.items()
-        ],
+        parents=[_build_parent(own, one, seat, names) for seat, one in plan.above.items()],
         texts=own.texts if own else [],
     )

@@ -48,6 +48,10 @@ class PlanParent(Answer, frozen=True):
     name: str
     sent: PlanReply | None
     """What our delegate sent, according to that council's log."""
+    outdated: bool = False
+    """Whether a later answer or a departure explains why `sent` differs from the present totals."""
+    departed: list[PersonAnswer] = msgspec.field(default_factory=list)
+    """The former members whose figures make up that difference."""
 
 
 class CommonPlanAnswer(Answer, frozen=True):

@@ -20,6 +20,8 @@ from protocol.council.operations.plans import MAX_TOTAL
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.commune import MemoryService
+from tests.life.leaving_notice import find_omitted_requests
+from tests.life.stories import commune_after
 from tests.support.councils.plan_drafts import unpack_draft
 from tests.support.federations.towers import build_tower, set_clocks
 from tests.support.harness.table_tests import for_each_row
@@ -78,6 +80,11 @@ class Planners:
 )  # fmt: skip
 def test_amounts_are_read_as_typed(typed, amount):
     assert parse_amount(typed, CARE, ENGLISH) == parse_amount(typed, "Care hours in March", ENGLISH) == amount
+
+
+def test_an_item_in_money_takes_each_name_of_its_currency():
+    for typed, item in (("£2,500", "Repairs (GBP)"), ("2.500 €", "Repairs in euros"), ("USD 2500", "Repairs ($)")):
+        assert parse_amount(typed, item, ENGLISH) == 250_000
 
 
 def test_unclear_amounts_are_refused():
@@ -180,6 +187,26 @@ async def test_plan_travels_through_five_tiers(tmp_path):
     p.top.endorse(text)
     press("pass", (3, 2, 1))
     assert (p.read().state, p.list_cards(p.cyd)) == ("in force", [])
+
+
+@pytest.mark.parametrize("forged", [None, {"figures": [[9900, 0]]}])
+def test_a_departure_explains_only_true_totals(forged):
+    p = Planners(2)
+    p.take("pass")
+    p.answer(p.ben, 40, 10)
+    p.answer(p.cyd, 40, 10)
+    p.take("send", forged=forged)
+    cyd = format_operation_id(membership(p.world, p.cyd))
+    leave(p.world, p.cyd)
+    p.world.epoch()
+    (parent,) = p.read().parents
+    explanation = parent.outdated, [one.membership for one in parent.departed]
+    assert explanation == ((False, []) if forged else (True, [cyd]))
+
+
+def test_the_last_member_without_figures_is_told_what_leaving_does():
+    story = "Ada start_plan - 1; Ben give_figures 1 10; Ada give_figures 1 3"
+    assert find_omitted_requests(commune_after(story, size=3), "Cyd") == []
 
 
 def test_forged_and_erased_copies_take_no_answer_away():
