@@ -18,6 +18,7 @@ from node.features.accounts.schemas import SumAnswer
 from node.features.till.contributions_queries import group_charges, moves_money
 from node.features.till.schemas import DecisionEntry, DecisionMoney, DecisionSums, SpendingAnswer, UnitSum
 from node.features.till.spending_queries import Part, find_decision, get_spending
+from node.parsing.opened_ballots import opens_election
 from node.parsing.pledges import parse_pledge_settings
 from protocol.codec import decode
 from protocol.council.accounting.signed_entry import SignedEntry
@@ -172,9 +173,15 @@ def name_payments(
 def list_decision_choices(
     service: CouncilSource, council: Council, names: PeopleNames, wanted: str = ""
 ) -> list[tuple[str, str]]:
-    """List `(id, title)` of the decisions that a form offers: the latest, those with recent entries, and `wanted`."""
+    """List `(id, title)` of the decisions that a form offers: the latest, those with recent entries, and `wanted`.
+
+    The latest leave out elections, which allow no spending.
+    """
     choices = dict[bytes | None, tuple[str, str]]()
     for one in list_decisions(service, council, most=_MAX_CHOICES):
+        ballot = council.box.ballots.get(parse_operation_id(one.on)) if one.on else None
+        if ballot is not None and opens_election(ballot.body):
+            continue
         if one.on and one.title and one.ended is None and (one.brief is None or one.brief.is_decision):
             choices.setdefault(find_decision(council, parse_operation_id(one.on)), (one.on, one.title))
     first = find_decision(council, parse_operation_id(wanted)) if wanted else None

@@ -1,5 +1,7 @@
 """Look up individual payments in the council's accounts (who gave how much to whom), for members who audit them."""
 
+from collections.abc import Mapping
+
 from node.api.messages.people import PeopleNames
 from node.councils.visitor_view import CouncilSource
 from node.features.accounts.account_exports_queries import build_export_items
@@ -8,7 +10,7 @@ from node.features.accounts.entry_lines import NamedAccount, NamedEntry
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import SampledAnswer
 from node.features.till.messages import get_place_names
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT
+from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.ids import parse_operation_id
 
@@ -23,9 +25,10 @@ def get_payment(service: CouncilSource, council: Council, names: PeopleNames, en
 def build_payment(council: Council, names: PeopleNames, entry: NamedEntry) -> SampledAnswer:
     """Convert an accounting entry into the API's description of a payment: who gave how much to whom, and for what."""
     id = parse_operation_id(entry.id)
+    spellings = _map_spellings(council, id)
 
     def name_accounts(sign: int) -> list[str]:
-        return [_name_account(line.account, names) for line in entry.lines if line.amount * sign > 0]
+        return [_name_account(line.account, spellings, names) for line in entry.lines if line.amount * sign > 0]
 
     return SampledAnswer(
         entry=entry.id,
@@ -50,15 +53,22 @@ def is_due(entry: NamedEntry) -> bool:
     return entry.heading == CONTRIBUTIONS_HEADING and all(line.account.sort != PLACE_ACCOUNT for line in entry.lines)
 
 
-def _name_account(account: NamedAccount, names: PeopleNames) -> str:
-    if owner := find_deposit_owner(account.sort, account.name):
+def _map_spellings(council: Council, entry: bytes) -> dict[Account, str]:
+    """Map the named accounts of an entry to their names as typed. Exports have them in lower case."""
+    signed = council.book.entry(entry)
+    return {
+        Account.of(kind, name): name.decode()
+        for kind, name, _ in (() if signed is None else signed.body.lines)
+        if kind in (HOUSEHOLD_ACCOUNT, COMMON_ACCOUNT, PLACE_ACCOUNT)
+    }
+
+
+def _name_account(account: NamedAccount, spellings: Mapping[Account, str], names: PeopleNames) -> str:
+    name = spellings.get(Account(account.sort, account.key), account.name)
+    if owner := find_deposit_owner(account.sort, name):
         return names.language.gettext("money held for %(name)s", name=owner)
-    if account.name:
-        return (
-            get_place_names(names.language).get(account.name, account.name)
-            if account.sort == PLACE_ACCOUNT
-            else account.name
-        )
+    if name:
+        return get_place_names(names.language).get(account.name, name) if account.sort == PLACE_ACCOUNT else name
     return (
         names.language.gettext("all of us") if account.sort == COMMON_ACCOUNT else names.language.gettext("on its way")
     )

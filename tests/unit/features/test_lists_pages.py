@@ -36,6 +36,7 @@ async def test_shopping_list_counts_what_is_left_and_leads_to_the_bill(tmp_path:
         offered, addable = (await hall.page(ADA, "/us?show=tools")).split("Add a tool")
         assert "/list/shopping" not in offered
         assert "/list/shopping" in addable
+        assert addable.count("<strong") == addable.count('</strong> <p class="fine">'), "each says what it is for"
         assert "/list/shopping" not in await hall.page(ADA, "/begin")
         assert re.findall(r'/(list\b[^"]*)"', addable) == ["list", "list/shopping"]
         assert re.findall(r'/list/(\w+)"', await hall.page(ADA, "/list")) == ["lending", "watering", "bringing"]

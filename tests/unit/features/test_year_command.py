@@ -65,7 +65,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
         assert "€50.00 from 1 household. Recorded.\n" in again.out
         told = ana.moot("year", "report", "--since", "2027-05-01").out
         assert told.splitlines() == [
-            "There was €100.75 in the common fund and at the bank.",
+            "We began with €100.75 in the common fund and at the bank.",
             "€150.00 came in.",
             "- everything else: €50.00",
             "- contributions: €100.00",
@@ -73,12 +73,12 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
             "- power: €61.50",
             "There is €189.25 now.",
             "- bank: €189.25",
-            "€61.50 was paid without a decision being named.",
-            "What we can spend it on, once everything still due has come in:",
-            "- all of us: €39.25",
+            "This is ours to spend, once everything still due has come in:",
+            "- for any purpose: €39.25",
             "- house: €160.50",
             "We owe €50.00 to 1 person or household.",
             "€60.50 is still to come from 1 person or household.",
+            "€61.50 was paid without a decision being named.",
         ]
         drawn = ana.moot("year", "sample", "2", "--lot", "6 from 49").out
         assert drawn == ana.moot("year", "sample", "2", "--lot", "6 from 49").out
@@ -86,7 +86,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
         sheet = ana.moot("year", "sheet", "2027-05").out.splitlines()
         assert sheet[:3] == [
             "Mill, May 2027",
-            "There was €100.75 in the common fund and at the bank.",
+            "We began with €100.75 in the common fund and at the bank.",
             "€100.00 came in.",
         ]
         assert "There was €170.75 at the end." in sheet

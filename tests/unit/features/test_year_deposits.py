@@ -34,7 +34,7 @@ async def test_a_deposit_is_listed_apart_and_pays_no_contribution(tmp_path: Path
         report = await load_report()
         assert "- held for others, such as deposits: €900.00\n" in report
         assert "€900.00 of this is held for others, and is not ours to spend." in report
-        assert "- all of us: €50.00\n" in report
+        assert "- for any purpose: €50.00\n" in report
         assert "€50.00 is still to come from 1 person or household." in report
         assert "We owe" not in report
         page = await house.page(ADA, "/till")

@@ -51,7 +51,7 @@ async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: PageCli
     ):
         assert expected in february
     march = unescape(await house.page(BEN, "/year/sheet?month=2026-03"))
-    assert "There was €38.00 in the common fund and at the bank." in march
+    assert "We began with €38.00 in the common fund and at the bank." in march
     assert "There was €31.00 at the end." in march
     assert "flat 07" not in february + march
 
@@ -92,7 +92,7 @@ async def test_opening_balance_is_not_counted_as_income(house: PageClient) -> No
     )
     await house.hears()
     february = unescape(await house.page(BEN, "/year/sheet?month=2026-02"))
-    assert "There was €85.00 in the common fund and at the bank." in february
+    assert "We began with €85.00 in the common fund and at the bank." in february
     assert "found when the money was counted: €3.00" in february
     assert "kitchen: €9.00" in february, "what went back is told by what was bought"
 
