@@ -60,7 +60,7 @@ async def test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs
             for page in (await hall.page(member), await hall.page(member, address(tower.ballots[1]))):
                 assert (page.count("Union asks us"), YES in page, words in read_part(page)) == (1, True, True)
                 assert (COPY in page, "do we endorse" in page) == (tier is not tower.tiers[-1], False)
-            assert "In District Needs 1 commune" in read_part(await hall.page(member))
+            assert "In District Needs a yes from enough communes" in read_part(await hall.page(member))
             assert "Proposed by Union" in read_part(page)
         home = tower.tiers[0]
         box = Mailbox(home.id, "a@example.org", "en")

@@ -37,10 +37,11 @@ async def test_no_one_is_asked_again_while_our_answer_is_on_its_way(valley, tmp_
     ballot, mill = valley.ask(valley.adopt()[1]), valley.below[0]
     async with open_pages(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in valley.world.said])
-        assert "Needs 2 communes, with 4 of the 6 people" in await hall.page(mill.people[0])
+        assert "Needs a yes from enough communes" in await hall.page(mill.people[0])
+        assert "of 6 people. It takes 4." in await hall.page(mill.people[0], f"/question/{format_operation_id(ballot)}")
         mill.decide({"kind": "instruct", "parent": valley.id, "ballot": ballot, "split": [[1, 1, "yes"]]})
         await hall.node.service.submit([wire(one) for one in mill.world.said])
-        assert "Needs 2 communes" not in await hall.page(mill.people[0])
+        assert "Needs a yes from enough communes" not in await hall.page(mill.people[0])
 
 
 async def test_the_page_says_why_enough_agreement_has_to_wait(valley, tmp_path):
@@ -60,7 +61,7 @@ async def test_a_reviewer_has_a_part_in_new_rules_but_not_in_a_question_about_a_
     async with open_pages(tmp_path, mill.world) as hall:
         service = hall.node.service
         await service.submit([wire(one) for one in top.world.said])
-        assert "Needs 2 communes<" in await hall.page(mill.people[0])
+        assert "Needs a yes from enough communes" in await hall.page(mill.people[0])
         assert "It takes 2" in await hall.page(mill.people[0], f"/question/{format_operation_id(ballot)}")
         top.count(ballot)
         top.decide(top.build_charter_change(purpose="A ferry"))
