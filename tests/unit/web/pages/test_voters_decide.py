@@ -67,6 +67,7 @@ async def test_everyone_sees_the_price_before_agreeing(tmp_path):
     world, people = found_twelve()
     ada, old = people[0], world.council.charter
     async with open_pages(tmp_path, world) as hall:
+        assert "We could let those who vote decide" in await hall.page(ada, "/rules")
         for path in ("/rules", "/together"):
             assert OFFER in await hall.page(ada, path)
         for path, price in (("/rules?admission=at_least-1-4", TAKEOVER), (OFFER, "If only 3 of 12 vote")):
@@ -82,7 +83,7 @@ async def test_everyone_sees_the_price_before_agreeing(tmp_path):
         world.epoch()
         await hall.hears()
         assert world.council.charter.data() == let_voters_decide(old.data())
-        assert "Those who vote decide" not in await hall.page(ada, "/rules")
+        assert "What if few of us take part?" not in await hall.page(ada, "/rules")
 
 
 @pytest.mark.trio
