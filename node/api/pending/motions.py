@@ -157,10 +157,11 @@ def _build_item(
             if concerned in alike.objectors:
                 notices = []
         notices.append(ActionRequest("returned", outdated, returned_at, concerned))
-    if (overtaken := find_overtaken_change(council, motion.id)) is not None and not too_few:
-        again = awaited & list_supporters(snapshot.service, council, overtaken)
-        author = council.membership_of(overtaken.motions[0])
-        notices.append(ActionRequest(kind, again, motion.time, author, description, says=STILL_AGREE))
+    if (overtaken := find_overtaken_change(council, motion.id)) is not None:
+        by = council.membership_of(overtaken.motions[0])  # The mover was only the first to agree again.
+        if not too_few:
+            again = awaited & list_supporters(snapshot.service, council, overtaken)
+            notices.append(ActionRequest(kind, again, motion.time, by, description, says=STILL_AGREE))
     return PendingItem(
         format_operation_id(motion.id),
         (
