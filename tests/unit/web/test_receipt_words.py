@@ -87,7 +87,7 @@ async def test_early_end_belongs_only_to_its_own_vote(mill, read):
     ]
 
 
-async def test_people_have_their_own_names_and_namesakes_their_own_lines(mill, valley, read):
+async def test_people_have_their_own_names_and_one_line_admits_them_all(mill, valley, read):
     world, effect = mill.world, build_mandate(mill.world, valley.world, RAE)
     effect |= {"kind": "elect-delegates", "candidates": [*effect.pop("delegates"), None]}
     vote = cast(mill, open_ballot(mill, "Who goes?", ["Ben", "No one"], effect=effect), [0])
@@ -95,7 +95,7 @@ async def test_people_have_their_own_names_and_namesakes_their_own_lines(mill, v
     admissions = [world.move(RAE, {"kind": "admit", "request": id}, (id,)) for id in requests]
     (voted,), both = await read([vote], admissions)
     assert voted.startswith("You voted “Rae”: Who goes? This vote decides: Elect our delegate in Valley.")
-    assert both == ["You agreed: Let Eve join"] * 2
+    assert both == ["You agreed: Let Eve and Eve join"]
 
 
 async def test_federation_is_named_before_joining_and_after_leaving(mill, valley, read):

@@ -3,7 +3,7 @@
 import { joinSentences, listRowSentences } from "./effect_layout.js";
 import { hex, operationText, unhex } from "../base/ids.js";
 import { findEffect, formatChoice, labelAnswer, readTitle, withShownOptions } from "./operation_words.js";
-import { gettext } from "../base/phone_words.js";
+import { formatList, gettext } from "../base/phone_words.js";
 import { isSame, readText } from "../proofs/proof_signatures.js";
 import { nameMember } from "./signed_names.js";
 
@@ -130,6 +130,15 @@ async function findMainEntry(records, { id, kind, body }, entries) {
   return kind.startsWith("seat.") ? [entries.find(isItsSeat), gettext("You also passed on its records.")] : [];
 }
 
+// Replace the agreements to let several people join by one that names them all. One that has more to say stays apart.
+async function mergeAdmissions(records, entries) {
+  const admissions = [...entries].filter(({ operation, effect, sentences }) => effect?.kind === "admit" && operation.kind !== "motion.withdraw" && !sentences.length);
+  if (admissions.length < 2) return;
+  const names = await Promise.all(admissions.map(({ effect }) => nameMember(effect.request, records)));
+  Object.assign(admissions[0], { title: gettext("Let %(names)s join", { names: formatList(names) }), page: "us" });
+  for (const entry of admissions.slice(1)) entries.delete(entry);
+}
+
 // Return the lines of a receipt, as {verb, title, details, page, text}. `details` follows the title without a space.
 // operations: {id, author, kind, body} for each, in the order in which they were signed.
 export async function describePress(records, operations) {
@@ -140,5 +149,6 @@ export async function describePress(records, operations) {
     const [main, sentence] = (await findTierEntry(records, entry, readable()).catch(() => null)) ?? (await findMainEntry(records, entry.operation, readable()).catch(() => []));  // it then keeps its own line
     if (main && entries.delete(entry) && !main.sentences.includes(sentence)) main.sentences.push(sentence);
   }
+  await mergeAdmissions(records, entries).catch(() => null);  // each then keeps its own line
   return [...entries].map(({ verb, title = "", sentences, page, text }) => ({ verb, title, details: joinSentences(title, sentences).slice(title.length), page, text }));
 }
