@@ -179,6 +179,9 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     form = _build_form(visit, item.id, item) if has_form and item_visit is visit else None
     if form is not None:
         text = form.what.get("headline") or text
+    ballot = item_visit.council.box.ballots.get(parse_operation_id(item.id)) if item.kind in _VOTES else None
+    if ballot is not None and ballot.body.committee is not None:
+        text = f"{ballot.body.committee}: {text}"
     title = question or _choose_title(item, form)
     return HomeCard(
         item=item.id,

@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Final
 
-from node.i18n.languages import Language
+from node.i18n.languages import Language, gettext_noop
 from node.parsing.ballot_question import get_rule
 from node.parsing.opened_ballots import opens_election
 from protocol.council.council import Council
@@ -17,6 +18,10 @@ from protocol.council.voting.ballot import Ballot
 from protocol.counting.elections import ApprovalElection
 from protocol.ids import Membership
 from protocol.tellers.secret_votes import MIN_VOTES
+
+NEEDS_BACKING: Final = gettext_noop(
+    "A winner only gets the role if more votes are for them than for no candidate at all."
+)
 
 
 def list_ballot_needs(council: Council, ballot: Ballot, language: Language) -> list[str]:
@@ -114,7 +119,7 @@ def _describe_backing(state: EpochState, ballot: Ballot, effect: object, languag
     # An election by ticks states its own rule, which is stricter.
     if not isinstance(effect, Elect | ElectDelegates) or opens_election(ballot.body):
         return
-    yield language.gettext("A winner only gets the role if more votes are for them than for no candidate at all.")
+    yield language.gettext(NEEDS_BACKING)
     if None in effect.candidates and get_rule(ballot.body.question).takes is ApprovalElection:
         yield language.gettext("If you also choose the answer that elects no one, your answer is for no candidate.")
     if share := door.compute_needed_backing(state, effect, ballot.body.question.seats):

@@ -100,11 +100,14 @@ def _describe_quotas(question: BallotQuestion, language: Language) -> Iterator[s
     classes = question.settings.get("classes", ())
     for quota, part, whole in question.settings.get("shares", ()):
         people = [name for name, own in zip(question.options, classes, strict=False) if own == quota]
-        yield language.gettext(
-            "A share of %(share)s of the places is drawn among: %(people)s.",
-            share=Fraction(part, whole),
-            people=language.format_list(people),
-        )
+        if part == 0 and people:
+            yield language.gettext("Left out of the draw: %(people)s.", people=language.format_list(people))
+        elif 0 < part < whole:
+            yield language.gettext(
+                "A share of %(share)s of the places is drawn among: %(people)s.",
+                share=Fraction(part, whole),
+                people=language.format_list(people),
+            )
 
 
 def _describe_majority(question: BallotQuestion, language: Language) -> Iterator[str]:
@@ -129,13 +132,18 @@ def _describe_winning(ballot: Ballot, question: BallotQuestion, language: Langua
     if status_quo is not None:
         comparison, part, whole = question.settings.get("threshold", _HALF)
         values = {"option": question.options[status_quo], "share": format_share(Fraction(part, whole), language)}
-        yield (
-            language.gettext("“%(option)s” wins unless more than %(share)s prefer one other answer to it.", **values)
-            if comparison == "more_than"
-            else language.gettext(
+        if comparison != "more_than":
+            yield language.gettext(
                 "“%(option)s” wins unless at least %(share)s prefer one other answer to it.", **values
             )
-        )
+        elif candidates and candidates[status_quo] is None:
+            yield language.gettext(
+                "No one is elected unless more than %(share)s prefer the same candidate to “%(option)s”.", **values
+            )
+        else:
+            yield language.gettext(
+                "“%(option)s” wins unless more than %(share)s prefer one other answer to it.", **values
+            )
     if ballot.charter.behaviour.one_door and ballot.body.question.seats > 1:
         return  # `list_ballot_needs` states the share of the votes that a winner needs.
     if candidates and not ballot.drawn and (status_quo is None or candidates[status_quo] is not None):

@@ -11,8 +11,9 @@ from node.councils.visitor_view import CouncilSource
 from node.parsing.elections import NO_ONE
 from node.parsing.opened_ballots import has_chosen_weights, opens_election
 from protocol.council.council import Council
+from protocol.council.operations.committees import Form, Reform
 from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 def list_elections(service: CouncilSource, council: Council, names: PeopleNames) -> list[CommitteeElection]:
@@ -34,6 +35,29 @@ def list_elections(service: CouncilSource, council: Council, names: PeopleNames)
                 format_operation_id(ballot.id), committee, role, winners, match_members(council, names, winners)
             )
     return [latest[key] for key in sorted(latest)]
+
+
+def has_empty_seat(council: Council, election: CommitteeElection) -> bool:
+    """Return whether a committee's election has fewer winners than seats."""
+    return len(election.winners) < council.box.ballots[parse_operation_id(election.ballot)].body.question.seats
+
+
+def describe_empty_seats(service: CouncilSource, council: Council, names: PeopleNames, role: str) -> list[str]:
+    """Return a sentence for each committee whose standing election for a role left a seat empty."""
+    return [
+        names.language.gettext(
+            "A seat for “%(committee)s” is empty: their election did not fill it.", committee=one.committee
+        )
+        for one in list_elections(service, council, names)
+        if one.role.casefold() == role.casefold() and has_empty_seat(council, one)
+    ]
+
+
+def list_empty_seat_warnings(service: CouncilSource, council: Council, names: PeopleNames, effect: object) -> list[str]:
+    """Name the empty seats, if an effect chooses the people of a committee that is called like an elected role."""
+    if isinstance(effect, Form) or (isinstance(effect, Reform) and effect.members):
+        return describe_empty_seats(service, council, names, effect.committee)
+    return []
 
 
 def read_subject(title: str | None) -> str:

@@ -1,21 +1,48 @@
 """What voters have to know about a ballot whatever its title says, such as the office that an election fills."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
-from node.api.messages.ballots.door_needs import list_ballot_needs
+from node.api.messages.ballots.door_needs import NEEDS_BACKING, list_ballot_needs
 from node.api.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
+from node.api.messages.ballots.shown_question import build_shown_question
 from node.api.messages.motions.committees import format_committee_name
 from node.api.messages.motions.motion_details import list_motion_consequences
 from node.api.messages.phrases import format_task
 from node.api.queries.ballots.ballot_warnings import list_ballot_warnings
 from node.api.queries.ballots.proxies import find_present_member
-from node.parsing.opened_ballots import has_chosen_weights, opens_election
+from node.parsing.opened_ballots import has_chosen_weights, list_candidates, opens_election
 from node.web import hooks
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange, Elect
 from protocol.council.voting.ballot import Ballot
+from protocol.counting.elections import RankedElection
+from protocol.counting.rules import COUNTING_RULES
+
+
+class RankingHelp(NamedTuple):
+    """What to do in a ranked election. details: those of its notes that only state the usual way of counting."""
+
+    instruction: str
+    details: list[str]
+
+
+def build_ranking_help(visit: Visit, ballot: Ballot) -> RankingHelp | None:
+    """Return the help for an election in which voters rank the candidates, or None for any other ballot."""
+    language, question, candidates = visit.names.language, ballot.body.question, list_candidates(ballot.body)
+    if not candidates or opens_election(ballot.body) or COUNTING_RULES[question.rule].takes is not RankedElection:
+        return None
+    instruction = language.gettext("Put the candidates in order, your favourite first.")
+    details = [language.gettext(NEEDS_BACKING)]
+    if None in candidates:
+        no_one = candidates.index(None)
+        option = build_shown_question(visit.names, ballot).options[no_one]
+        instruction += " " + language.gettext("Put “%(option)s” before anyone you do not want.", option=option)
+        if question.seats == 1 and question.settings == {"status_quo": no_one}:
+            details += describe_counting_choices(visit.names, ballot)
+    return RankingHelp(instruction, details)
 
 
 def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:

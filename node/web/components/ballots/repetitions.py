@@ -1,6 +1,7 @@
 """Prefill the form for a new ballot or proposal from an earlier one, such as last year's, if it can be repeated."""
 
 from typing import Final, NamedTuple
+from urllib.parse import urlencode
 
 from node.api.messages.discussion.attachments import (
     attachment_text,
@@ -9,14 +10,21 @@ from node.api.messages.discussion.attachments import (
     proposal_title,
 )
 from node.api.messages.discussion.current_text import find_current_text
+from node.api.messages.phrases import format_task
 from node.api.pending.ballots import list_allowed_openers
 from node.api.queries.ballots import ballots
+from node.api.queries.motions.committee_elections import has_empty_seat, list_elections, read_subject
 from node.api.schemas import FileAnswer, ProposalAnswer
 from node.api.schemas.ballots import BallotAnswer
+from node.parsing.elections import NO_ONE, count_ticks
 from node.web import hooks
-from node.web.hooks import FormDefaults
+from node.web.components.motions.committees import is_in_committee
+from node.web.hooks import ElectionDefaults, FormDefaults
 from node.web.rendering import get_reader
 from node.web.visits import Visit
+from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.kinds import Elect
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -59,6 +67,48 @@ def find_ballot_repetition(visit: Visit, ballot: Ballot, answer: BallotAnswer) -
     )
 
 
+def find_second_round(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str | None:
+    """Return the path of the form that repeats an ended election among its leaders, for as long as a seat is empty.
+
+    None for other ballots, and if the reader may not open that election.
+    """
+    council, committee, effect = visit.council, ballot.body.committee, read_effect(ballot.body.effect)
+    if answer.brief is None or (role := _find_role(visit, ballot, answer)) is None:
+        return None
+    if committee is not None:
+        elections = list_elections(visit.service, council, visit.names)
+        standing = [one for one in elections if (one.committee, one.role.casefold()) == (committee, role.casefold())]
+        is_offered = is_in_committee(visit, committee) and all(has_empty_seat(council, one) for one in standing)
+    else:
+        holders = council.coming().offices.get(effect.office, ()) if isinstance(effect, Elect) else ()
+        is_offered = visit.me in list_allowed_openers(council) and len(holders) < answer.question.seats
+    if not is_offered or len(set(answer.brief.elected) - {NO_ONE}) >= answer.question.seats:
+        return None
+    return f"{visit.path}/new?" + urlencode({"again": answer.ballot, "committee": committee or ""})
+
+
+def _find_role(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str | None:
+    """Return the role that an election fills, or None unless the form for a new vote can open such an election."""
+    if not answer.question.election or isinstance(ballot, ItemBallot):
+        return None
+    if ballot.body.committee is not None:
+        return read_subject(answer.title)
+    effect = read_effect(ballot.body.effect)
+    return format_task(effect.office, visit.names.language) if isinstance(effect, Elect) else None
+
+
+def _list_leaders(answer: BallotAnswer) -> list[str]:
+    """List one candidate more than an election had seats, and all who tie with the last. Without a count, list all.
+
+    Any winners are among them, since a new election replaces the whole result.
+    """
+    votes = count_ticks(answer.result.result if answer.result else None)
+    if not votes:
+        return list(answer.question.options[:-1])
+    fewest = min(one.yes for one in votes[: answer.question.seats + 1])
+    return [answer.question.options[one.option] for one in votes if one.yes >= fewest]
+
+
 def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule: bool) -> tuple[str, str] | None:
     """Return a link to the form that proposes the same text again, as (label, path).
 
@@ -99,6 +149,9 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
     options = answer.question.options
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
     visibility = "secret" if answer.secret else "hidden" if answer.hidden else ""
+    if (role := _find_role(visit, ballot, answer)) is not None:
+        election = ElectionDefaults(role, _list_leaders(answer), answer.question.seats)
+        return FormDefaults(answer.title or "", answer.text or "", sees=visibility, election=election)
     return FormDefaults(
         answer.title or "", answer.text or "", "\n".join(lines), answer.question.rule, str(budget), visibility
     )

@@ -72,6 +72,8 @@ class SecrecyOptions(NamedTuple):
     """The person who could look at the votes alone, if there is one."""
     at_the_end: str | None = None
     """A sentence about how many tellers may be offline at the end, or why other tellers would be better."""
+    fewest_votes: int = MIN_VOTES
+    """The number of votes without which a secret ballot has no result."""
 
 
 def get_secrecy_options(visit: Visit, *, in_committee: bool = False) -> SecrecyOptions:

@@ -3,7 +3,7 @@
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from node.api.queries.motions.committee_elections import list_elections
+from node.api.queries.motions.committee_elections import describe_empty_seats, has_empty_seat, list_elections
 from node.api.queries.motions.obsolete_motions import find_obsolete_reason, find_superseded_reason
 from node.api.queries.motions.twins import group_twins
 from node.api.schemas import PersonAnswer
@@ -21,6 +21,8 @@ class ElectedRole(NamedTuple):
     members: the winners of all those elections who are members.
     committee: the name of the committee that is called like the role, or empty.
     is_seated: whether exactly the winners are in that committee.
+    empty_seats: a sentence for each election that left a seat empty.
+    repeatable: the ids of those elections that the reader can repeat.
     """
 
     name: str
@@ -28,6 +30,8 @@ class ElectedRole(NamedTuple):
     members: list[PersonAnswer]
     committee: str
     is_seated: bool
+    empty_seats: list[str]
+    repeatable: list[str]
 
 
 class AskedCommittee(NamedTuple):
@@ -53,7 +57,15 @@ def list_elected_roles(visit: Visit) -> list[ElectedRole]:
         members = {one.membership: one for election in elections for one in election.members}
         name = next((name for name in committees if name.casefold() == key), "")
         is_seated = bool(name) and set(map(format_operation_id, committees[name].members)) == set(members)
-        roles.append(ElectedRole(elections[0].role, elections, list(members.values()), name, is_seated))
+        empty_seats = describe_empty_seats(visit.service, visit.council, visit.names, key)
+        repeatable = [
+            one.ballot
+            for one in elections
+            if has_empty_seat(visit.council, one) and is_in_committee(visit, one.committee)
+        ]
+        roles.append(
+            ElectedRole(elections[0].role, elections, list(members.values()), name, is_seated, empty_seats, repeatable)
+        )
     return roles
 
 

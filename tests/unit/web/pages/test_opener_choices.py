@@ -152,7 +152,8 @@ async def test_form_states_unusual_terms(tmp_path, street):
         "a weight: Mallory × 4": (PLAIN, {"classes": {"by": "shares", "of": shares}}),
         "drawn among: A.": ({"rule": "sortition/1", "options": ["A", "B", "C"], "settings": quotas}, {}),
         "oak (#2)": ({"rule": "approval/1", "options": ["Oak", "oak"]}, {}),
-        "“None of them” wins unless more than half": (ranking, {"effect": office}),
+        "No one is elected unless more than half prefer the same": (ranking, {"effect": office}),
+        "your favourite first. Put “None of them” before anyone": (ranking, {"effect": office}),
         "“As it is” elects no one": (ranking | {"options": ["Mallory", "As it is"]}, {"effect": office}),
         "If this vote passes Answer “No”": (PLAIN, {"effect": instruction}),
     }
