@@ -69,6 +69,8 @@ def test_two_readings_stop_a_person_and_warn_a_script(mill, real_time_moot) -> N
     done = mill.sign("vote", "many", "3", "--json")
     assert (done.json["choice"], done.json["revision"]) == ([2], 0)
     assert "3 can mean '3 benches'" in done.err
+    assert "can mean 07:00 or 19:00" in terminal.run(Step("moot ballot open Stove --deadline 'in 9 days at 7'"), 1)
+    assert "07:00 is used" in mill.sign("meeting", "call", "in 9 days at 7").err
 
 
 @pytest.mark.slow
