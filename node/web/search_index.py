@@ -4,10 +4,9 @@ The normalized texts stay in memory after the first search, and each search adds
 the meantime are detected when a result is shown, since it is read from the council's log.
 """
 
-import unicodedata
 from array import array
 from bisect import bisect_right
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from heapq import merge
 from itertools import accumulate, repeat
 from typing import Final, NamedTuple
@@ -15,24 +14,14 @@ from typing import Final, NamedTuple
 from node.api.messages.discussion.current_text import find_current_text
 from node.councils.visitor_view import CouncilSource
 from node.web import operation_hooks
-from node.web.member_texts import (
-    TextKey,
-    find_body,
-    find_import,
-    find_reason_index,
-    find_subject,
-    is_shown,
-    list_texts,
-    read_text,
-)
-from node.web.search_text import find_word, normalize_for_search, parse_query
+from node.web.member_texts import TextKey, find_body, find_import, find_reason_index, find_subject, is_shown
+from node.web.search_entries import Excerpt, has_terms, list_entries, list_parts, read_part, search_entry
+from node.web.search_text import normalize_for_search, parse_query
 from protocol.council.council import Council
 from protocol.council.operations.annotations import EditComment
 
 MAX_RESULTS: Final = 50
 """The maximum number of results. People can narrow a search by adding a word."""
-_CONTEXT_CHARS: Final = 70
-"""The number of characters that are shown before and after the match."""
 
 _MIN_BLOCK_TEXTS: Final = 1000
 """The number of new texts that are searched one by one. If there are more, they are joined into a block."""
@@ -44,7 +33,7 @@ _COUNTED_WORDS: Final = 3
 
 
 class SearchResult(NamedTuple):
-    """A text that contains all words of a search.
+    """An entry that contains all words of a search.
 
     id: the operation that the text is attached to.
     before, match, after: an excerpt in three parts, so that the page can highlight the word that was found (`match`).
@@ -55,7 +44,7 @@ class SearchResult(NamedTuple):
     subject: bytes
     """The proposal, ballot or motion that the text belongs to."""
     attachment: int
-    """The position of the text among the operation's attachments, or `CHOICES`."""
+    """The position of the entry's first text among the operation's attachments, or `CHOICES`."""
     time: int
     """The time at which the text was written, in ms. For the text of a ballot, the ballot's deadline."""
     before: str
@@ -88,12 +77,11 @@ class SearchIndex:
         for (negated_time, (id, index)), council in hits:
             if not is_shown(council, id):
                 continue
-            text = read_text(service, council, (id, index))
-            if text is None:
-                self._texts[council.id].remove_text((id, index))  # The text was erased after it was indexed.
+            excerpt = search_entry(service, council, (id, index), words)
+            if excerpt is None:  # A text was erased after it was indexed.
+                self._texts[council.id].renew_entry(service, (negated_time, (id, index)))
                 continue
-            subject = find_subject(council, id)
-            result = SearchResult(council, id, subject, index, -negated_time, *_build_excerpt(text, words[0]))
+            result = SearchResult(council, id, find_subject(council, id), index, -negated_time, *excerpt)
             if repetitions.add(result):
                 results.append(result)
             if len(results) == MAX_RESULTS:
@@ -138,7 +126,7 @@ class _CouncilTexts:
         self._blocks: list[_Block] = []
         self._new: list[tuple[_Hit, str]] = []
         self._proposed: list[tuple[_Hit, str]] = []  # The texts of versions and ballots, a second time.
-        self._missing: dict[TextKey, int] = {}
+        self._missing: dict[_Hit, list[TextKey]] = {}  # The texts of an entry that could not be read yet.
 
     def update(self, service: CouncilSource) -> bool:
         """Add the next batch of the council's new texts to the index, and return whether more remain."""
@@ -149,40 +137,64 @@ class _CouncilTexts:
             removed, restored, self._limbo = dag.limbo - self._limbo, self._limbo - dag.limbo, frozenset(dag.limbo)
             if removed:
                 self._remove_texts({dag.ids[row] for row in removed})
-            self._missing.update(entry for row in restored for entry in list_texts(council, dag.ids[row]))
+            for row in restored:
+                self._missing.update(
+                    ((-time, key), list_parts(council, key)) for key, time in list_entries(council, dag.ids[row])
+                )
         self._indexed_rows = _find_step_end(council, start)
-        self._missing.update(entry for id in dag.ids[start : self._indexed_rows] for entry in list_texts(council, id))
-        for id, index, data in service.list_texts(council.id, start, self._indexed_rows):
-            if (id, index) not in self._missing and _is_text(data) and find_reason_index(service, council, id) == index:
-                self._missing[id, index] = council.time_of(id)
-            if (id, index) in self._missing:
-                self._add_text(service, (id, index), data.decode("utf-8", "replace"))
+        self._add_rows(service, start, self._indexed_rows)
         has_more = self._indexed_rows < len(dag.ids)
         if not has_more:
             self._last_change = service.changed
-            for key in list(self._missing):
-                self._add_text(service, key)
+            for hit, parts in list(self._missing.items()):
+                if any(read_part(service, council, key) is not None for key in parts):
+                    self._add_entry(service, hit, {})
         if len(self._new) > _MIN_BLOCK_TEXTS:
             self._blocks.append(_Block(sorted(self._new)))
             self._new = []
         return has_more
 
-    def _add_text(self, service: CouncilSource, key: TextKey, loaded: str | None = None) -> None:
-        """Move a text from `_missing` to the index, if it can be read now.
+    def _add_rows(self, service: CouncilSource, start: int, end: int) -> None:
+        """Add the entries of the operations at these positions in the log. Their texts are read from disk at once."""
+        council, loaded = self.council, dict[TextKey, str]()
+        hits = [(-time, key) for id in council.dag.ids[start:end] for key, time in list_entries(council, id)]
+        with_entries = {id for _, (id, _) in hits}
+        for id, index, data in service.list_texts(council.id, start, end):
+            if id not in with_entries:
+                if not _is_text(data) or find_reason_index(service, council, id) != index:
+                    continue
+                hits.append((-council.time_of(id), (id, index)))
+            loaded[id, index] = data.decode("utf-8", "replace")
+        for hit in hits:
+            self._add_entry(service, hit, loaded)
 
-        loaded: as in `read_text`.
+    def _add_entry(self, service: CouncilSource, hit: _Hit, loaded: Mapping[TextKey, str]) -> None:
+        """Add what can be read of an entry, and note what is missing. An earlier copy with fewer texts does no harm.
+
+        loaded: attachments that were already read.
         """
-        text = read_text(service, self.council, key, loaded)
-        if text is not None:
-            self._new.append(((-self._missing.pop(key), key), normalize_for_search(text)))
-            if key[0] in self.council.talk.proposal_of or key[0] in self.council.box.ballots:
+        council, texts, missing = self.council, list[str](), list[TextKey]()
+        for key in list_parts(council, hit[1]):
+            text = read_part(service, council, key, loaded.get(key))
+            if text is None:
+                missing.append(key)
+            else:
+                texts.append(normalize_for_search(text))
+        if missing:
+            self._missing[hit] = missing
+        else:
+            self._missing.pop(hit, None)
+        if texts:
+            self._new.append((hit, "\n".join(texts)))  # No term has a line break, so no phrase spans two texts.
+            id = hit[1][0]
+            if id in council.talk.proposal_of or id in council.box.ballots:
                 self._proposed.append(self._new[-1])
 
     def find_decided(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield those results of `find_hits` that are in force or belong to a counted ballot."""
         for hit, text in sorted(entry for entry in self._proposed if words[0] in entry[1]):
             ballot = self.council.box.ballots.get(id := hit[1][0])
-            if _has_terms(text, words) and (is_in_force(self.council, id) if ballot is None else ballot.final):
+            if has_terms(text, words) and (is_in_force(self.council, id) if ballot is None else ballot.final):
                 yield hit
 
     def find_hits(self, words: Sequence[str]) -> Iterator[_Hit]:
@@ -190,20 +202,19 @@ class _CouncilTexts:
 
         The search goes only as far as the caller reads.
         """
-        new = (hit for hit, text in sorted(self._new) if _has_terms(text, words))
+        new = (hit for hit, text in sorted(self._new) if has_terms(text, words))
         return merge(new, *(block.find_hits(words) for block in self._blocks))
 
-    def remove_text(self, key: TextKey) -> None:
-        """Remove one text from the council's search index, after it was erased.
-
-        key: `(operation id, attachment index)` of the text.
-        """
-        self._remove_texts({key[0]}, key[1])
+    def renew_entry(self, service: CouncilSource, hit: _Hit) -> None:
+        """Replace an entry by what is left of it, after one of its texts was erased."""
+        id, index = hit[1]
+        self._remove_texts({id}, index)
+        self._add_entry(service, hit, {})
 
     def _remove_texts(self, ids: Container[bytes], index: int | None = None) -> None:
         """Remove the texts of the operations whose ids are in `ids` from the council's search index.
 
-        index: remove only the attachment with this index.
+        index: remove only the entry with this index.
         """
 
         def should_keep(key: TextKey) -> bool:
@@ -281,7 +292,7 @@ class _Repetitions:
     def __init__(self, service: CouncilSource, terms: Sequence[str]) -> None:
         self._service, self._terms = service, terms
         self._listed: set[bytes] = set()
-        self._versions: dict[bytes, dict[tuple[str, str, str], bytes]] = {}  # proposal -> excerpt -> version
+        self._versions: dict[bytes, dict[Excerpt, bytes]] = {}  # proposal -> excerpt -> version
 
     def add(self, result: SearchResult) -> bool:
         """Return whether to list a result, and remember it for the following ones."""
@@ -291,7 +302,7 @@ class _Repetitions:
             return True  # Each of its texts is another entry.
         if id in council.talk.proposal_of:
             if result.subject not in self._versions:
-                self._versions[result.subject] = dict(self._search_current_text(council, result.subject))
+                self._versions[result.subject] = self._search_current_text(council, result.subject)
             if self._versions[result.subject].setdefault((result.before, result.match, result.after), id) != id:
                 return False
         original = body.on if isinstance(body, EditComment) else id
@@ -299,36 +310,8 @@ class _Repetitions:
         self._listed.add(original)
         return is_new
 
-    def _search_current_text(self, council: Council, proposal: bytes) -> Iterator[tuple[tuple[str, str, str], bytes]]:
+    def _search_current_text(self, council: Council, proposal: bytes) -> dict[Excerpt, bytes]:
         current = find_current_text(council, council.talk.proposals[proposal]).version.id
-        for key, _ in list_texts(council, current) if is_shown(council, current) else ():
-            text = read_text(self._service, council, key) or ""
-            if excerpt := find_excerpt(text, self._terms):
-                yield excerpt, current
-
-
-def find_excerpt(text: str, terms: Sequence[str]) -> tuple[str, str, str] | None:
-    """Return an excerpt as in `SearchResult`, or None unless the text has all terms from `parse_query`."""
-    return _build_excerpt(text, terms[0]) if terms and _has_terms(normalize_for_search(text), terms) else None
-
-
-def _has_terms(text: str, terms: Sequence[str]) -> bool:
-    return all(term in text for term in terms)
-
-
-def _build_excerpt(text: str, word: str) -> tuple[str, str, str]:
-    """Return the part of a text before the first match of `word`, the match itself, and the part after it.
-
-    If there is no match, return the beginning of the text.
-    """
-    flat = unicodedata.normalize("NFC", " ".join(text.split()))
-    span = find_word(flat, word)
-    if span is None:
-        return flat[: 2 * _CONTEXT_CHARS], "", "…" if len(flat) > 2 * _CONTEXT_CHARS else ""
-    start, end = span
-    before, after = flat[max(0, start - _CONTEXT_CHARS) : start], flat[end : end + _CONTEXT_CHARS]
-    return (
-        f"{'…' if start > _CONTEXT_CHARS else ''}{before}",
-        flat[start:end],
-        f"{after}{'…' if end + _CONTEXT_CHARS < len(flat) else ''}",
-    )
+        entries = list_entries(council, current) if is_shown(council, current) else ()
+        excerpts = (search_entry(self._service, council, key, self._terms) for key, _ in entries)
+        return {excerpt: current for excerpt in excerpts if excerpt is not None}

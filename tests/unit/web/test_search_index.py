@@ -40,6 +40,25 @@ async def test_search_matches_all_words_in_any_case_and_order(hall: CouncilOnNod
     assert search("fenster") == [second], "what is erased is found no more"
 
 
+async def test_a_version_is_found_as_its_page_shows_it_until_a_part_is_erased(hall: CouncilOnNode) -> None:
+    cars = hall.world.proposal(ADA, "*Our* cars", "# Yard\nGuests may **not** park on 2 *3* 4 metres.")
+    await hall.settle()
+    index = SearchIndex()
+
+    def search(query: str) -> list[str]:
+        return [one.before + one.match + one.after for one in index.search(hall.service, [hall.council], query)]
+
+    assert search('cars "may not park"') == ["Yard Guests may not park on 2 *3* 4 metres."]
+    assert (search("cars"), search('"cars yard"')) == (["*Our* cars"], [])
+    body = {"proposal": cars, "replaces": cars, "text": 0}
+    hall.world.say(ADA, "proposal.amend", body, (cars,), texts=("Guests walk.",))
+    await hall.settle()
+    assert search("cars walk") == ["Guests walk."]
+    hall.world.say(ADA, "talk.erase", {"operation": cars, "attachments": [0]}, (cars,))
+    await hall.settle()
+    assert [search(query) for query in ("cars walk", "cars", "walk")] == [[], [], ["Guests walk."]]
+
+
 async def test_the_latest_of_many_results_are_shown(hall: CouncilOnNode) -> None:
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     every = [write_comment(hall, bins, f"Word {number}") for number in range(MAX_RESULTS + 5)]

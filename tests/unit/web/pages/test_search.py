@@ -10,6 +10,7 @@ from node.web.search_index import MAX_RESULTS
 from protocol.council.charter import SECRET_RULES, parse_charter
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
+from protocol.log.operation import Envelope
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, World, small_charter, wire
@@ -78,7 +79,7 @@ async def test_copies_of_a_text_are_one_result_and_only_their_changes_are_more(t
         assert f"Not the proposal's current text, but a version by {get_name(hall, other)}," in row
 
 
-async def test_a_version_beside_a_decided_text_is_not_called_decided(tmp_path, world):
+async def test_each_version_is_found_with_its_title_and_its_state(tmp_path, world):
     rules = world.proposal(ADA, "House rules", RULES)
     motion = world.move(ADA, {"kind": "adopt", "proposal": rules, "version": rules, "replaces": None}, (rules,))
     for member in (BEN, CLEO):
@@ -87,8 +88,43 @@ async def test_a_version_beside_a_decided_text_is_not_called_decided(tmp_path, w
     amend(world, ADA, rules, f"{RULES}\n\nNo trumpets.")
     async with open_pages(tmp_path, world) as hall:
         ((_, later),), ((_, decided),) = await search(hall, "trumpets"), await search(hall, "bicycles")
-    assert "Not the decided text, but a version by Ada" in later
-    assert "Not the" not in decided
+        assert "Not the decided text, but a version by Ada" in later
+        assert "Not the" not in decided
+        body = {"proposal": rules, "replaces": rules, "text": 0}
+        new = world.say(BEN, "proposal.amend", body, (rules,), texts=("Bicycles hang in the shed.",))
+        decide(world, {"kind": "adopt", "proposal": rules, "version": new, "replaces": rules}, new)
+        page = f"p/{format_operation_id(rules)}"
+        for query in ("house+rules", "shed+house"):
+            assert [address for address, _ in await search(hall, query)] == [page]
+        assert (await search(hall, "house+bicycles"))[0][0] == page
+        repealed = dict(await search(hall, "house+gate"))[f"{page}?text={format_operation_id(rules)}"]
+        assert re.search("In force (from|only on)", repealed)
+        assert "Not the decided" not in repealed
+
+
+async def test_a_title_that_arrives_later_is_found_with_the_versions_that_inherit_it(tmp_path, world):
+    async with open_pages(tmp_path, world) as hall:
+        rules = world.proposal(ADA, "House rules", RULES)
+        first = world.said[-1]
+        await hall.node.service.submit([wire(Envelope(first.operation, (None, first.contents[1])))])
+        body = {"proposal": rules, "replaces": rules, "text": 0}
+        world.say(ADA, "proposal.amend", body, (rules,), texts=("No trumpets.",))
+        assert [len(await search(hall, query)) for query in ("trumpets", "house+trumpets")] == [1, 0]
+        await hall.node.service.submit([wire(first)])
+        for query in ("house+trumpets", "house"):
+            assert [address for address, _ in await search(hall, query)] == [f"p/{format_operation_id(rules)}"]
+
+
+async def test_a_proposal_and_a_vote_say_where_they_stand(tmp_path, world):
+    sauna = world.proposal(ADA, "Sauna", "By the pond.")
+    terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}}
+    body = {"title": 0, "text": 1, "deadline": world.clock + 2 * 86_400_000, **terms}
+    world.say(ADA, "ballot.open", body, texts=("A stove?", "For the workshop."))
+    async with open_pages(tmp_path, world) as hall:
+        assert "No one has" in (await search(hall, "sauna"))[0][1]
+        world.say(ADA, "proposal.withdraw", {"proposal": sauna}, (sauna,))
+        assert "Ada withdrew this" in (await search(hall, "sauna"))[0][1]
+        assert "on its way to the counting computer" in (await search(hall, "stove+workshop"))[0][1]
 
 
 @pytest.mark.parametrize("is_indexed", [False, True])
