@@ -451,6 +451,16 @@ class RipeAnswer(Answer, frozen=True):
     """
 
 
+class HandoverAnswer(Answer, frozen=True):
+    """The committee to which a proposal was left: what it may decide is the proposal's title."""
+
+    committee: str
+    request: str | None = None
+    """The motion or ballot that would form the committee; null once it was formed."""
+    ballot: str | None = None
+    """Its latest vote that has a result, or can still get one."""
+
+
 class ProposalAnswer(Answer, frozen=True):
     """A proposal in full: all versions of its text, the motions to adopt them, and the comments.
 
@@ -495,6 +505,8 @@ class ProposalAnswer(Answer, frozen=True):
     """The versions that running ballots would adopt. Deciding another version first makes those ballots pointless."""
     vote_warnings: dict[str, list[str]] = msgspec.field(default_factory=dict)
     """Each open version -> sentences about the votes and blocks that agreeing to it would overrule, if there are any."""
+    handover: HandoverAnswer | None = None
+    """The committee that decides on the proposal, or is proposed for that."""
 
     def get_version(self, version: str) -> VersionAnswer:
         """Return the version with this id."""

@@ -26,9 +26,9 @@ def show_committee(
 ) -> Response[str]:
     """Show what a committee may decide, its members, its ballots and its decisions. Without a name, propose one.
 
-    how: `change` with a name. Without one, `lot`, `board`, or `affected` for people whom an open question affects.
+    how: `change` with a name. Without one, `lot`, `board`, or `affected` for people whom a proposal affects.
     called: the name to suggest for a new committee.
-    remit: the remit to suggest.
+    remit: the remit to suggest. With `affected` it is fixed, since it links the committee to the proposal.
     who: the memberships to tick.
     """
     if not name:

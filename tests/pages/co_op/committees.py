@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from playwright.sync_api import Locator, Page, expect
 
 from tests.pages.co_op.fixture import FUNDERS, USERS, WORKERS, CoOp
+from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers
 from tests.pages.tabs import press_row
 from tests.pages.valleys import EVA, IDA, LEA, MAX, UMA, press_button
@@ -62,24 +63,27 @@ def seat_a_worker(co_op: CoOp) -> None:
 
 
 def let_the_affected_decide(co_op: CoOp) -> None:
-    """Eva and Ida say that a question strongly affects them, and then decide it alone."""
-    question, lea = "Move the ramp?", co_op.open(LEA, "/new")
-    lea.get_by_label("What do you want to know?").fill(question)
-    press_button(lea, "Ask everyone")
-    lea.wait_for_url("**/b/*")
+    """Eva and Ida say that a proposal strongly affects them, and then decide it alone."""
+    question = "Move the ramp?"
+    lea = co_op.open(LEA, "/new?what=proposal")
+    lea.get_by_label("What should happen?").fill(question)
+    lea.get_by_label("The text").fill("To the north gate.")
+    propose_text(lea)
+    lea.wait_for_url("**/p/*")
     original = lea.url
     for who in (EVA, IDA):
         phone = co_op.open(who, original)
-        phone.get_by_text("Does this strongly affect you?").click()
-        press_button(phone, "This strongly affects me")
+        phone.get_by_label("Your comment").fill("I use it every day.")
+        phone.get_by_label("Strongly affects me").check()
+        press_button(phone, "Send")
         expect(phone.get_by_text("This strongly affects you.")).to_be_visible()
     co_op.open(LEA, original).get_by_role("link", name="Let them decide this").click()
     expect(lea.locator(".chips label:has(:checked)")).to_have_text([EVA.name, IDA.name])
     press_button(lea, "Ask the others")
     co_op.agree(lea, on_phone=False)
 
-    eva = co_op.open(EVA, ROLES)
-    eva.get_by_role("link", name=question).click()
+    eva = co_op.open(EVA, original)
+    eva.get_by_role("link", name="See the committee").click()
     eva.get_by_role("link", name="Vote or elect").click()
     expect(eva.get_by_label("What do you want to know?")).to_have_value(question)
     press_button(eva, "Ask the committee")
@@ -90,3 +94,4 @@ def let_the_affected_decide(co_op: CoOp) -> None:
     co_op.vote_alike(eva, [IDA])
     result = co_op.count(eva)
     assert (result.people, result.brief.adopted) == (2, True)
+    expect(co_op.open(LEA, original).locator("#notices")).to_contain_text("Approved")

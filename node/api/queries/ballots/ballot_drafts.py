@@ -11,6 +11,7 @@ from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_checks import check_ballot, check_notice, read_deadline
 from node.api.queries.ballots.ballots import list_supporters
 from node.api.queries.ballots.election_drafts import build_election
+from node.api.queries.ballots.handovers import list_handover_warnings
 from node.api.queries.ballots.secret_ballots import build_secrecy_answer
 from node.api.queries.ballots.short_notice import list_notice_warnings
 from node.api.queries.discussion.proposal_status import find_proposed_matter
@@ -19,6 +20,7 @@ from node.api.queries.federation.tier_count import TIER_VOTE_MS, has_middle_tier
 from node.api.queries.motions.motions import list_motions
 from node.api.schemas.ballot_drafts import BallotAsked, BallotDraft
 from node.errors import Refused
+from node.i18n.languages import TERMINAL_LANGUAGE
 from node.parsing.ballot_question import get_rule, parse_question
 from node.texts.invisible import is_invisible
 from protocol.codec import decode, encode
@@ -72,6 +74,7 @@ def build_ballot_draft(local: NodeContext, council: Council, asked: BallotAsked)
     check_ballot(local, council, opener, body, needs)
     is_settled = is_roll_settled(council, body.committee)
     warnings = list_notice_warnings(local, council, notice, deadline)
+    warnings += list_handover_warnings(local.service, council, body, TERMINAL_LANGUAGE)
     asks_below = not (body.committee or body.hidden or body.secret or isinstance(read_effect(body.effect), Instruct))
     if asks_below and deadline - now < TIER_VOTE_MS - _SLACK_MS and has_middle_tier(local.service, council):
         warnings.append("This vote may end too soon for the councils below to be asked. Allow at least a week.")

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from node.api.queries.ballots.acceptance_time import find_acceptance_time
+from node.api.queries.ballots.handovers import list_handover_warnings
 from node.api.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
 from node.api.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
 from node.councils.visitor_view import CouncilSource
@@ -25,6 +26,7 @@ _RECENT_MS: Final = 300 * 86_400_000
 def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballot, language: Language) -> list[str]:
     """List the warnings about a running ballot. They can arise after members have voted."""
     warnings, effect = [describe_reversal(council, ballot, language)], read_effect(ballot.body.effect)
+    warnings += list_handover_warnings(service, council, ballot.body, language)
     if isinstance(effect, Mandated | ElectDelegates):
         former = list_former_keys(service, council, effect.parent)
         warnings += [

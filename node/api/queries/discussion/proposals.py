@@ -15,6 +15,7 @@ from node.api.messages.discussion.attachments import (
 from node.api.messages.discussion.current_text import find_base_version, is_version_erased, list_latest_versions
 from node.api.messages.people import PeopleNames
 from node.api.queries import hooks
+from node.api.queries.ballots.handovers import build_handover_answer
 from node.api.queries.ballots.strongly_affected import list_affected_by_proposal
 from node.api.queries.ballots.text_votes import format_vote_warnings, map_version_ballots
 from node.api.queries.cache import cached_by_texts
@@ -248,6 +249,7 @@ def build_proposal_answer(
         voting=[
             format_operation_id(one.adopts) for one in statuses.list_endangered_ballots(proposal, None) if one.adopts
         ],
+        handover=None if brief else build_handover_answer(service, council, proposal),
         vote_warnings={} if brief else _map_vote_warnings(service, council, statuses, proposal),
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)

@@ -8,7 +8,7 @@ from node.api.messages.motions.assignments import describe_assignment
 from node.api.messages.reader_context import capitalize
 from node.api.messages.status import Reader
 from node.api.schemas import ProposalAnswer, VersionAnswer
-from node.api.schemas.decisions import SuggestionAnswer
+from node.api.schemas.decisions import HandoverAnswer, SuggestionAnswer
 from node.cli.actions.ballots.strongly_affected import show_strongly_affected
 from node.cli.actions.discussion.comment_output import describe_hiding, show_comments
 from node.cli.actions.discussion.proposals import find_latest_version, get_current, get_title
@@ -89,6 +89,8 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
     if details:
         print_lines(f"  {answer.proposal}")
     print_lines(f"  {use_page_terms(clean_text(str(status.describe_proposal_status(answer, reader))))}")
+    if answer.handover is not None:
+        print_lines(f"  {_describe_handover(answer.handover)}")
     if answer.adopted is None:
         return
     if answer.deed is not None:
@@ -106,6 +108,14 @@ def _show_state(answer: ProposalAnswer, reader: Reader, details: bool) -> None:
             print_lines(f"  In force until then: {clean_text(answer.endorsement.before)}.")
         for line in describe_review(answer.endorsement.review):
             print_lines(f"  {line}")
+
+
+def _describe_handover(handover: HandoverAnswer) -> str:
+    committee = f"the committee “{one_line(handover.committee, 80)}”"
+    if handover.request is not None:
+        return f"Someone has asked to leave this to {committee}. To read that: moot show {short_id(handover.request)}"
+    vote = "" if handover.ballot is None else f" To see their vote: moot show {short_id(handover.ballot)}"
+    return f"We left this to {committee}.{vote}"
 
 
 def _format_byline(answer: ProposalAnswer, version: VersionAnswer, details: bool, kind: str = "") -> str:

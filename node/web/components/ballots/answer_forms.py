@@ -11,6 +11,7 @@ from node.api.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.api.messages.discussion.attachments import list_ballot_files
 from node.api.queries import councils
 from node.api.queries.ballots import ballots
+from node.api.queries.ballots.handovers import find_handover
 from node.api.queries.discussion.alternatives import Wording
 from node.api.queries.discussion.proposal_status import ProposalStatuses
 from node.api.queries.federation.seats import is_common_council
@@ -140,8 +141,9 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
     if is_answered != (page is None) or not title or len(title) > _MAX_TEXT or reveal_controls(title) != title:
         return None
     has_new_files = changed.differences.added if changed.differences and not changed.needs_whole else changed.text.files
-    # Only the proposal's own page says to which communes a matter applies, warns for features, and opens apps.
+    # Only the proposal's own page names the communes that are bound and a deciding committee, warns, and opens apps.
     has_more = own.matter or has_new_files or list_version_warnings(visit, version.id)
+    is_handed_over = find_handover(visit.service, visit.council, proposal) is not None
     is_short = changed.fits_now and (carried is None or (carried.settled.is_short and not carried.overlaps))
     context = {
         "proposal": id,
@@ -150,7 +152,7 @@ def _build_proposal_form(visit: Visit, proposal: Proposal, page: str | None) -> 
         "own": own,
         "changed": changed,
         "carried": carried,
-        "has_buttons": is_short and read in (None, fresh) and not (has_more or changed.vote),
+        "has_buttons": is_short and read in (None, fresh) and not (has_more or is_handed_over or changed.vote),
         "headline": describe_amendment(visit, changed.author.name, changed.total)
         if own.holds and not own.is_again
         else None,

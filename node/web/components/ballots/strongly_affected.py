@@ -4,17 +4,23 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from node.api.messages.reader_context import Reader
+from node.api.queries.ballots.handovers import can_hand_over
 from node.api.schemas.annotations import TouchAnswer
+from node.web.rendering import get_reader
+from node.web.visits import Visit
+from protocol.council.discussion.proposals import Proposal
 
 
 class AffectedSection(NamedTuple):
     """The reader's own statement that a proposal or ballot strongly affects them.
 
     on: the id of the version or ballot that the reader is asked about, None if it is no longer open.
+    can_hand_over: whether to offer that those who are affected decide. Only a proposal does.
     """
 
     mine: TouchAnswer | None
     on: str | None
+    can_hand_over: bool = False
 
 
 def build_affected_section(statements: Sequence[TouchAnswer], on: str | None, reader: Reader) -> AffectedSection:
@@ -25,3 +31,11 @@ def build_affected_section(statements: Sequence[TouchAnswer], on: str | None, re
     """
     own_statement = next((statement for statement in statements if statement.member.membership == reader.me), None)
     return AffectedSection(own_statement, on)
+
+
+def build_proposal_section(
+    visit: Visit, proposal: Proposal, statements: Sequence[TouchAnswer], on: str | None
+) -> AffectedSection:
+    """Build the section like `build_affected_section`, with the offer to hand the proposal over."""
+    is_offered = bool(on and statements) and can_hand_over(visit.service, visit.council, proposal)
+    return build_affected_section(statements, on, get_reader(visit))._replace(can_hand_over=is_offered)
