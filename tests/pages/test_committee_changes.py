@@ -49,6 +49,7 @@ def elect_in_secret(co_op: CoOp) -> None:
     expect(lea.get_by_label("What do you want to know?")).to_have_value("Election: Chair")
     tick(lea, [KIM, MAX])
     lea.locator("[name=sees][value=secret]").check()
+    expect(lea.locator("#will")).to_contain_text("If 3 or more take part", use_inner_text=True)
     press_button(lea, "Ask Jury")
     lea.wait_for_url("**/b/*")
     for who in PEOPLE:

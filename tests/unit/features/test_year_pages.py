@@ -20,7 +20,7 @@ from tests.support.pages.page_client import PageClient, open_pages
 pytestmark = pytest.mark.trio
 
 ADA, BEN = Person("Ada"), Person("Ben")
-BANK, FLAT, KITCHEN = ("place", "bank"), ("home", "flat 07"), ("ours", "kitchen")
+BANK, FLAT, KITCHEN = ("place", "bank"), ("home", "Flat 07"), ("ours", "kitchen")
 
 
 @pytest.fixture
@@ -53,12 +53,12 @@ async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: PageCli
     march = unescape(await house.page(BEN, "/year/sheet?month=2026-03"))
     assert "We began with €38.00 in the common fund and at the bank." in march
     assert "There was €31.00 at the end." in march
-    assert "flat 07" not in february + march
+    assert "Flat 07" not in february + march
 
 
 async def test_randomly_chosen_entries_are_listed_for_discussion(house: PageClient) -> None:
     drawn = unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
-    for expected in ("€50.00 from flat 07 to bank", "€12.00 from bank to kitchen", "3 of these have no comment yet."):
+    for expected in ("€50.00 from Flat 07 to bank", "€12.00 from bank to kitchen", "3 of these have no comment yet."):
         assert expected in drawn
     assert "requested from" not in drawn, "no money has moved, and there is no receipt"
     assert drawn == unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
@@ -120,7 +120,7 @@ async def test_separately_billed_households_are_billed_together_next_month(house
 
 
 async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: PageClient) -> None:
-    reminder, seven = "A new month has begun. One press asks each household for its contribution.", ("home", "flat 07")
+    reminder, seven = "A new month has begun. One press asks each household for its contribution.", ("home", "Flat 07")
 
     async def request_on(day: str) -> tuple[bool, bool]:
         write_entry(house.world, ADA, (None, 5000), (seven, -5000), unit="EUR", day=day, heading="contributions")
@@ -139,5 +139,5 @@ async def test_the_treasurer_can_ask_for_contributions_again_next_month(house: P
 async def test_bank_payments_are_not_listed_as_cash(house: PageClient) -> None:
     till = unescape(await house.page(BEN, "/till"))
     assert "€12.00 from bank to kitchen." in till
-    assert "€50.00 requested from flat 07." in till
+    assert "€50.00 requested from Flat 07." in till
     assert "Paid from the common fund" not in till

@@ -58,7 +58,7 @@ async def test_supporters_are_asked_again_until_the_merge_is_decided(garden):
     merge = world.move(BEN, get_offer(garden))
     assert re.search(f"{SAME}.* 1 agrees.*I still agree", await read(garden, ANA, merge))
     assert [AGAIN in await read(garden, who) for who in (ANA, BEN, DAN)] == [True, False, False]
-    assert "Change how we decide?" in await read(garden, DAN)
+    assert re.search(r"Change how we decide\?.*By Ana", await read(garden, DAN))
     await garden.pages.asks(ANA, f"/m/{format_operation_id(first)}")
     assert garden.pages.headers["location"].endswith(format_operation_id(merge))
     for who in SIX[:5]:

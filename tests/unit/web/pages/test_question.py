@@ -63,7 +63,7 @@ async def test_one_page_follows_a_text_and_names_the_delegate_who_agreed(tmp_pat
         valley.recall(0)
         await hear(hall, birch, valley)
         (text,) = {read_part(await hall.page(member, address(id))) for id in (proposal, motion, ballot)}
-        assert re.search(f"Quay {answer}.*{name} agreed to ask us.*2 of us must.*Yes No Abstain", text)
+        assert re.search(f"Quay {answer}.*{name} agreed to ask us.*If 2 of us give the same.*Yes No Abstain", text)
         assert text.count("Our <b>orchard</b>.") == 1
         for old in ("asked", "below", "delegates"):
             assert (await hall.asks(member, f"/{old}/{format_operation_id(ballot)}"))[0] == 302
@@ -105,7 +105,7 @@ async def test_card_has_buttons_only_if_it_shows_the_whole_text(tmp_path, is_lon
     valley.ask(proposal, deadline=valley.world.clock + DAY)
     async with open_hall(tmp_path, valley.below[0], valley) as hall:
         card = read_part(await hall.page(valley.below[0].people[1]), "turns")
-    assert re.search("A toll The valley asks us.*Needs a yes from enough communes.*2 of us must", card)
+    assert re.search("A toll The valley asks us.*Needs a yes from enough communes.*If 2 of us give the same", card)
     assert ["Carts pay" in card, "Abstain" in card, "Read and answer" not in card] == [not is_long] * 3
 
 
