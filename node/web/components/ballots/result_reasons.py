@@ -23,6 +23,7 @@ from node.documents.result_explanation import get_median_marks, list_winners
 from node.i18n.languages import Language
 from node.parsing.opened_ballots import has_chosen_weights
 from node.parsing.pledges import restore_question
+from node.web.components.ballots.repetitions import find_second_round
 from node.web.hooks import FormDefaults
 from node.web.rendering import get_reader
 from node.web.visits import Visit
@@ -66,7 +67,10 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
         reasons += describe_completion(answer.question, result or {}, language)
         wishes = describe_wishes(answer.question, result or {}, _list_choices(answer), language)
     reasons += describe_equal_count(ballot, answer, language)
-    return {"reasons": reasons, "wishes": wishes, "steps": _list_next_steps(visit, ballot, answer)}
+    steps = _list_next_steps(visit, ballot, answer)
+    if address := find_second_round(visit, ballot, answer):
+        steps.insert(0, NextStep(language.gettext("A seat is still empty."), language.gettext("Elect again"), address))
+    return {"reasons": reasons, "wishes": wishes, "steps": steps}
 
 
 def describe_equal_count(ballot: Ballot, answer: BallotAnswer, language: Language) -> list[str]:
@@ -136,7 +140,7 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
         left = language.number(get_money_left(answer.question, answer.result.result or {}))
         steps.append(
             NextStep(
-                language.gettext("%(left)s is left.", left=left),
+                language.gettext("This vote did not allocate the other %(left)s.", left=left),
                 language.gettext("Ask what we do with it"),
                 f"{visit.path}/new?what=vote&rest={answer.ballot}",
             )

@@ -2,13 +2,19 @@
 
 import re
 from collections.abc import AsyncIterator
+from html import unescape
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from node.api.messages.people import PeopleNames
+from node.api.queries.ballots.ballot_drafts import build_ballot_draft
+from node.api.queries.discussion.proposals import build_proposal_answer
 from node.api.queries.motions.committees import list_committees
+from node.api.schemas.ballot_drafts import BallotAsked
+from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
+from node.cli.terminal.reader_language import terminal_reader
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient, open_pages
@@ -58,13 +64,15 @@ def map_winners(hall: CouncilOnNode) -> dict[str, list[str]]:
     return {one.role: one.winners for one in list_committees(hall.service, hall.council)[0].elections}
 
 
-async def test_only_its_members_can_ask_a_committee(pages: PageClient) -> None:
+async def test_only_its_members_can_ask_a_committee(hall: CouncilOnNode, pages: PageClient) -> None:
     assert "/new?committee=Workers" in await read(pages, ADA, "/committee?name=Workers")
     assert "/new?committee=" not in await read(pages, CLEO, "/committee?name=Workers")
     form = await read(pages, ADA, "/new?committee=Workers")
     assert "Ask Workers" in form
     assert "A secret vote needs at least three people." in form
     assert (await pages.asks(CLEO, "/new?committee=Workers"))[0] in (403, 404)
+    await hall.open(committee="Workers")
+    assert "Workers: " in await read(pages, BEN, "")
     assert "Ask everyone" in await read(pages, CLEO, "/new")
 
 
@@ -118,6 +126,32 @@ async def test_a_recall_offers_to_change_the_existing_board(hall: CouncilOnNode,
     assert notice not in await read(pages, CLEO, "/us?show=roles")
 
 
+@pytest.mark.slow
+async def test_an_empty_seat_is_named_and_leads_to_a_second_round(hall: CouncilOnNode, pages: PageClient) -> None:
+    ids = [membership(hall, who) for who in (ADA, BEN, CLEO)]
+    names = [PeopleNames(hall.service, hall.council).person(id).name for id in ids]
+    question = {"rule": "schulze-winning/1", "options": [*names, "No one"], "settings": {"status_quo": 3}}
+    for_ada, for_cleo = [[0], [3], [1, 2]], [[2], [3], [0, 1]]
+    split = format_operation_id(await elect(hall, for_ada, for_cleo, question=question))
+    again, notice = f"/new?again={split}&committee=Workers", "A seat for “Workers” is empty"
+    for path in (f"/b/{split}", "/us?show=roles"):
+        assert again in unescape(await read(pages, ADA, path))
+        assert "Elect again" not in await read(pages, CLEO, path)
+    form = await read(pages, ADA, again)
+    assert set(re.findall(r'data-name="([^"]+)" checked', form)) == {names[0], names[2]}
+    assert 'name="role" value="Board"' in form
+    board = hall.world.move(ADA, {"kind": "form", "committee": "Board", "remit": "Business.", "members": ids[:1]})
+    await hall.settle()
+    proposal = f"/m/{format_operation_id(board)}"
+    for path in (proposal, "/us?show=roles"):
+        assert notice in await read(pages, CLEO, path)
+    now = await read(pages, CLEO, "")
+    assert notice in now or 'data-act="agree"' not in now
+    await elect(hall, for_ada, for_ada, question=question)
+    assert notice not in await read(pages, CLEO, proposal)
+    assert "Elect again" not in await read(pages, ADA, f"/b/{split}")
+
+
 async def test_an_election_outlasts_a_new_remit_but_not_the_committee(hall: CouncilOnNode) -> None:
     await form_workers(hall)
     await elect(hall, NIA, NIA)
@@ -128,10 +162,62 @@ async def test_an_election_outlasts_a_new_remit_but_not_the_committee(hall: Coun
     assert map_winners(hall) == {}
 
 
-async def test_an_open_question_can_be_left_to_those_whom_it_affects(hall: CouncilOnNode, pages: PageClient) -> None:
-    for page, id in (("b", await hall.open()), ("p", hall.world.proposal(ADA, "Fence", "Two metres."))):
-        path = f"/{page}/{format_operation_id(id)}"
-        assert "Let them decide this" not in await read(pages, ADA, path)
-        hall.world.say(CLEO, "talk.touch", {"on": id, "touched": True}, (id,))
-        link = f'who={format_operation_id(membership(hall, CLEO))}">Let them decide this'
-        assert link in await read(pages, ADA, path)
+def ask_everyone(hall: CouncilOnNode, proposal: bytes) -> bytes:
+    terms = {"epoch": hall.council.head.digest, "question": {"rule": "majority-simple/1"}, "proposal": proposal}
+    body = {**terms, "title": 0, "deadline": hall.clock[0] + HOUR}
+    return hall.world.say(ADA, "ballot.open", body, (proposal,), texts=("A fence?",))
+
+
+@pytest.mark.slow
+async def test_a_question_that_was_handed_over_is_not_offered_again(
+    hall: CouncilOnNode, pages: PageClient, capsys: pytest.CaptureFixture[str]
+) -> None:
+    fence, ada, offer = hall.world.proposal(ADA, "Fence", "Two metres."), membership(hall, ADA), "Let them decide this"
+    id, warning = format_operation_id(fence), "we could get two different answers"
+    path, form = f"/p/{id}", f"/new?about={id}"
+
+    def list_warnings() -> list[str]:
+        asked = BallotAsked(format_operation_id(ada), "A fence?", adopts=id, deadline=hall.clock[0] + 99 * HOUR)
+        draft = build_ballot_draft(pages.hall.local, pages.node.service.councils[hall.council.id], asked)
+        return [words for words in draft.warnings if warning in words]
+
+    assert offer not in await read(pages, BEN, path)
+    hall.world.say(ADA, "talk.touch", {"on": fence, "touched": True}, (fence,))
+    assert f'who={format_operation_id(ada)}">{offer}' in await read(pages, BEN, path)
+    assert (warning in await read(pages, BEN, form), list_warnings()) == (False, [])
+
+    effect = {"kind": "form", "committee": "Neighbours", "remit": "Fence", "members": [ada]}
+    motion = hall.world.move(ADA, effect)
+    page = await read(pages, BEN, path)
+    assert (offer in page, f"/m/{format_operation_id(motion)}" in page) == (False, True)
+    hall.world.assent(BEN, motion)
+    await hall.settle(hall.clock[0] + 60_000)
+    body = {"proposal": fence, "replaces": fence, "title": 0, "text": 1}
+    hall.world.say(ADA, "proposal.amend", body, (fence,), texts=("A low fence", "One metre."))
+    page = await read(pages, BEN, path)
+    assert (offer in page, "We left this to a committee: " in page) == (False, True)
+    assert (warning in await read(pages, BEN, form), len(list_warnings())) == (True, 1)
+
+    ballot = await hall.open(committee="Neighbours")
+    link = f"/b/{format_operation_id(ballot)}"
+    assert f'{link}">Go to the vote' in await read(pages, BEN, path)
+    answer = build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[fence])
+    show_proposal(answer, terminal_reader(), ProposalView("Fence", id, everything=False, details=False, numbered=False))
+    assert "We left this to the committee “Neighbours”. To see their vote: moot show" in " ".join(
+        capsys.readouterr().out.split()
+    )
+    hall.cast(ADA, ballot, "no")
+    await hall.settle()
+    await hall.end(ballot)
+    await pass_motion(hall, {"kind": "dissolve", "committee": "Neighbours"}, ADA, BEN)
+    assert re.search(f'Their result: Not approved.*{link}">See the count', await read(pages, BEN, path))
+    second = ask_everyone(hall, fence)
+    await hall.settle()
+    assert warning in await read(pages, BEN, f"/b/{format_operation_id(second)}")
+
+
+async def test_nothing_is_handed_over_during_a_vote(hall: CouncilOnNode, pages: PageClient) -> None:
+    fence = hall.world.proposal(ADA, "Fence", "Two metres.")
+    hall.world.say(CLEO, "talk.touch", {"on": fence, "touched": True}, (fence,))
+    for page, id in (("p", fence), ("b", ask_everyone(hall, fence))):
+        assert "Let them decide this" not in await read(pages, ADA, f"/{page}/{format_operation_id(id)}")
