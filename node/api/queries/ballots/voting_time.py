@@ -51,9 +51,8 @@ def _count_open_extensions(ballot: Ballot) -> int:
     A teller that sleeps through an extension's end only attends if it has missed no vote, and without it the last one
     lapses. That is no risk if f is 0, since the ballot is then counted anyway, or if all voters are in one room.
     """
-    attempt = ballot.current
-    extensions = attempt.durations.extensions
-    if not attempt.lasting:
+    extensions = ballot.charter.durations.extensions
+    if ballot.endorsing or not ballot.charter.behaviour.timely_votes_always_count:
         return extensions
     if not ballot.profile.f:
         return min(1, extensions)
