@@ -68,7 +68,7 @@ class UpwardProposalAnswer(Answer, frozen=True):
     """The name of the highest council that has the text, as far as the logs on this node show."""
     arrived: str | None = None
     """The id of the copy in `destination` once it is taken up there; otherwise null."""
-    latest: LatestCopy | None = None
+    last_copy: LatestCopy | None = None
     """What has become of the text, as far as the logs on this node show; null if it has not been taken up."""
 
 

@@ -87,7 +87,7 @@ def show_upward_course(client: Client, council: str, proposal: str) -> None:
     )
     for text in (one for one in texts if one.proposal == proposal):
         print_lines(["", f"Proposed to {one_line(text.destination_name)}. {describe_upward_course(text)}"])
-        if (copy := text.latest) is None:
+        if (copy := text.last_copy) is None:
             continue
         if not (copy.is_passing or copy.withdrawn) and (
             progress := fetch_progress(client, council, copy.version, exact=True)
@@ -106,7 +106,7 @@ def show_upward_course(client: Client, council: str, proposal: str) -> None:
 
 def describe_upward_course(text: UpwardProposalAnswer) -> str:
     """Say how far a text has come, such as `It was taken up to Valley, word for word.`"""
-    if (copy := text.latest) is None:
+    if (copy := text.last_copy) is None:
         return (
             "It has not been taken up yet."
             if text.state == "waiting"

@@ -140,7 +140,7 @@ async def test_lot_among_few_warns_and_leads_to_a_confirming_motion(tmp_path):
         assert "This lot alone gives no one the role." in await read_ballot(hall, ballot)
         await read(hall, html.unescape(re.search(r'/tasks\?[^"]+', hall.data.decode())[0]))
         winner = us.id(us.people[us.record(ballot)["result"]["elected"][0]])
-        assert re.findall(r'value="(\w+)" checked', hall.data.decode()) == [format_operation_id(winner)]
+        assert re.findall(r'value="(\w+)"[^>]* checked', hall.data.decode()) == [format_operation_id(winner)]
         assert b'value="Fun &amp; games"' in hall.data
         us.agree({"kind": "office", "office": "Fun & games", "members": [winner]})
         assert "Those who were drawn have the role now." in await read_ballot(hall, ballot)
