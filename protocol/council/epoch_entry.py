@@ -4,11 +4,12 @@ Entries are plain dictionaries, because the record is their canonical encoding. 
 has computed itself. Those in a record that it has only received can contain anything.
 """
 
-from typing import TYPE_CHECKING, Any, Literal, NotRequired, TypeAlias, TypedDict, Unpack, final
+from typing import TYPE_CHECKING, Any, Final, Literal, NotRequired, TypeAlias, TypedDict, Unpack, final, get_args
 
 from ..ids import Membership
 
 __all__ = [
+    "ENTRY_TYPES",
     "AbsentEntry",
     "AdmitEntry",
     "AdoptEntry",
@@ -493,52 +494,56 @@ class StayedEntry(EntryCause):
     subject: bytes
 
 
+_AnyEntry: TypeAlias = (
+    AdmitEntry
+    | RemoveEntry
+    | RekeyEntry
+    | LeaveEntry
+    | AbsentEntry
+    | ReturnEntry
+    | OfficeEntry
+    | SharesEntry
+    | EnrolDeviceEntry
+    | EnrolProgramEntry
+    | RevokeDeviceEntry
+    | EnrolNodeEntry
+    | RevokeNodeEntry
+    | TellersEntry
+    | AdoptEntry
+    | CharterEntry
+    | EraseEntry
+    | AgendaEntry
+    | DecisionEntry
+    | LapseEntry
+    | FormEntry
+    | ReformEntry
+    | DissolveEntry
+    | OverruleEntry
+    | SeatEntry
+    | CarriedEntry
+    | SuspendEntry
+    | BelieveEntry
+    | JoinEntry
+    | PartEntry
+    | MandateEntry
+    | RecallEntry
+    | InstructEntry
+    | HandUpEntry
+    | ResumeEntry
+    | ReferredEntry
+    | EndorsedEntry
+    | ReturnedEntry
+    | InForceEntry
+    | AskEntry
+    | AnswerEntry
+    | StayEntry
+    | StayedEntry
+)
+ENTRY_TYPES: Final = {get_args(one.__annotations__["kind"])[0]: one for one in get_args(_AnyEntry)}
+"""Each kind of entry -> its type."""
+
 if TYPE_CHECKING:
-    EpochEntry: TypeAlias = (
-        AdmitEntry
-        | RemoveEntry
-        | RekeyEntry
-        | LeaveEntry
-        | AbsentEntry
-        | ReturnEntry
-        | OfficeEntry
-        | SharesEntry
-        | EnrolDeviceEntry
-        | EnrolProgramEntry
-        | RevokeDeviceEntry
-        | EnrolNodeEntry
-        | RevokeNodeEntry
-        | TellersEntry
-        | AdoptEntry
-        | CharterEntry
-        | EraseEntry
-        | AgendaEntry
-        | DecisionEntry
-        | LapseEntry
-        | FormEntry
-        | ReformEntry
-        | DissolveEntry
-        | OverruleEntry
-        | SeatEntry
-        | CarriedEntry
-        | SuspendEntry
-        | BelieveEntry
-        | JoinEntry
-        | PartEntry
-        | MandateEntry
-        | RecallEntry
-        | InstructEntry
-        | HandUpEntry
-        | ResumeEntry
-        | ReferredEntry
-        | EndorsedEntry
-        | ReturnedEntry
-        | InForceEntry
-        | AskEntry
-        | AnswerEntry
-        | StayEntry
-        | StayedEntry
-    )
+    EpochEntry: TypeAlias = _AnyEntry
     """One change in an epoch. Test its `kind`, or whether a field is `in` it, before you read that field."""
 else:
 

@@ -10,14 +10,11 @@ from typing import get_args
 import msgspec
 import pytest
 
-from protocol.council import epoch_entry
 from protocol.council.epoch.effects import build_member_entry
-from protocol.council.epoch_entry import EntryCause, EntryKind, EpochEntry
+from protocol.council.epoch_entry import ENTRY_TYPES, EntryCause, EntryKind, EpochEntry
 from protocol.council.membership.roll import Member
 
 VECTORS = Path(__file__).parents[2] / "vectors"
-CLASSES = [getattr(epoch_entry, name) for name in epoch_entry.__all__ if name.endswith("Entry")]
-TYPES = {get_args(one.__annotations__["kind"])[0]: one for one in CLASSES if one is not EpochEntry}
 PROGRAM = """\
 from protocol.council.epoch_entry import EpochEntry, add_cause
 
@@ -44,10 +41,10 @@ def test_the_type_has_exactly_the_kinds_and_fields_of_the_vectors():
     files = (json.loads(path.read_bytes()) for path in VECTORS.glob("*.json"))
     epochs = [epoch for file in files if "steps" in file for epoch in file.get("epochs", ())]
     entries = json.loads(json.dumps([entry for epoch in epochs for entry in epoch["effects"]]), object_hook=read_bytes)
-    assert {entry["kind"] for entry in entries} == set(get_args(EntryKind)) == TYPES.keys()
+    assert {entry["kind"] for entry in entries} == set(get_args(EntryKind)) == ENTRY_TYPES.keys()
     shared = EntryCause.__annotations__.keys()
     assert shared <= {field for entry in entries for field in entry}
-    for kind, declared in TYPES.items():
+    for kind, declared in ENTRY_TYPES.items():
         found = [entry for entry in entries if entry["kind"] == kind]
         assert msgspec.convert(found, list[declared], builtin_types=(bytes,)) == found
         assert set().union(*found, shared) == declared.__annotations__.keys(), kind

@@ -1,7 +1,7 @@
 """Describe the decisions that a council has lost, from the records in its parent's log."""
 
 from collections.abc import Mapping
-from typing import Any, Final, get_args
+from typing import Any, Final
 
 import msgspec
 
@@ -11,12 +11,11 @@ from node.councils.lost_epochs import LostEpochs, load_lost_effects
 from node.councils.visitor_view import CouncilSource
 from node.i18n.languages import gettext_noop
 from protocol.council.council import Council
-from protocol.council.epoch_entry import EpochEntry
+from protocol.council.epoch_entry import ENTRY_TYPES, EpochEntry
 
 _UNLISTED: Final = ("carried", "lapse", "agenda", "resume")
 _SELF_CONTAINED: Final = ("join", "part", "mandate", "recall", "hand-up", "instruct", "tellers", "office", "charter")
 """The kinds of entries that can be described without the operations that led to them."""
-_ENTRY_TYPES: Final = {get_args(one.__annotations__["kind"])[0]: one for one in get_args(EpochEntry)}
 _SUMMARIES: Final = {
     "admit": gettext_noop("someone joined"),
     "adopt": gettext_noop("a text was approved"),
@@ -36,7 +35,7 @@ def describe_lost_decisions(service: CouncilSource, child: Council, names: Peopl
 
 def _describe_entry(service: CouncilSource, child: Council, names: PeopleNames, entry: Mapping[str, Any]) -> str:
     is_known = entry.get("membership") in child.branch.people or entry.get("version") in child.talk.proposal_of
-    if entry["kind"] in _ENTRY_TYPES and (is_known or entry["kind"] in _SELF_CONTAINED):
-        checked: EpochEntry = msgspec.convert(entry, _ENTRY_TYPES[entry["kind"]], builtin_types=(bytes,))
+    if entry["kind"] in ENTRY_TYPES and (is_known or entry["kind"] in _SELF_CONTAINED):
+        checked: EpochEntry = msgspec.convert(entry, ENTRY_TYPES[entry["kind"]], builtin_types=(bytes,))
         return describe_effect(service, child, names, checked)
     return names.language.gettext(_SUMMARIES.get(entry["kind"], "something was decided"))
