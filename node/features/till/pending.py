@@ -49,7 +49,8 @@ def _list_contribution_notices(snapshot: CouncilSnapshot) -> Iterator[PendingIte
             notice = ActionRequest("contribution", {debt.who}, debt.request.time, words=amount, fresh=True)
             notices[debt.request.id].append(notice)
     for entry, requests in notices.items():
-        yield PendingItem(format_operation_id(entry), tuple(requests), is_optional=True)
+        undoable = {"book.entry": snapshot.members & snapshot.council.book.keepers()}
+        yield PendingItem(format_operation_id(entry), tuple(requests), undoable=undoable, is_optional=True)
 
 
 def _list_confirmations(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:

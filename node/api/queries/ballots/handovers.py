@@ -40,7 +40,7 @@ class Handover(NamedTuple):
 def find_handover(service: CouncilSource, council: Council, proposal: Proposal) -> Handover | None:
     """Return to whom a proposal was handed over. A committee that has ended counts only if it has decided."""
     titles = _list_titles(service, council, proposal)
-    ballots = [ballot for title in titles for ballot in _map_remits(council).get(title, ())]
+    ballots = [council.box.ballots[id] for title in titles for id in _map_remits(council).get(title, ())]
     for ballot in sorted(ballots, key=lambda one: (council.time_of(one.id), one.id), reverse=True):
         if find_standing(service, council, ballot).phase != "failed":
             return Handover(ballot.body.committee or "", ballot=ballot)
@@ -123,10 +123,10 @@ def _normalize(text: str) -> str:
 
 
 @cached_by_proposals_and_ballots
-def _map_remits(council: Council) -> Mapping[str, list[Ballot]]:
-    """Map each remit to the ballots that committees have opened under it."""
-    ballots = defaultdict[str, list[Ballot]](list)
+def _map_remits(council: Council) -> Mapping[str, list[bytes]]:
+    """Map each remit to the ids of the ballots that committees have opened under it."""
+    ballots = defaultdict[str, list[bytes]](list)
     for ballot in council.box.ballots.values():
         if ballot.body.committee is not None:
-            ballots[_normalize(ballot.remit)].append(ballot)
+            ballots[_normalize(ballot.remit)].append(ballot.id)
     return ballots
