@@ -12,6 +12,8 @@ SUITES = {
         "tests/windows/inside",
         "tests/unit/home/test_replace_home.py",
         "tests/unit/storage/test_snapshot_store.py",
+        # That test fills the disk with a limit on the size of files, which Windows does not have.
+        "--deselect=tests/unit/storage/test_snapshot_store.py::test_a_log_without_its_index_is_read_on_a_full_disk",
     ],
 }
 

@@ -232,7 +232,9 @@ async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_
     home, parents, cases = build()
     names, effects = zip(*cases, strict=True)
     assert list_alike(names, map(encode, effects)) == []
-    ids = [propose(home, who, effect) for who, effect in zip(cycle(home.people), effects)]
+    # A delegate's motion on her own recall has the title of stepping down, which a phone cannot tell from the effect.
+    movers = (PEOPLE[1] if name == "recall" else who for who, name in zip(cycle(home.people), names))
+    ids = [propose(home, who, effect) for who, effect in zip(movers, effects, strict=True)]
     known = home.world.council.motions.keys() | home.world.council.box.ballots.keys()
     assert [name for name, id in zip(names, ids, strict=True) if id not in known] == []
 
