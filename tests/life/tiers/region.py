@@ -10,7 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from node.api.messages.federation.waiting_details import word_question
+from node.api.queries.federation.report_exchange import ReportExchange, write_report
 from node.councils.submission_result import Accepted, AlreadyStored
+from node.councils.visitor_view import VisitorView
 from node.federation.endorsement_ballots import EndorsementBallots
 from node.home.keystore import NodeKeys
 from node.serialization.key_offers import CouncilAddress
@@ -73,7 +75,7 @@ class Region:
         self.top, self.hall, self.laptop = top, hall, laptop
         self.tiers, self.communes = list(top.walk()), top.list_communes()
         self.questions, self.phones = list[Question](), list[tuple[Person, int]]()
-        self.askers = [top]
+        self.askers, self._reported = [top], list[bytes]()
         self.ideas, self.passes = list[Idea](), dict[int, int]()
         self.diary, self.counts, self.numbers = list[str](), Counter[str](), count(1)
         self._start, self._sent = self.now, Counter[tuple[int, str]]()
@@ -129,6 +131,19 @@ class Region:
         for tier in reversed(self.tiers):
             if tier.below:
                 await self._ask_below(tier)
+        self._report_to_laptop()
+
+    def _report_to_laptop(self) -> None:
+        """Give the laptop what it would fetch from its district's teller on the hall. The nodes are not connected."""
+        district, hall, laptop = self.communes[0].above, self.hall.node.service, self.laptop.node.service
+        heads = [one.council.head.digest for one in (district, self.top)]
+        if heads == self._reported:
+            return
+        self._reported, reports = heads, ReportExchange(laptop)
+        for council, below in list(reports.list_wanted()):
+            if council.id == district.council.id:
+                report = write_report(VisitorView(hall), hall.councils[council.id], below=below)
+                reports.save(council, district.world.teller.node, report, below=below)
 
     async def _ask_below(self, tier: Tier) -> None:
         """Let the product's own task open this teller's endorsements and relays."""

@@ -8,11 +8,10 @@ import msgspec
 import pytest
 
 from node.api.queries.federation.held_reports import list_held_reports
-from node.api.queries.federation.report_exchange import ReportExchange, write_report
+from node.api.queries.federation.report_exchange import ReportExchange
 from node.api.queries.federation.result_reports import decode_report, encode_report
 from node.api.queries.federation.texts_above import list_texts_above
 from node.api.queries.motions.decisions import list_decisions
-from node.councils.visitor_view import VisitorView
 from node.p2p.results import RESULTS_PROTOCOL, ResultExchange
 from node.p2p.retry_interval import RetryIntervals
 from protocol.ids import format_operation_id
@@ -67,13 +66,6 @@ async def endorse(region, text):
     return format_operation_id(text)
 
 
-def report_to_laptop(region):
-    """Give the laptop what its district's teller would report. The nodes are not connected."""
-    district, hall, laptop = region.communes[0].above, region.hall.node.service, region.laptop.node.service
-    report = write_report(VisitorView(hall), hall.councils[district.council.id], below=True)
-    ReportExchange(laptop).save(laptop.councils[district.council.id], district.world.teller.node, report, below=True)
-
-
 def list_node(region, name):
     """Let the reader list a node, which then gets the logs of her commune and her district."""
     mill = region.communes[0]
@@ -95,7 +87,6 @@ async def read(region, node, path, part=None):
 async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_first(tmp_path):
     async with open_region(tmp_path) as region:
         vote = await choose_van(region)
-        report_to_laptop(region)
         for node in (region.hall, region.laptop):
             now = await read(region, node, "")
             assert ("Riverland: Chosen: Van" in now, now.count(VOTE)) == (True, 1)
@@ -103,7 +94,6 @@ async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_
             (listed,) = await read(region, node, f"/federation/{region.communes[0].above.id}", "#questions")
             assert (f"{VOTE} Riverland: Chosen: Van" in listed, "without a decision" in listed) == (True, False)
         text = await enact_text(region)
-        report_to_laptop(region)
         for node in (region.hall, region.laptop):
             is_reported = node is region.laptop
             (decided,) = await read(region, node, "/decided", "#rows")
@@ -156,7 +146,6 @@ async def test_a_text_keeps_one_true_row_from_the_vote_on_it_until_the_district_
             sign(top, who, "ballot.cast", {"ballot": vote, "revision": 0, "choice": "yes"}, vote)
         await region.wait(DAY)
         await endorse(region, text)
-        report_to_laptop(region)
         (decided,) = await read(region, region.laptop, "/decided", "#rows")
         assert (decided.count(TEXT), "answer" in decided.lower()) == (1, False)
         (own,) = (await region.read(author, "/decided", top)).select("#rows")
@@ -269,7 +258,6 @@ async def test_a_false_report_is_bounded_and_escaped_and_replaces_nothing_that_c
         # A copy of the region's log that gets no news, as after a reading pass, must not hide the reports.
         await submit(region.laptop.node, all_envelopes(region.top.world))
         await enact_text(region)
-        report_to_laptop(region)
         home = service.councils[mill.council.id]
         (row,) = (one for one in list_decisions(service, home, above=True) if one.title == TEXT)
         assert (row.outcome.state, TEXT in {one.text.title for one in list_texts_above(service, home)}) == (
@@ -292,7 +280,7 @@ async def test_one_teller_cannot_hide_change_or_pin_what_the_others_report(tmp_p
 
         def receive(teller, data):
             reports.save(council, teller, data, below=False)
-            (held,) = list_held_reports(service, home)
+            held = list_held_reports(service, home)[-1]
             return {one.title for one in held.report.results.values()}, len(held.report.texts)
 
         receive(liar, encode_report(invented, []))
