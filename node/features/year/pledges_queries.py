@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from node.api.messages.people import PeopleNames
-from node.api.queries.ballots.ballot_results import find_counted_votes, list_pledge_totals
+from node.api.queries.ballots.ballot_results import find_counted_votes, list_pledge_totals, read_choice
 from node.api.queries.ballots.ballots import find_ballot_title
 from node.api.queries.federation.pledges_between_councils import find_pledge_question
 from node.councils.visitor_view import CouncilSource
@@ -105,7 +105,7 @@ def _sum_pledges_by_household(
     assert question is not None  # The caller has already found the question.
     sums = dict[str, int]()
     for cast in (find_counted_votes(ballot) or {}).values():
-        choice = ballot.opened.get(cast.id, cast.choice)
+        choice = read_choice(ballot, cast)
         if cast.voter in council.head.members and isinstance(choice, list):
             name = get_household_name(names, Membership(cast.voter))
             sums[name] = sums.get(name, 0) + question.to_amounts(choice)[need][level]

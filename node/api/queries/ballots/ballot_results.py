@@ -411,7 +411,7 @@ def list_votes_by_member(ballot: Ballot) -> dict[Membership, list[Any]]:
     Empty for secret ballots.
     """
     casts = {} if ballot.secret else find_counted_votes(ballot) or {}
-    choices = {Membership(cast.voter): ballot.opened.get(cast.id, cast.choice) for cast in casts.values()}
+    choices = {Membership(cast.voter): read_choice(ballot, cast) for cast in casts.values()}
     return {member: vote for member, vote in choices.items() if isinstance(vote, list)}
 
 

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from node.api.messages.discussion.attachments import attachment_text
 from node.api.messages.people import PeopleNames
 from node.api.queries.ballots.ballot_results import find_counted_votes, has_lapsed, is_voted_down
-from node.api.queries.ballots.ballot_states import find_standing, is_open
+from node.api.queries.ballots.ballot_states import find_standing
 from node.api.queries.ballots.ballot_texts import list_ballot_versions
 from node.api.queries.cache import cached_by_proposals_and_ballots
 from node.api.queries.discussion.alternatives import is_same_wording
@@ -59,8 +59,9 @@ def _list_ballots(council: Council, versions: Iterable[bytes]) -> list[Ballot]:
 def list_open_votes(service: CouncilSource, council: Council, id: bytes) -> list[Ballot]:
     """List the open ballots that would adopt the wording of the version `id`, the one that ends first at the start."""
     ballots = _list_ballots(council, _list_voted_copies(service, council, id))
-    running = [one for one in ballots if one.adopts and is_open(service, council, one)]
-    return sorted(running, key=lambda one: (find_standing(service, council, one).end, one.id))
+    standings = {one: find_standing(service, council, one) for one in ballots if one.adopts and one.final is None}
+    running = [one for one, standing in standings.items() if standing.phase == "open"]
+    return sorted(running, key=lambda one: (standings[one].end, one.id))
 
 
 def find_deciding_vote(service: CouncilSource, council: Council, id: bytes) -> Ballot | None:
